@@ -60,9 +60,7 @@ enum AttributeValue {
     }
 
     static func base64(of bytes: Bytes) -> String {
-        var text = ByteBuffer()
-        text.appendBase64(of: bytes)
-        return text.string
+        Base64.encode(Array(bytes))
     }
 
     /// Converts the value to JSON with map members sorted by name; nil if it has a number that JSON cannot represent.

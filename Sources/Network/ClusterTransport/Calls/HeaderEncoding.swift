@@ -1,37 +1,13 @@
+internal import MetricsModel
+
 /// How values other than plain text are written in headers (gRPC's `PROTOCOL-HTTP2`).
 enum HeaderEncoding {
-    private static let digits = Array(
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8
-    )
-
     /// Base64 with padding, for headers whose names end in `-bin` ("Binary-Header").
-    static func base64(_ bytes: [UInt8]) -> String {
-        var text: [UInt8] = []
-        for start in stride(from: 0, to: bytes.count, by: 3) {
-            let group = bytes[start..<min(start + 3, bytes.count)]
-            let bits = group.reduce(0) { $0 << 8 | Int($1) } << (8 * (3 - group.count))
-            for index in 0..<4 {
-                let digit = digits[bits >> (18 - 6 * index) & 63]
-                text.append(index <= group.count ? digit : UInt8(ascii: "="))
-            }
-        }
-        return String(decoding: text, as: UTF8.self)
-    }
+    static func base64(_ bytes: [UInt8]) -> String { Base64.encode(bytes) }
 
     /// Decodes base64 with or without padding; nil if the text is anything else.
     static func bytes(base64 text: String) -> [UInt8]? {
-        var bytes: [UInt8] = []
-        var bits = 0
-        var bitCount = 0
-        for character in text.utf8 where character != UInt8(ascii: "=") {
-            guard let digit = digits.firstIndex(of: character) else { return nil }
-            bits = (bits << 6 | digit) & 0xffff
-            bitCount += 6
-            guard bitCount >= 8 else { continue }
-            bitCount -= 8
-            bytes.append(UInt8(truncatingIfNeeded: bits >> bitCount))
-        }
-        return bytes
+        Base64.decode(text.utf8.filter { $0 != UInt8(ascii: "=") }, alphabet: .standard)?.bytes
     }
 
     /// Replaces each byte that is not printable ASCII, and `%`, by `%` and two hexadecimal digits ("Percent-Encoded").
