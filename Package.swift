@@ -315,7 +315,7 @@ let network = layer("Network") {
         "TraceSending",
         [
             "BackgroundWork", "ConfigurationText", "JSONCoding", "Machine", "QueryClient",
-            "Telemetry", httpClient, lifecycle, logging, metrics, nioCore, nioHTTP1,
+            "RemoteWrite", "Telemetry", httpClient, lifecycle, logging, metrics, nioCore, nioHTTP1,
         ]
     )
     plain(

@@ -2,7 +2,7 @@ public import MetricsModel
 
 /// Encodes remote-write 1.0 requests.
 public struct WriteRequestEncoder: Sendable {
-    private var body: [UInt8] = []
+    private var body = MessageWriter()
 
     public init() {}
 
@@ -13,35 +13,20 @@ public struct WriteRequestEncoder: Sendable {
 
     /// Adds one series; its samples must have ascending times.
     public mutating func add(_ labels: Labels, _ samples: [Sample]) {
-        var series = labels.key
-        for sample in samples {
-            var field: [UInt8] = [0x09]
-            withUnsafeBytes(of: sample.value.bitPattern.littleEndian) {
-                field.append(contentsOf: $0)
+        body.message(1) { series in
+            series.raw(labels.key)
+            for sample in samples {
+                series.message(2) {
+                    $0.double(1, sample.value)
+                    $0.varint(2, UInt64(bitPattern: sample.timestamp))
+                }
             }
-            field.append(0x10)
-            Self.append(UInt64(bitPattern: sample.timestamp), to: &field)
-            series.append(0x12)
-            Self.append(UInt64(field.count), to: &series)
-            series.append(contentsOf: field)
         }
-        body.append(0x0a)
-        Self.append(UInt64(series.count), to: &body)
-        body.append(contentsOf: series)
     }
 
     /// The bytes of a `prometheus.WriteRequest`.
-    public var uncompressed: [UInt8] { body }
+    public var uncompressed: [UInt8] { body.bytes }
 
     /// The request as one snappy block, which is the body of an HTTP request.
-    public func compressed() -> [UInt8] { SnappyBlock.compress(body) }
-
-    private static func append(_ value: UInt64, to bytes: inout [UInt8]) {
-        var rest = value
-        while rest >= 0x80 {
-            bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-            rest >>= 7
-        }
-        bytes.append(UInt8(rest))
-    }
+    public func compressed() -> [UInt8] { SnappyBlock.compress(body.bytes) }
 }

@@ -1,10 +1,11 @@
+internal import RemoteWrite
 internal import Telemetry
 
 /// The protobuf messages of OTLP's trace service (`opentelemetry/proto/trace/v1/trace.proto`).
 enum OTLPMessages {
     /// An `ExportTraceServiceRequest` with one resource and one scope.
     static func request(_ spans: [FinishedSpan], of resource: [NamedText]) -> [UInt8] {
-        var writer = Writer()
+        var writer = MessageWriter()
         writer.message(1) { resourceSpans in
             resourceSpans.message(1) { message in
                 for item in resource { message.attribute(1, item.name, .text(item.value)) }
@@ -33,90 +34,48 @@ enum OTLPMessages {
         return Int(clamping: varint())
     }
 
-    private static func write(_ span: FinishedSpan, _ writer: inout Writer) {
-        writer.message(1) {
-            $0.fixed(span.trace.high.bigEndian)
-            $0.fixed(span.trace.low.bigEndian)
+    private static func write(_ span: FinishedSpan, _ writer: inout MessageWriter) {
+        withUnsafeBytes(of: (span.trace.high.bigEndian, span.trace.low.bigEndian)) {
+            writer.bytes(1, $0)
         }
-        writer.message(2) { $0.fixed(span.id.bigEndian) }
+        withUnsafeBytes(of: span.id.bigEndian) { writer.bytes(2, $0) }
         if !span.state.isEmpty { writer.text(3, span.state) }
-        if let parent = span.parent { writer.message(4) { $0.fixed(parent.bigEndian) } }
+        if let parent = span.parent {
+            withUnsafeBytes(of: parent.bigEndian) { writer.bytes(4, $0) }
+        }
         writer.text(5, span.name)
-        writer.integer(6, UInt64(span.kind.rawValue))
-        writer.fixed(7, span.start)
-        writer.fixed(8, span.end)
+        writer.varint(6, UInt64(span.kind.rawValue))
+        writer.fixed64(7, span.start)
+        writer.fixed64(8, span.end)
         for (name, value) in span.attributes { writer.attribute(9, name, value) }
         guard let error = span.error else { return }
         writer.message(15) { status in
             status.text(2, error)
             // STATUS_CODE_ERROR
-            status.integer(3, 2)
+            status.varint(3, 2)
         }
     }
+}
 
-    /// Writes fields with numbers below 16.
-    private struct Writer {
-        private(set) var bytes: [UInt8] = []
-
-        mutating func message(_ field: UInt8, _ content: (inout Writer) -> Void) {
-            // Most messages are so short that their size takes one byte.
-            bytes.append(field << 3 | 2)
-            bytes.append(0)
-            let start = bytes.count
-            content(&self)
-            let size = bytes.count - start
-            guard size >= 0x80 else {
-                bytes[start - 1] = UInt8(size)
-                return
-            }
-            var prefix = Writer()
-            prefix.varint(UInt64(size))
-            bytes.replaceSubrange(start - 1..<start, with: prefix.bytes)
-        }
-
-        /// A `KeyValue` with its `AnyValue`.
-        mutating func attribute(_ field: UInt8, _ name: String, _ value: FinishedSpan.Value) {
-            message(field) { pair in
-                pair.text(1, name)
-                pair.message(2) { any in
-                    switch value {
-                    case .text(let text): any.text(1, text)
-                    case .boolean(let value): any.integer(2, value ? 1 : 0)
-                    case .integer(let number): any.integer(3, UInt64(bitPattern: number))
-                    case .number(let number): any.fixed(4, number.bitPattern)
-                    }
+extension MessageWriter {
+    /// A `KeyValue` with its `AnyValue`.
+    fileprivate mutating func attribute(
+        _ field: UInt64,
+        _ name: String,
+        _ value: FinishedSpan.Value
+    ) {
+        message(field) { pair in
+            pair.text(1, name)
+            pair.message(2) { any in
+                switch value {
+                case .text(let text): any.text(1, text)
+                case .boolean(let value): any.varint(2, value ? 1 : 0)
+                case .integer(let number): any.varint(3, UInt64(bitPattern: number))
+                case .number(let number): any.fixed64(4, number.bitPattern)
                 }
             }
         }
-
-        mutating func text(_ field: UInt8, _ text: String) {
-            bytes.append(field << 3 | 2)
-            varint(UInt64(text.utf8.count))
-            bytes.append(contentsOf: text.utf8)
-        }
-
-        mutating func integer(_ field: UInt8, _ value: UInt64) {
-            bytes.append(field << 3)
-            varint(value)
-        }
-
-        mutating func fixed(_ field: UInt8, _ value: UInt64) {
-            bytes.append(field << 3 | 1)
-            fixed(value.littleEndian)
-        }
-
-        /// The bytes as they are in memory.
-        mutating func fixed(_ value: UInt64) {
-            withUnsafeBytes(of: value) { bytes.append(contentsOf: $0) }
-        }
-
-        private mutating func varint(_ value: UInt64) {
-            var rest = value
-            while rest >= 0x80 {
-                bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-                rest >>= 7
-            }
-            bytes.append(UInt8(rest))
-        }
     }
+
+    fileprivate mutating func text(_ field: UInt64, _ text: String) { bytes(field, text.utf8) }
 }

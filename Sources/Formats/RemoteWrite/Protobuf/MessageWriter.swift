@@ -17,8 +17,12 @@ package struct MessageWriter: Sendable {
     }
 
     package mutating func double(_ field: UInt64, _ value: Double) {
+        fixed64(field, value.bitPattern)
+    }
+
+    package mutating func fixed64(_ field: UInt64, _ value: UInt64) {
         bytes.appendVarint(field << 3 | 1)
-        bytes.appendFixed(value.bitPattern)
+        bytes.appendFixed(value)
     }
 
     /// A packed list.
@@ -42,12 +46,18 @@ package struct MessageWriter: Sendable {
     /// A message with what the closure writes.
     package mutating func message(_ field: UInt64, _ body: (inout MessageWriter) -> Void) {
         bytes.appendVarint(field << 3 | 2)
+        // Most messages are so short that their size takes one byte.
+        bytes.append(0)
         let start = bytes.count
         body(&self)
-        // The length is known only now. Most messages have less than 128 bytes, which are quickly moved.
-        var length: [UInt8] = []
-        length.appendVarint(UInt64(bytes.count - start))
-        bytes.insert(contentsOf: length, at: start)
+        let size = bytes.count - start
+        guard size >= 0x80 else {
+            bytes[start - 1] = UInt8(size)
+            return
+        }
+        var prefix: [UInt8] = []
+        prefix.appendVarint(UInt64(size))
+        bytes.replaceSubrange(start - 1..<start, with: prefix)
     }
 
     package mutating func removeAll() { bytes.removeAll(keepingCapacity: true) }
