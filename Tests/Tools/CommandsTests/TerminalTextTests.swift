@@ -1,3 +1,4 @@
+import BlockInspection
 import Foundation
 import Testing
 

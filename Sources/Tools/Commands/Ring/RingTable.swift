@@ -1,3 +1,4 @@
+internal import BlockInspection
 internal import HashRing
 
 /// The ring as a table for people.

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BlockInspection
 internal import MetricsModel
 internal import PromQL
 internal import QueryClient

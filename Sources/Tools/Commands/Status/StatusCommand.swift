@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BlockInspection
 internal import QueryClient
 
 /// `engram status`.

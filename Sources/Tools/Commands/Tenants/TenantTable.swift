@@ -1,3 +1,4 @@
+internal import BlockInspection
 internal import ClusterInterface
 internal import Diagnosis
 internal import Foundation

@@ -1,4 +1,5 @@
 internal import AccessControl
+internal import BlockInspection
 internal import MetricsModel
 internal import PromQL
 

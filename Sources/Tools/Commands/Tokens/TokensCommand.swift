@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import BlockInspection
 internal import ClusterInterface
 internal import Foundation
 internal import MetricsModel

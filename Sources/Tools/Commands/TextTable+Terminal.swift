@@ -1,0 +1,17 @@
+internal import BlockInspection
+
+extension TextTable {
+    /// Aligns all cells to the left, and escapes control characters.
+    ///
+    /// - Parameter rows: The first one has the titles; all have the same number of cells.
+    static func text(_ rows: [[String]]) -> String {
+        text(rows.map { $0.map(TerminalText.field) }, leftColumns: .max)
+            .split(separator: "\n", omittingEmptySubsequences: false)
+            .map { padded -> Substring in
+                var line = padded
+                while line.hasSuffix(" ") { line.removeLast() }
+                return line
+            }
+            .joined(separator: "\n")
+    }
+}
