@@ -15,8 +15,6 @@ package enum BlockLayout {
     package static let tocSize = 52
     /// The factor that turns a series reference into its offset, from version 2 of the index on.
     package static let seriesAlignment = 16
-    /// The magic number, the version and three zeros.
-    package static let chunksHeaderSize = 8
 
     /// The path of a chunk file within its block.
     ///

@@ -52,7 +52,4 @@ package final class Readiness: Sendable {
             }
         return failing.isEmpty ? (true, "ready\n") : (false, failing.joined())
     }
-
-    /// The body of `/live`, whose status is always 200.
-    package static let liveBody = "live\n"
 }
