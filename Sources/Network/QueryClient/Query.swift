@@ -48,26 +48,14 @@ public struct Query: Sendable, Equatable {
     /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
     /// - Throws: ``QueryFailure`` if there is no response.
     public func run(environment: [String: String] = [:]) async throws -> QueryOutput {
-        let configuration = HTTPClient.Configuration.single(
+        let answer = try await ServerResponse.fetch(
+            request,
+            from: server,
             environment: environment,
-            proxy: try ProxyVariables(environment).proxy(for: server)
+            timeoutSeconds: timeout,
+            maximumSize: Self.maximumAnswerSize
         )
-        do {
-            return try await HTTPClient.withHTTPClient(configuration: configuration) { client in
-                let answer = try await client.execute(
-                    request,
-                    timeout: .milliseconds(Int64(timeout * 1000))
-                )
-                let body = try await answer.body.collect(upTo: Self.maximumAnswerSize)
-                return AnswerText.output(
-                    status: Int(answer.status.code),
-                    body: Array(buffer: body),
-                    to: self
-                )
-            }
-        } catch {
-            throw QueryFailure(error, of: server, timeout: timeout)
-        }
+        return AnswerText.output(status: answer.status, body: answer.body, to: self)
     }
 
     var request: HTTPClientRequest {

@@ -57,30 +57,16 @@ public struct RuleServer: Sendable {
             request.headers.add(name: "Content-Type", value: "application/yaml")
             request.body = .bytes(ByteBuffer(string: body))
         }
-        let configuration = HTTPClient.Configuration.single(
+        let answer = try await ServerResponse.fetch(
+            request,
+            from: server,
             environment: environment,
-            proxy: try ProxyVariables(environment).proxy(for: server)
+            timeoutSeconds: timeout,
+            maximumSize: Self.maximumAnswerSize
         )
-        let answer: (status: UInt, text: String)
-        do {
-            answer = try await HTTPClient.withHTTPClient(configuration: configuration) { client in
-                let response = try await client.execute(
-                    request,
-                    timeout: .milliseconds(Int64(timeout * 1000))
-                )
-                let body = try await response.body.collect(upTo: Self.maximumAnswerSize)
-                return (response.status.code, String(buffer: body))
-            }
-        } catch {
-            throw QueryFailure(error, of: server, timeout: timeout)
-        }
         guard (200..<300).contains(answer.status) else {
-            throw QueryFailure(
-                status: Int(answer.status),
-                body: Array(answer.text.utf8),
-                of: server
-            )
+            throw QueryFailure(status: answer.status, body: answer.body, of: server)
         }
-        return answer.text
+        return String(decoding: answer.body, as: UTF8.self)
     }
 }

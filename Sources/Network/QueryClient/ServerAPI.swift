@@ -52,20 +52,13 @@ public struct ServerAPI: Sendable {
     private func get(_ url: String) async throws -> String {
         var request = HTTPClientRequest(url: url)
         request.authenticate(server, tenant: tenant, token: token)
-        let configuration = HTTPClient.Configuration.single(
+        let answer = try await ServerResponse.fetch(
+            request,
+            from: server,
             environment: environment,
-            proxy: try ProxyVariables(environment).proxy(for: server)
+            timeoutSeconds: Double(Self.timeout),
+            maximumSize: Self.maximumAnswerSize
         )
-        let answer: (status: Int, body: [UInt8])
-        do {
-            answer = try await HTTPClient.withHTTPClient(configuration: configuration) { client in
-                let response = try await client.execute(request, timeout: .seconds(Self.timeout))
-                let body = try await response.body.collect(upTo: Self.maximumAnswerSize)
-                return (Int(response.status.code), Array(buffer: body))
-            }
-        } catch {
-            throw QueryFailure(error, of: server, timeout: Double(Self.timeout))
-        }
         guard answer.status == 200 else {
             throw QueryFailure(status: answer.status, body: answer.body, of: server)
         }

@@ -56,6 +56,7 @@ enum OwnNames {
         "QueryClient/Comparison/ServerComparison.swift",
         "QueryClient/PageRequest.swift", "QueryClient/ProxyVariables.swift",
         "QueryClient/ServerAPI.swift", "QueryClient/ServerConnection.swift",
+        "QueryClient/ServerResponse.swift",
         "Commands/Moving/ImportCommand.swift",
         "QueryClient/Query.swift", "QueryClient/RuleServer.swift", "QueryClient/SeriesServer.swift",
         // Names of blocks, and versions that are made of them.

@@ -1,0 +1,37 @@
+internal import AsyncHTTPClient
+internal import NIOCore
+internal import NIOHTTP1
+
+/// The complete response to a single request.
+struct ServerResponse: Sendable {
+    let status: Int
+    let body: [UInt8]
+
+    /// Sends a request on a connection of its own.
+    ///
+    /// - Throws: ``QueryFailure`` if there is no response, or if it exceeds the maximum size.
+    static func fetch(
+        _ request: HTTPClientRequest,
+        from server: ServerURL,
+        environment: [String: String],
+        timeoutSeconds: Double,
+        maximumSize: Int
+    ) async throws -> ServerResponse {
+        let configuration = HTTPClient.Configuration.single(
+            environment: environment,
+            proxy: try ProxyVariables(environment).proxy(for: server)
+        )
+        do {
+            return try await HTTPClient.withHTTPClient(configuration: configuration) { client in
+                let response = try await client.execute(
+                    request,
+                    timeout: .milliseconds(Int64(timeoutSeconds * 1000))
+                )
+                let body = try await response.body.collect(upTo: maximumSize)
+                return ServerResponse(status: Int(response.status.code), body: Array(buffer: body))
+            }
+        } catch {
+            throw QueryFailure(error, of: server, timeout: timeoutSeconds)
+        }
+    }
+}
