@@ -55,7 +55,9 @@ public struct Query: Sendable, Equatable {
             timeoutSeconds: timeout,
             maximumSize: Self.maximumAnswerSize
         )
-        return AnswerText.output(status: answer.status, body: answer.body, to: self)
+        var output = AnswerText.output(status: answer.status, body: answer.body, to: self)
+        output.tenantWarning = answer.warning
+        return output
     }
 
     var request: HTTPClientRequest {
@@ -98,4 +100,6 @@ public struct QueryOutput: Sendable, Equatable {
     public var isSuccess = true
     /// Whether a result for people has no series, which the caller has to say.
     public var lacksSeries = false
+    /// Set if the server ignores the tenant of the query.
+    package var tenantWarning: String?
 }

@@ -49,7 +49,17 @@ public struct ServerAPI: Sendable {
         return content
     }
 
+    /// The warning of a server that ignores the tenant; nil if there is none, or if the request fails.
+    package func tenantWarning() async -> String? {
+        guard tenant != nil else { return nil }
+        return try? await response(from: "\(server)/api/v1/query?query=1").warning
+    }
+
     private func get(_ url: String) async throws -> String {
+        String(decoding: try await response(from: url).body, as: UTF8.self)
+    }
+
+    private func response(from url: String) async throws -> ServerResponse {
         var request = HTTPClientRequest(url: url)
         request.authenticate(server, tenant: tenant, token: token)
         let answer = try await ServerResponse.fetch(
@@ -62,7 +72,7 @@ public struct ServerAPI: Sendable {
         guard answer.status == 200 else {
             throw QueryFailure(status: answer.status, body: answer.body, of: server)
         }
-        return String(decoding: answer.body, as: UTF8.self)
+        return answer
     }
 
     /// How the API of Prometheus wraps its answers.

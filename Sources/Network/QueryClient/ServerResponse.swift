@@ -6,6 +6,8 @@ internal import NIOHTTP1
 struct ServerResponse: Sendable {
     let status: Int
     let body: [UInt8]
+    /// The header `X-Engram-Warning`, which reports that the server ignores the tenant.
+    let warning: String?
 
     /// Sends a request on a connection of its own.
     ///
@@ -28,7 +30,11 @@ struct ServerResponse: Sendable {
                     timeout: .milliseconds(Int64(timeoutSeconds * 1000))
                 )
                 let body = try await response.body.collect(upTo: maximumSize)
-                return ServerResponse(status: Int(response.status.code), body: Array(buffer: body))
+                return ServerResponse(
+                    status: Int(response.status.code),
+                    body: Array(buffer: body),
+                    warning: response.headers.first(name: "X-Engram-Warning")
+                )
             }
         } catch {
             throw QueryFailure(error, of: server, timeout: timeoutSeconds)

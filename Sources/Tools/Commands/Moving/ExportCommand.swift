@@ -4,6 +4,7 @@ internal import Exporting
 internal import Machine
 internal import MetricsModel
 internal import PromQL
+internal import QueryClient
 internal import RemoteReading
 internal import TextFormats
 
@@ -98,6 +99,7 @@ struct ExportCommand: ServerCommand {
                 token: try server.token,
                 options: "--tenant and --token-file"
             )
+            ServerOptions.show(warning: try await server.api.tenantWarning())
             let range = TimeRange(start: start ?? .min, end: end.map { $0 + 1 } ?? .max)
             var line = ProgressLine()
             defer { line.clear() }

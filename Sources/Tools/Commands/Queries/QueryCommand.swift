@@ -58,6 +58,7 @@ struct QueryCommand: ServerCommand {
         query.token = try server.token
         if query.layout == .table, isatty(STDOUT_FILENO) == 1 { query.layout = .pretty }
         let output = try await query.run(environment: ProcessInfo.processInfo.environment)
+        ServerOptions.show(warning: output.tenantWarning)
         printError(output.standardError)
         print(output.standardOutput, terminator: "")
         if output.lacksSeries {

@@ -76,6 +76,11 @@ struct ServerOptions: ParsableArguments {
         }
     }
 
+    /// Prints a warning of the server, if there is one.
+    static func show(warning: String?) {
+        if let warning { printError("Warning: \(TerminalText.field(warning))\n") }
+    }
+
     /// Reads the value of an option.
     static func server(_ text: String, _ option: String) throws -> ServerURL {
         guard let server = ServerURL(text) else {

@@ -37,4 +37,10 @@ extension IntegrationTests.FirstStepsTests {
         )
         #expect(text.contains("The retention is new"))
     }
+
+    @Test(arguments: ["query 1", "export --format json --output exported"])
+    func `a command warns if the server ignores its tenant`(command: String) throws {
+        let text = try output(of: "$ENGRAM \(command) --url http://$ADDRESS --tenant team-a")
+        #expect(text.contains("Warning: tenant team-a is ignored"))
+    }
 }
