@@ -2,6 +2,7 @@ import ConfigurationText
 import Glibc
 import Logging
 import Machine
+import PrometheusAPI
 import ServiceLifecycle
 import Synchronization
 import UnixSignals
@@ -35,6 +36,9 @@ enum ServiceRunner {
         configuration.maximumCancellationDuration = cancellationBound
         do {
             try await ServiceGroup(configuration: configuration).run()
+        } catch let error as ListenError {
+            StandardError.write("Error: \(error); choose another address with --http-listen\n")
+            return .failure
         } catch {
             logger.error("service failed", metadata: ["error": "\(error)"])
             return .failure

@@ -176,9 +176,9 @@ private struct AvailableConnections: AvailableConnectionsDelegate {
 }
 
 /// The server cannot listen on its address.
-struct ListenError: Error, CustomStringConvertible {
+package struct ListenError: Error, CustomStringConvertible {
     let address: String
     let cause: String
 
-    var description: String { "cannot listen on \(address) (http.listen): \(cause)" }
+    package var description: String { "cannot listen on \(address) (http.listen): \(cause)" }
 }

@@ -76,6 +76,7 @@ final class StoredRules: Sendable {
                 state.isRead = true
             }
         } catch {
+            if error is CancellationError, Task.isCancelled { return }
             let wasAway = state.withLock { state in
                 defer { state.isAway = true }
                 return state.isAway

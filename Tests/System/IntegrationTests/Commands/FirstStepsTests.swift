@@ -43,4 +43,10 @@ extension IntegrationTests.FirstStepsTests {
         let text = try output(of: "$ENGRAM \(command) --url http://$ADDRESS --tenant team-a")
         #expect(text.contains("Warning: tenant team-a is ignored"))
     }
+
+    @Test func `the demo names the flag if its port is taken`() throws {
+        let text = try output(of: "$ENGRAM demo --past 30m --http-listen $ADDRESS")
+        #expect(text.contains("Error: cannot listen") && text.contains("--http-listen"))
+        #expect(!text.contains("service failed"))
+    }
 }
