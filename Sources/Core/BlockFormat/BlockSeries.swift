@@ -63,8 +63,8 @@ public struct BlockSeries: Sendable {
     /// The chunks with its histograms, by number in the block.
     var histogramChunks: Range<Int> { others.histogramChunks }
 
-    private var others: OtherSamples {
-        table.others.isEmpty ? OtherSamples() : table.others[tableRow]
+    private var others: OtherSampleSummary {
+        table.others.isEmpty ? OtherSampleSummary() : table.others[tableRow]
     }
 }
 

@@ -55,7 +55,7 @@ public struct Query: Sendable, Equatable {
             timeoutSeconds: timeout,
             maximumSize: Self.maximumAnswerSize
         )
-        var output = AnswerText.output(status: answer.status, body: answer.body, to: self)
+        var output = TerminalAnswer.output(status: answer.status, body: answer.body, to: self)
         output.tenantWarning = answer.warning
         return output
     }

@@ -25,7 +25,7 @@ struct BlockDeletion {
         in place: DeletionRules.Place
     ) async throws -> Result {
         guard try await isMeant(block, rules, place) else { return Result(children: [block]) }
-        let removed = Tally()
+        let removed = RemovedSampleCounts()
         let job = MergeJob(
             store: store,
             workers: workers,
@@ -82,7 +82,7 @@ extension SeriesDeletion {
 }
 
 /// The number of removed samples by deletion request.
-private final class Tally: Sendable {
+private final class RemovedSampleCounts: Sendable {
     private let state = Mutex<[Int64: Int]>([:])
 
     var counts: [Int64: Int] { state.withLock { $0 } }

@@ -143,11 +143,11 @@ import Testing
 
     @Test func `times are read as servers write them`() {
         for text in ["12:00:00Z", "12:00:00.123456789Z", "14:00:00+02:00"] {
-            #expect(TimeText.milliseconds(of: "2026-01-15T" + text) == Self.noon)
+            #expect(S3TimeText.milliseconds(of: "2026-01-15T" + text) == Self.noon)
         }
-        #expect(TimeText.milliseconds(ofHeader: "Thu, 15 Jan 2026 12:00:00 GMT") == Self.noon)
-        #expect(TimeText.milliseconds(of: "soon") == nil)
-        #expect(TimeText.milliseconds(ofHeader: "Thu, x Jan y z GMT") == nil)
+        #expect(S3TimeText.milliseconds(ofHeader: "Thu, 15 Jan 2026 12:00:00 GMT") == Self.noon)
+        #expect(S3TimeText.milliseconds(of: "soon") == nil)
+        #expect(S3TimeText.milliseconds(ofHeader: "Thu, x Jan y z GMT") == nil)
     }
 
     @Test func `the variables of AWS choose FIPS endpoints and the agent of ECS`() {

@@ -11,7 +11,7 @@ import Testing
     private func output(_ layout: Query.Layout, _ body: String) -> QueryOutput {
         var query = Query("up")
         query.layout = layout
-        return AnswerText.output(status: 200, body: Array(body.utf8), to: query)
+        return TerminalAnswer.output(status: 200, body: Array(body.utf8), to: query)
     }
 
     @Test func `shared labels stand once, and values before the others`() {

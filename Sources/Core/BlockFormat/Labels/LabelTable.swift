@@ -14,7 +14,7 @@ final class LabelTable: Sendable {
     /// First value column of each row.
     let valueColumns: [Int]
     /// The samples that each row has besides plain floats; empty in version 1.
-    let others: [OtherSamples]
+    let others: [OtherSampleSummary]
     /// The label columns, ordered by ascending name.
     let columns: [LabelColumn]
     /// The value of `__name__`; empty for series without it.
@@ -83,7 +83,7 @@ final class LabelTable: Sendable {
         self.timestampColumns = timestampColumns
         others =
             hasOthers
-            ? try OtherSamples.read(&fields, floatCounts: floatCounts, place: &place) : []
+            ? try OtherSampleSummary.read(&fields, floatCounts: floatCounts, place: &place) : []
         columns = try Self.columns(&fields, rowCount: rowCount, directory: directory)
         metricName = directory.metrics[metric].nameBytes
         let names = directory.labelNameBytes

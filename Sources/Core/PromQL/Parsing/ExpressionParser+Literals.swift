@@ -48,7 +48,7 @@ extension ExpressionParser {
 
     private func numberValue(_ token: Token) throws(ParseError) -> Double {
         do {
-            return try NumberText.value(text(token))
+            return try NumberToken.value(text(token))
         } catch {
             let reason =
                 switch error {

@@ -11,7 +11,7 @@ struct IndexWriter {
         let reference: UInt64
     }
 
-    private var file = BlockFile(BlockLayout.indexFile)
+    private var file = BlockFileWriter(BlockLayout.indexFile)
     /// All names and values, sorted; the first is empty.
     private let symbols: [[UInt8]]
     private let numbers: [[UInt8]: Int]

@@ -79,7 +79,7 @@ package struct PrometheusBlockWriter {
     private mutating func finish(seriesCount: Int) throws {
         try chunkFile.flush(to: output)
         try index.finish(to: output)
-        var tombstones = BlockFile(BlockLayout.tombstonesFile)
+        var tombstones = BlockFileWriter(BlockLayout.tombstonesFile)
         tombstones.pending.appendBigEndian(BlockLayout.tombstonesMagic)
         tombstones.pending.append(1)
         tombstones.append(checked: [])
@@ -104,8 +104,8 @@ package struct PrometheusBlockWriter {
         try output(BlockLayout.metaFile, Array(meta.utf8))
     }
 
-    private static func chunkFile(_ number: Int) -> BlockFile {
-        var file = BlockFile(BlockLayout.chunkFile(number: number))
+    private static func chunkFile(_ number: Int) -> BlockFileWriter {
+        var file = BlockFileWriter(BlockLayout.chunkFile(number: number))
         file.pending.appendBigEndian(BlockLayout.chunksMagic)
         file.pending += [1, 0, 0, 0]
         return file

@@ -57,7 +57,7 @@ public struct DecodedWriteRequest {
     var bodySize = 0
     var sideBuffer = SideBuffer()
     /// The symbols of a 2.0 request.
-    var symbols = SymbolTable()
+    var symbols = RequestSymbols()
     /// The label symbols of the current series.
     var references: [UInt32] = []
     /// For each histogram, the start timestamp of its 2.0 series; histograms beyond the end of this array have none.

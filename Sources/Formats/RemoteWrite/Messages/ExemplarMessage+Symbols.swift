@@ -15,7 +15,7 @@ extension ExemplarMessage {
     init(
         _ range: Range<Int>,
         in body: UnsafeRawBufferPointer,
-        symbols: SymbolTable
+        symbols: RequestSymbols
     ) throws(ExemplarFault) {
         var references: [UInt32] = []
         var timestamp: Int64 = 0

@@ -17,7 +17,7 @@ extension MetadataMessage {
         _ range: Range<Int>,
         of owner: MetadataOwner,
         in body: UnsafeRawBufferPointer,
-        symbols: SymbolTable
+        symbols: RequestSymbols
     ) throws(MetadataFault) {
         var kindNumber: UInt64 = 0
         var help: UInt64 = 0
@@ -52,7 +52,7 @@ extension MetadataMessage {
     private static func text(
         _ number: UInt64,
         in body: UnsafeRawBufferPointer,
-        _ symbols: SymbolTable
+        _ symbols: RequestSymbols
     ) throws(MetadataFault) -> UnsafeRawBufferPointer {
         // Symbol 0 is the empty text, even if the request has no symbols.
         guard number > 0 else { return UnsafeRawBufferPointer(rebasing: body[0..<0]) }

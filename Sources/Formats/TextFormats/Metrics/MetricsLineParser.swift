@@ -39,7 +39,7 @@ package struct MetricsLineParser: ~Copyable {
     /// The text of the last series, and its key; both are kept by ``labels``.
     private var series: (text: TextBytes, key: TextBytes) = (.empty, .empty)
     private var exemplar: (key: TextBytes, value: Double, timestamp: Int64?) = (.empty, 0, nil)
-    private var family = MetricFamily()
+    private var family = FamilyMetadata()
 
     /// - Parameter normalisesBounds: Whether `le` of histograms and `quantile` of summaries are written as
     ///   Prometheus 3 stores them.
@@ -153,7 +153,7 @@ package struct MetricsLineParser: ~Copyable {
         let word = cursor.takeWord()
         cursor.skipBlanks()
         guard !(word.equals("EOF") && cursor.isAtEnd) else { return .end }
-        guard let part = MetricFamily.Part(word) else { return .nothing }
+        guard let part = FamilyMetadata.Part(word) else { return .nothing }
         // The type decides how bounds are written.
         if normalisesBounds { series = (.empty, .empty) }
         otherLabels.removeAll()

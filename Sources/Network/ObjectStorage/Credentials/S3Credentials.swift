@@ -25,7 +25,7 @@ struct S3Credentials: Sendable, Equatable {
         guard (id + (token ?? "")).utf8.allSatisfy({ 0x21...0x7E ~= $0 }) else {
             throw S3SetupError("\(source): the ID of the access key or the token is not one word")
         }
-        let end = expiration.flatMap(TimeText.milliseconds(of:))
+        let end = expiration.flatMap(S3TimeText.milliseconds(of:))
         guard end != nil || expiration == nil else {
             throw S3SetupError("\(source): the expiration is not a time")
         }

@@ -58,7 +58,7 @@ struct AttemptFailure: Error, Equatable {
                 region.map { "it is in the region \($0); set objects.region (\(cause))" }
                 ?? "check objects.region and objects.endpoint (\(cause))"
         case (_, "RequestTimeTooSkewed"):
-            let time = headers.first(name: "date").flatMap(TimeText.milliseconds(ofHeader:))
+            let time = headers.first(name: "date").flatMap(S3TimeText.milliseconds(ofHeader:))
             reason = time.map { .wrongClock(serverTime: $0) } ?? .refusal
             cause = "the clock of this machine is wrong (\(cause))"
         case (_, "ExpiredToken"), (_, "InvalidToken"), (_, "InvalidTokenId"),

@@ -52,7 +52,7 @@ struct S3Request: Sendable {
         with credentials: S3Credentials,
         at time: Int64
     ) -> HTTPClientRequest {
-        let stamp = TimeText.stamp(time)
+        let stamp = S3TimeText.stamp(time)
         var fields = headers
         fields += [
             ("host", address.authority), ("x-amz-content-sha256", bodyHash), ("x-amz-date", stamp),

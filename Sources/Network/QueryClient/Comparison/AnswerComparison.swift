@@ -119,7 +119,7 @@ struct AnswerComparison {
         for (labels, all) in series {
             let points = all.filter { point in rangeStart.map { point.time > $0 } ?? true }
             guard !points.isEmpty || all.isEmpty else { continue }
-            let name = ByteString(AnswerText.labels(labels.dropping(ignored)))
+            let name = ByteString(TerminalAnswer.labels(labels.dropping(ignored)))
             guard named.updateValue(points, forKey: name) == nil else { return nil }
         }
         return named

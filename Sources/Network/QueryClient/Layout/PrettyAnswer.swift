@@ -14,12 +14,13 @@ enum PrettyAnswer {
         guard !rows.isEmpty else { return "" }
         let shared = sharedLabels(of: rows)
         let sharedNames = LabelNameSet(shared.pairs.map(\.name))
-        let names = rows.map { AnswerText.labels($0.labels.dropping(sharedNames)) }
+        let names = rows.map { TerminalAnswer.labels($0.labels.dropping(sharedNames)) }
         let head =
-            shared.isEmpty ? "" : "All \(rows.count) series: \(AnswerText.labels(shared))\n\n"
+            shared.isEmpty ? "" : "All \(rows.count) series: \(TerminalAnswer.labels(shared))\n\n"
         if case .matrix = result { return head + graphs(rows, names) }
         let values = rows.map { $0.hasHistograms ? $0.points[0].text : short($0.points[0].number) }
-        return head + AnswerText.table(["VALUE", "SERIES"], zip(values, names).map { [$0, $1] })
+        return head
+            + TerminalAnswer.table(["VALUE", "SERIES"], zip(values, names).map { [$0, $1] })
     }
 
     /// The labels that all rows share; none if there is only one series.
@@ -44,7 +45,7 @@ enum PrettyAnswer {
                 + [name]
         }
         let note = rows.contains(where: \.hasHistograms) ? " Histograms show their count." : ""
-        return AnswerText.table(["GRAPH", "MIN", "MAX", "LAST", "SERIES"], cells)
+        return TerminalAnswer.table(["GRAPH", "MIN", "MAX", "LAST", "SERIES"], cells)
             + "\nFrom \(first.date) to \(last.date), each graph from its MIN to its MAX.\(note)\n"
     }
 

@@ -92,7 +92,7 @@ struct WritePlan {
         quorum: Quorum
     ) throws(PlanError) {
         let ring = destinations.ring
-        var numbers = GroupNumbers()
+        var numbers = ReplicaSetNumbers()
         var targetOfMember = [Int](repeating: -1, count: ring.members.count)
         var groupOfRow: [UInt32] = []
         groupOfRow.reserveCapacity(write.rowCount)
@@ -136,7 +136,7 @@ struct WritePlan {
     /// The number of the group with these replicas; new replicas become targets.
     private mutating func group(
         of replicas: ReplicaSet,
-        _ numbers: inout GroupNumbers,
+        _ numbers: inout ReplicaSetNumbers,
         _ targetOfMember: inout [Int],
         _ write: PreparedWrite,
         _ ring: HashRing,
@@ -257,7 +257,7 @@ extension WritePlan.Target {
 }
 
 /// Numbers sets of replicas in order of appearance; open addressing, because it is called for each series.
-private struct GroupNumbers {
+private struct ReplicaSetNumbers {
     private var sets: [ReplicaSet] = []
     /// The group numbers plus one; 0 is a free slot.
     private var places = [UInt32](repeating: 0, count: 256)

@@ -14,7 +14,7 @@ extension HeadRead {
             return Array(known.strings.prefix(limit))
         }
         let list = try await run {
-            LabelList(name, request, in: $0)
+            HeadLabelList(name, request, in: $0)
         } slice: { head, list in
             list.advance(in: head)
         } settle: {
@@ -32,7 +32,7 @@ extension HeadRead {
 }
 
 /// Finds the names or values in a head, and then copies them, both in slices.
-private struct LabelList {
+private struct HeadLabelList {
     /// nil if no series has the label.
     private(set) var search: LabelSearch?
     /// The copies so far, in no particular order.

@@ -24,7 +24,7 @@ extension BlockReader {
         _ request: SelectRequest,
         in blocks: [LocatedBlock],
         by labels: [String],
-        into counts: inout SeriesCounts,
+        into counts: inout MergedSeriesCounts,
         _ memory: MemoryAccount,
         _ check: @escaping @Sendable () throws -> Void
     ) async throws {
@@ -35,7 +35,7 @@ extension BlockReader {
             return BlockCount.parts(of: selection, pages, in: request.range, by: projection)
                 .map { (block: block, count: $0) }
         }[...]
-        try await withThrowingTaskGroup(of: SeriesCounts.Part.self) { group in
+        try await withThrowingTaskGroup(of: MergedSeriesCounts.Part.self) { group in
             func begin() {
                 guard let (block, part) = parts.popFirst() else { return }
                 group.addTask { try await count(part, of: block, memory, check) }
@@ -62,7 +62,7 @@ extension BlockReader {
         of block: LocatedBlock,
         _ parent: MemoryAccount,
         _ check: @Sendable () throws -> Void
-    ) async throws -> SeriesCounts.Part {
+    ) async throws -> MergedSeriesCounts.Part {
         let memory = parent.part()
         defer { extendLifetime(memory) }
         var part = part
@@ -71,6 +71,6 @@ extension BlockReader {
             let opened = try await open([PageDemand(block: block, pages: pages)], memory)[0]
             try block.naming { () throws(BlockFormatError) in try part.supply(opened) }
         }
-        return SeriesCounts.Part(part.rows, groups: part.groups)
+        return MergedSeriesCounts.Part(part.rows, groups: part.groups)
     }
 }

@@ -58,9 +58,9 @@ extension Fetcher {
         guard let answers = asked.answer else { return nil }
         let located = try await blocks(after: asked).locate(request)
         guard try await rules(request, known, located.map(\.record)).isEmpty else { return nil }
-        var counts = SeriesCounts()
+        var counts = MergedSeriesCounts()
         for piece in answers.joined().compactMap(\.newest) {
-            let part = SeriesCounts.Part(piece, in: request.range)
+            let part = MergedSeriesCounts.Part(piece, in: request.range)
             try memory.charge(part.size)
             counts.add(part)
         }

@@ -101,11 +101,11 @@ package final class PrometheusMetricsRegistry: MetricsFactory, Sendable {
         aggregate: Bool
     ) -> any RecorderHandler {
         guard aggregate else { return series(label, dimensions, .gauge) { _ in GaugeSeries() } }
-        return series(label, dimensions, .histogram) { HistogramSeries(bounds: $0) }
+        return series(label, dimensions, .histogram) { BucketedHistogram(bounds: $0) }
     }
 
     package func makeTimer(label: String, dimensions: [(String, String)]) -> any TimerHandler {
-        series(label, dimensions, .histogram) { HistogramSeries(bounds: $0) }
+        series(label, dimensions, .histogram) { BucketedHistogram(bounds: $0) }
     }
 
     package func destroyCounter(_ handler: any CounterHandler) { remove(handler) }

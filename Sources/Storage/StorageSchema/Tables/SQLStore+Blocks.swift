@@ -42,8 +42,8 @@ extension SQLStore {
         try await reader.read(wanted, isBackground: false)
     }
 
-    private var reader: BodyReader {
-        BodyReader(catalog: objectCatalog, bucket: memory.bucket.withLock { $0 })
+    private var reader: BlockBodyReader {
+        BlockBodyReader(catalog: objectCatalog, bucket: memory.bucket.withLock { $0 })
     }
 
     /// Publishes a block of an ingester that took part in all deletions.

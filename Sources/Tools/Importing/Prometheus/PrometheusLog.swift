@@ -28,7 +28,11 @@ struct PrometheusLog {
         progress: (Double) -> Void
     ) throws {
         spill = try SampleSpill(directory: context.temporaryDirectory)
-        var replay = LogReplay(into: spill, endOfBlocks: endOfBlocks, range: context.range)
+        var replay = PrometheusLogReplay(
+            into: spill,
+            endOfBlocks: endOfBlocks,
+            range: context.range
+        )
         let path = directory + "/" + Self.folderName
         // This comes first, because a running server adds to both.
         let reached = Self.newestChunkTime(in: directory)
@@ -59,7 +63,7 @@ struct PrometheusLog {
             )
         }
         if replay.hasTooMuchMetadata {
-            let limit = LogReplay.maximumMetadataCount
+            let limit = PrometheusLogReplay.maximumMetadataCount
             context.note("\(path): only the metadata of the first \(limit) metrics is imported")
         }
     }
@@ -92,7 +96,7 @@ struct PrometheusLog {
     private static func replay(
         _ path: String,
         isLate: Bool,
-        into replay: inout LogReplay,
+        into replay: inout PrometheusLogReplay,
         context: ImportContext,
         progress: (Double) -> Void
     ) throws {
@@ -117,7 +121,7 @@ struct PrometheusLog {
     private static func read(
         _ segment: LogSegments.Segment,
         isLate: Bool,
-        into replay: inout LogReplay,
+        into replay: inout PrometheusLogReplay,
         context: ImportContext
     ) throws -> Bool {
         let file: OpenFile

@@ -41,7 +41,7 @@ struct DayWriter {
             state.blocks.isEmpty && day.source.range.end <= now - settings.compaction.delay
         let level = isWhole ? CompactionPlan.dayLevel : CompactionPlan.windowLevel
         var stored = try await StoredSeries(state.blocks, in: store, deletions: deletions)
-        var sorted = try SortedSeries(intake.sorter)
+        var sorted = try SeriesJoin(intake.sorter)
         while let (encoded, added) = try await nextBlock(&sorted, &stored, deletions, onProgress) {
             var block = NewBlock(encoded, of: day.tenant, level: level)
             block.deletionsSeen = state.deletionsSeen
@@ -60,7 +60,7 @@ struct DayWriter {
     }
 
     private mutating func nextBlock(
-        _ sorted: inout SortedSeries,
+        _ sorted: inout SeriesJoin,
         _ stored: inout StoredSeries,
         _ deletions: DeletionRules,
         _ onProgress: (Double) -> Void
@@ -115,7 +115,7 @@ struct DayWriter {
     }
 
     private mutating func newSamples(
-        of series: SortedSeries.Series,
+        of series: SeriesJoin.Series,
         known: SampleColumns
     ) -> SampleColumns {
         let unknown = series.replicas.map { replica in
@@ -154,7 +154,7 @@ struct DayWriter {
     ///
     /// They do if more lie between stored samples, outside of gaps, than at their times, or if the values differ.
     private func isOfOtherSource(
-        _ series: SortedSeries.Series,
+        _ series: SeriesJoin.Series,
         _ unknown: SampleColumns,
         than known: SampleColumns
     ) -> Bool {

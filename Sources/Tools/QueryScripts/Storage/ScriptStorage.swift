@@ -16,7 +16,7 @@ public enum ScriptStorage: String, Sendable, CaseIterable {
     /// Stores samples, which are sorted by labels, in a new storage of this kind.
     func source(of series: [SeriesSamples], features: QueryFeatures) throws -> any ScriptSource {
         switch self {
-        case .memory: MemorySource(series: series, features: features)
+        case .memory: InMemoryScriptSource(series: series, features: features)
         case .head: try StoreSource(series, cutBefore: nil, features)
         case .blocks: try StoreSource(series, cutBefore: .max, features)
         case .split: try StoreSource(series, cutBefore: Self.middle(of: series), features)

@@ -41,7 +41,7 @@ extension SimulatedBucket {
 
     /// Reads as the real stores do, and checks that no move hides the bytes of a block.
     func read(_ wanted: [BlockRead], through store: DatabaseClient) async throws -> [[[UInt8]]] {
-        let reader = BodyReader(catalog: store.objectCatalog, bucket: store.process.bucket)
+        let reader = BlockBodyReader(catalog: store.objectCatalog, bucket: store.process.bucket)
         do {
             return try await reader.read(wanted, isBackground: false)
         } catch StoreError.missing(let what) where !cluster.faults.contains(.goingBack) {

@@ -1,7 +1,7 @@
 internal import RemoteWrite
 
 /// A file of a block that is written from its beginning to its end.
-struct BlockFile {
+struct BlockFileWriter {
     let name: String
     /// Bytes that are not handed over yet.
     var pending: [UInt8] = []

@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 /// Joins the sorted pieces of a day into whole series.
-struct SortedSeries {
+struct SeriesJoin {
     /// All data that a source has of one series on one day.
     struct Series {
         let labels: Labels

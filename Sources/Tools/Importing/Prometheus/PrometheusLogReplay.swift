@@ -5,7 +5,7 @@ internal import RemoteWrite
 /// Applies the records of a log as Prometheus does at its start, and gives the samples to a spill.
 ///
 /// It keeps the labels and the latest samples of each series of the log, which is less than their server has kept.
-struct LogReplay {
+struct PrometheusLogReplay {
     private struct Series {
         let labels: Labels
         /// The newest timestamp among the samples that arrived in order.

@@ -3,11 +3,11 @@ import Testing
 
 @testable import QueryClient
 
-@Suite struct AnswerTextTests {
+@Suite struct TerminalAnswerTests {
     private func output(_ body: String) -> QueryOutput {
         var query = Query("up")
         query.explains = true
-        return AnswerText.output(status: 200, body: Array(body.utf8), to: query)
+        return TerminalAnswer.output(status: 200, body: Array(body.utf8), to: query)
     }
 
     @Test func `notes and a plan are printed, or that there are none`() {
@@ -44,6 +44,6 @@ import Testing
         ] as [(Labels, String)]
     )
     func `series are named as in queries`(metric: Labels, text: String) {
-        #expect(AnswerText.labels(metric) == text)
+        #expect(TerminalAnswer.labels(metric) == text)
     }
 }

@@ -3,7 +3,7 @@ internal import MetricsModel
 /// The symbols of a remote-write 2.0 request: strings that are referred to by number.
 ///
 /// They stay in the body.
-struct SymbolTable {
+struct RequestSymbols {
     /// The position of one string in the body.
     struct Symbol {
         var offset: UInt32
@@ -53,7 +53,7 @@ struct SymbolTable {
     }
 }
 
-extension SymbolTable {
+extension RequestSymbols {
     /// The fixed size with which short strings are copied; up to this many bytes after a key may be overwritten.
     fileprivate static let slack = 16
 
@@ -142,12 +142,12 @@ private struct KeyWriter {
     }
 
     @inline(__always)
-    mutating func copy(_ tag: UInt8, _ symbol: SymbolTable.Symbol) {
+    mutating func copy(_ tag: UInt8, _ symbol: RequestSymbols.Symbol) {
         let size = Int(symbol.size)
         let offset = Int(symbol.offset)
         begin(tag, length: size)
         // Most strings are short. For these, one load and one store of 16 bytes are faster than a call.
-        if size <= SymbolTable.slack, offset + SymbolTable.slack <= body.count {
+        if size <= RequestSymbols.slack, offset + RequestSymbols.slack <= body.count {
             target.storeBytes(
                 of: body.loadUnaligned(fromByteOffset: offset, as: SIMD16<UInt8>.self),
                 toByteOffset: position,

@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 /// Lays an answer out to be read in a terminal.
-enum AnswerText {
+enum TerminalAnswer {
     static func output(status: Int, body: [UInt8], to query: Query) -> QueryOutput {
         var output = QueryOutput()
         guard let answer = try? QueryAnswer(body) else {

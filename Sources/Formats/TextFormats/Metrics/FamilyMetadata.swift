@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 /// Joins the lines `HELP`, `TYPE` and `UNIT` of a metric.
-struct MetricFamily {
+struct FamilyMetadata {
     enum Part {
         case help
         case type

@@ -1,5 +1,5 @@
 /// The values of number tokens.
-enum NumberText {
+enum NumberToken {
     /// Why a number token has no value.
     enum Failure: Error {
         case invalidSyntax

@@ -5,7 +5,7 @@ internal import Querying
 /// Passes samples in memory to the evaluator: once only those in the planned ranges, and once all.
 ///
 /// Both results must be equal bit for bit, because a plan must name everything that a query needs.
-struct MemorySource: ScriptSource {
+struct InMemoryScriptSource: ScriptSource {
     /// The series, sorted by labels.
     let series: [SeriesSamples]
     let features: QueryFeatures

@@ -5,7 +5,7 @@ import Synchronization
 /// A histogram with fixed buckets.
 ///
 /// It has a lock instead of atomics, so that count, sum and buckets of one scrape agree.
-final class HistogramSeries: MetricSeriesStorage, RecorderHandler, TimerHandler {
+final class BucketedHistogram: MetricSeriesStorage, RecorderHandler, TimerHandler {
     private struct State {
         /// Observations per bucket, not cumulative; the last one is above every bound.
         var counts: [Int64]

@@ -1,5 +1,5 @@
 /// Describes the samples that a row of a label table has besides plain floats.
-struct OtherSamples: Sendable {
+struct OtherSampleSummary: Sendable {
     /// The columns with start timestamps of its floats, by number in the block; empty if all are unknown.
     var startColumns = 0..<0
     var histogramCount = 0
@@ -14,8 +14,8 @@ struct OtherSamples: Sendable {
         _ fields: inout PageReader,
         floatCounts: [Int],
         place: inout LabelTable.Place
-    ) throws(BlockFormatError) -> [OtherSamples] {
-        var others = [OtherSamples](repeating: OtherSamples(), count: floatCounts.count)
+    ) throws(BlockFormatError) -> [OtherSampleSummary] {
+        var others = [OtherSampleSummary](repeating: OtherSampleSummary(), count: floatCounts.count)
         for row in others.indices {
             let mostStarts = floatCounts[row] > 0 ? 1 : 0
             let first = place.startColumn

@@ -4,7 +4,7 @@ internal import MetricsModel
 ///
 /// A record may be older than a move in either direction. The catalog is asked again only if bytes are not where their
 /// record says, so a read of blocks in the database takes no further round trip.
-package struct BodyReader: Sendable {
+package struct BlockBodyReader: Sendable {
     private let catalog: any ObjectCatalog
     private let bucket: (any ObjectStore)?
 

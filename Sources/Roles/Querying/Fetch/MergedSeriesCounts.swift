@@ -8,7 +8,7 @@ internal import Synchronization
 ///
 /// Series are divided by the first bits of their fingerprints, so that the table which finds those that occur twice fits
 /// into the processor's cache.
-struct SeriesCounts: Sendable {
+struct MergedSeriesCounts: Sendable {
     /// Some series of one block or ingester.
     struct Part: Sendable {
         /// Sorted by bucket.
