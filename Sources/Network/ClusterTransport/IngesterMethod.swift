@@ -100,7 +100,7 @@ enum IngesterMethod: String, CaseIterable {
 
 /// The server's side of each method but writes.
 extension IngesterService {
-    func answer(_ read: ReplicaRead, _ call: Call) async throws {
+    func answer(_ read: ReplicaRead, _ call: RPCCall) async throws {
         let count = Atomic<UInt64>(0)
         let end = try await ingester.read(read) { piece in
             var pieces = [piece]
@@ -119,7 +119,7 @@ extension IngesterService {
     func answer(
         _ method: IngesterMethod,
         _ message: SelectMessage,
-        _ call: Call
+        _ call: RPCCall
     ) async throws {
         let request = message.request
         switch method {

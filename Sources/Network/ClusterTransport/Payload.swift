@@ -37,11 +37,11 @@ struct Payload: Sendable {
     /// The kind in the header of the message; nil if it is too short.
     var kind: UInt8? { bytes.getInteger(at: bytes.readerIndex + Self.prefixSize + 1) }
 
-    func decode<Message: WireMessage>(_ type: Message.Type) throws(WireError) -> Message {
+    func decode<Message: WireMessage>(_ type: Message.Type) throws(RPCMessageError) -> Message {
         // NIO's function does not support typed errors, so that the error is returned as a value.
         try bytes.withUnsafeReadableBytes { bytes in
             let message = UnsafeRawBufferPointer(rebasing: bytes[Self.prefixSize...])
-            return Result { () throws(WireError) in try Message(decoding: message) }
+            return Result { () throws(RPCMessageError) in try Message(decoding: message) }
         }.get()
     }
 

@@ -163,11 +163,11 @@ import Testing
         let bytes = message.encoded()
         #expect(try SeriesPieceMessage(decoding: bytes) == message)
         for size in 0..<bytes.count {
-            #expect(throws: WireError.self) {
+            #expect(throws: RPCMessageError.self) {
                 try SeriesPieceMessage(decoding: Array(bytes.prefix(size)))
             }
         }
-        #expect(throws: WireError.self) { try SeriesPieceMessage(decoding: bytes + [0]) }
+        #expect(throws: RPCMessageError.self) { try SeriesPieceMessage(decoding: bytes + [0]) }
         // Each byte before the items, in turn: refused, or a message that can be gone through.
         for offset in 4..<bytes.count {
             var damaged = bytes

@@ -14,7 +14,7 @@ import Tracing
         let tracer: any Tracer
         let draining: StopSignal
 
-        func answer(_ call: Call, _ headers: HPACKHeaders) async throws {
+        func answer(_ call: RPCCall, _ headers: HPACKHeaders) async throws {
             let service = IngesterService(
                 ingester: FakeIngester(),
                 executors: { _ in nil },
@@ -84,7 +84,9 @@ import Tracing
         #expect(TraceMessage(headers).encoded() == bytes)
         #expect(try TraceMessage(decoding: bytes).headers[.b3] == "1")
         for size in bytes.indices {
-            #expect(throws: WireError.self) { try TraceMessage(decoding: Array(bytes[..<size])) }
+            #expect(throws: RPCMessageError.self) {
+                try TraceMessage(decoding: Array(bytes[..<size]))
+            }
         }
     }
 }

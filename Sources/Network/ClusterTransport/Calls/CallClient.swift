@@ -75,7 +75,7 @@ final class CallClient: Sendable {
         timeout: Duration? = nil,
         message: Payload? = nil,
         isPatient: Bool = false,
-        _ body: (Call) async throws -> Result
+        _ body: (RPCCall) async throws -> Result
     ) async throws -> Result {
         let headers = CallHeaders.request(
             path: path,

@@ -2,7 +2,7 @@ internal import NIOCore
 internal import NIOHPACK
 internal import NIOHTTP2
 
-/// Passes what is received on a stream to its ``Call``.
+/// Passes what is received on a stream to its ``RPCCall``.
 final class CallHandler: ChannelDuplexHandler {
     typealias InboundIn = HTTP2Frame.FramePayload
     typealias OutboundIn = HTTP2Frame.FramePayload
@@ -12,7 +12,7 @@ final class CallHandler: ChannelDuplexHandler {
         case server
     }
 
-    private let call: Call
+    private let call: RPCCall
     private let role: Role
     private var payloads: PayloadReader
     private var isFlushPending = false
@@ -20,7 +20,7 @@ final class CallHandler: ChannelDuplexHandler {
     private var deadline: Scheduled<Void>?
 
     /// - Parameter limit: Maximum size of a received message.
-    init(_ call: Call, _ role: Role, limit: Int) {
+    init(_ call: RPCCall, _ role: Role, limit: Int) {
         self.call = call
         self.role = role
         payloads = PayloadReader(limit: limit)

@@ -20,12 +20,12 @@ final class CallServer: Sendable {
 
     private let settings: TransportSettings
     private let state = Mutex(State())
-    private let answer: @Sendable (Call) async -> Void
+    private let answer: @Sendable (RPCCall) async -> Void
     /// Set when the server is leaving, all connections are closed and all tasks have ended.
     private let ended = StopSignal()
 
     /// - Parameter answer: Called for each call in a task of its own, which is cancelled if its client has gone.
-    init(settings: TransportSettings, _ answer: @escaping @Sendable (Call) async -> Void) {
+    init(settings: TransportSettings, _ answer: @escaping @Sendable (RPCCall) async -> Void) {
         self.settings = settings
         self.answer = answer
     }
@@ -127,7 +127,7 @@ final class CallServer: Sendable {
     }
 
     private func accept(_ stream: any Channel) throws {
-        let call = Call(channel: stream)
+        let call = RPCCall(channel: stream)
         try stream.pipeline.syncOperations.addHandler(
             CallHandler(call, .server, limit: settings.maximumMessageSize)
         )

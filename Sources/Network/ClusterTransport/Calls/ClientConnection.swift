@@ -68,7 +68,7 @@ final class ClientConnection: Sendable {
         _ headers: HPACKHeaders,
         _ message: Payload?,
         timeout: Duration?,
-        _ body: (Call) async throws -> Result
+        _ body: (RPCCall) async throws -> Result
     ) async throws -> Result {
         let (streams, loop) = state.withLock { state in
             state.callCount += state.cause == nil ? 1 : 0
@@ -157,7 +157,7 @@ final class ClientConnection: Sendable {
         _ message: Payload?,
         _ timeout: Duration?,
         on streams: NIOHTTP2Handler.AsyncStreamMultiplexer<Void>
-    ) async throws(CallError) -> Call {
+    ) async throws(CallError) -> RPCCall {
         let (limit, window) = (settings.maximumMessageSize, settings.answerWindowSize)
         do {
             return try await streams.openStream { stream in
@@ -166,14 +166,14 @@ final class ClientConnection: Sendable {
                     guard stream.parent?.isActive == true else {
                         throw ChannelError.ioOnClosedChannel
                     }
-                    let call = Call(channel: stream, window: window)
+                    let call = RPCCall(channel: stream, window: window)
                     let handler = CallHandler(call, .client, limit: limit)
                     try stream.pipeline.syncOperations.addHandler(handler)
                     if let timeout { handler.limit(to: timeout, on: stream.eventLoop) }
                     stream.write(HTTP2Frame.FramePayload.headers(.init(headers: headers)))
                         .whenFailure { call.end(Self.unprocessed("\($0)")) }
                     if let message {
-                        stream.write(Call.frame(message, isLast: true), promise: nil)
+                        stream.write(RPCCall.frame(message, isLast: true), promise: nil)
                     }
                     stream.flush()
                     return call

@@ -5,7 +5,7 @@ struct Inbox<Reader> {
     /// The number of buffered message bytes at which reading from the stream stops, so that flow control stops the sender.
     private let capacity: Int
 
-    private var parts = CircularBuffer<Call.Part>()
+    private var parts = CircularBuffer<RPCCall.Part>()
     private var size = 0
     private var isFull = false
     private var hasEnded = false
@@ -18,8 +18,9 @@ struct Inbox<Reader> {
     /// Takes the next part, or keeps the reader until there is one.
     ///
     /// - Returns: The result, and whether receiving had stopped and has to continue.
-    mutating func next(_ reader: Reader) -> (result: Result<Call.Part?, CallError>?, wasFull: Bool)
-    {
+    mutating func next(
+        _ reader: Reader
+    ) -> (result: Result<RPCCall.Part?, CallError>?, wasFull: Bool) {
         precondition(self.reader == nil, "two tasks read one call")
         guard let part = parts.popFirst() else {
             if let error { return (.failure(error), false) }
@@ -34,7 +35,7 @@ struct Inbox<Reader> {
     }
 
     /// - Returns: The reader that gets the part; nil if the part is kept for the next one.
-    mutating func receive(_ part: Call.Part) -> Reader? {
+    mutating func receive(_ part: RPCCall.Part) -> Reader? {
         guard !hasEnded else { return nil }
         if let reader = reader.take() { return reader }
         if case .message(let payload) = part { size += payload.size }

@@ -58,7 +58,7 @@ extension RemoteIngesterClient {
                 case .piece(let piece): try await take(piece)
                 case .end(let end, let told):
                     guard told == count, try await call.message() == nil else {
-                        throw WireError.invalidField("pieces", found: told)
+                        throw RPCMessageError.invalidField("pieces", found: told)
                     }
                     return end
                 }
@@ -76,7 +76,7 @@ extension RemoteIngesterClient {
         _ method: IngesterMethod,
         _ message: some WireMessage,
         for request: SelectRequest,
-        _ receive: (Call) async throws -> Result
+        _ receive: (RPCCall) async throws -> Result
     ) async throws -> Result {
         guard message.encodedSize <= settings.maximumMessageSize else {
             throw TransportError.tooLarge(peer: address, limit: settings.maximumMessageSize)
@@ -108,7 +108,7 @@ extension RemoteIngesterClient {
     }
 
     private func collect<Item: ListItem>(
-        _ call: Call
+        _ call: RPCCall
     ) async throws -> [Item] {
         var items: [Item] = []
         var size = 0
@@ -128,12 +128,14 @@ extension RemoteIngesterClient {
     /// Converts the error of a failed read.
     private func translated(_ error: any Error, of method: IngesterMethod) -> any Error {
         if Task.isCancelled { return CancellationError() }
-        if let error = error as? WireError {
+        if let error = error as? RPCMessageError {
             return TransportError.invalidAnswer(peer: address, cause: error.description)
         }
         guard let error = error as? CallError else { return error }
         if let bytes = error.failure {
-            switch Result(catching: { () throws(WireError) in try RemoteFailure(decoding: bytes) })
+            switch Result(catching: { () throws(RPCMessageError) in
+                try RemoteFailure(decoding: bytes)
+            })
             {
             case .success(.ingester(let failure)): return failure
             case .success(.other(let cause)):

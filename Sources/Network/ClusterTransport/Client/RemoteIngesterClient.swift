@@ -134,7 +134,7 @@ public final class RemoteIngesterClient: IngesterClient {
     }
 
     /// Sends writes until no more may be sent on this stream.
-    private func send(on call: Call) async {
+    private func send(on call: RPCCall) async {
         do {
             while let payload = await pushes.nextPayload() {
                 if let trace = payload.trace, takesTraces.load(ordering: .relaxed) {
@@ -148,7 +148,7 @@ public final class RemoteIngesterClient: IngesterClient {
         }
     }
 
-    private func receive(_ call: Call) async -> (opened: Bool, cause: String) {
+    private func receive(_ call: RPCCall) async -> (opened: Bool, cause: String) {
         do {
             let headers = try await call.headers()
             positions?.learn(from: headers)

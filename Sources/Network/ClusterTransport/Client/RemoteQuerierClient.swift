@@ -48,7 +48,7 @@ package final class RemoteQuerierClient: QuerierClient {
         }
     }
 
-    private func receive(_ call: Call) async throws -> [UInt8] {
+    private func receive(_ call: RPCCall) async throws -> [UInt8] {
         _ = try await call.headers()
         var result: [UInt8] = []
         let limit = settings.maximumAnswerSize

@@ -11,7 +11,7 @@ extension CountedSeries: ListItem {
             + columns.seriesCount * 20 + columns.labelNumbers.count * 4
     }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(UInt64(chunkCount))
         writer.integer(range.start)
         writer.integer(range.end)
@@ -26,7 +26,7 @@ extension CountedSeries: ListItem {
         writer.column(columns.labelNumbers)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let chunkCount = try reader.integer(UInt64.self)
         guard let chunkCount = Int(exactly: chunkCount) else {
             throw .invalidField("chunks", found: chunkCount)

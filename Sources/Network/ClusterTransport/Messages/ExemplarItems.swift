@@ -8,7 +8,7 @@ extension SelectedExemplars: ListItem {
 
     var encodedSize: Int { labels.encodedSize + 8 + exemplars.encoded.count }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         labels.write(into: &writer)
         let bytes = exemplars.encoded
         writer.integer(UInt32(exemplars.count))
@@ -16,7 +16,7 @@ extension SelectedExemplars: ListItem {
         writer.bytes(bytes)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let labels = try Labels(from: &reader)
         let count = try reader.count(itemsOfAtLeast: ExemplarBytes.minimumSize)
         let size = Int(try reader.integer(UInt32.self))
@@ -59,12 +59,12 @@ extension SeenMetadata: ListItem {
 
     var encodedSize: Int { 8 + MetadataEntries([metadata]).size }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(lastSeen)
         MetadataEntries([metadata]).write(into: &writer)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let lastSeen = try reader.integer(Int64.self)
         let entries = try MetadataEntries.read(from: &reader)
         guard let entry = entries.first, entries.count == 1 else {

@@ -19,7 +19,7 @@ struct ExemplarRows {
 
     var size: Int { 8 + batch.rowCount * 4 + bytes.count }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(UInt32(batch.exemplars.count))
         writer.integer(UInt32(bytes.count))
         writer.column(batch.exemplarEnds)
@@ -28,9 +28,9 @@ struct ExemplarRows {
 
     /// Reads the exemplars into a batch whose rows are known.
     static func read(
-        from reader: inout WireReader,
+        from reader: inout RPCReader,
         into batch: inout WriteBatch
-    ) throws(WireError) {
+    ) throws(RPCMessageError) {
         let count = try reader.count(itemsOfAtLeast: ExemplarBytes.minimumSize)
         let size = Int(try reader.integer(UInt32.self))
         batch.exemplarEnds = try reader.column(batch.rowCount)
@@ -52,13 +52,13 @@ struct MetadataEntries {
 
     var size: Int { 8 + bytes.count }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(UInt32(count))
         writer.integer(UInt32(bytes.count))
         writer.bytes(bytes)
     }
 
-    static func read(from reader: inout WireReader) throws(WireError) -> [MetricMetadata] {
+    static func read(from reader: inout RPCReader) throws(RPCMessageError) -> [MetricMetadata] {
         let count = try reader.count(itemsOfAtLeast: MetadataBytes.minimumSize)
         let size = Int(try reader.integer(UInt32.self))
         let bytes = try reader.bytes(size)
@@ -90,9 +90,9 @@ extension [Exemplar] {
     }
 }
 
-extension WireReader {
+extension RPCReader {
     /// Reads what ``Swift/Array/encoded`` has written; the caller has checked that this many can fit.
-    mutating func exemplars(_ count: Int, size: Int) throws(WireError) -> [Exemplar] {
+    mutating func exemplars(_ count: Int, size: Int) throws(RPCMessageError) -> [Exemplar] {
         let bytes = try bytes(size)
         var exemplars: [Exemplar] = []
         exemplars.reserveCapacity(count)
@@ -117,8 +117,8 @@ extension [UInt8] {
     fileprivate func stored<Value>(
         at position: Int,
         _ read: (UnsafeRawBufferPointer) throws(StoredBytesError) -> (Value, Int)
-    ) throws(WireError) -> (Value, Int) {
-        try withUnsafeBufferPointer { (bytes) throws(WireError) -> (Value, Int) in
+    ) throws(RPCMessageError) -> (Value, Int) {
+        try withUnsafeBufferPointer { (bytes) throws(RPCMessageError) -> (Value, Int) in
             let rest = UnsafeBufferPointer(rebasing: bytes[position...])
             do throws(StoredBytesError) {
                 return try read(UnsafeRawBufferPointer(rest))

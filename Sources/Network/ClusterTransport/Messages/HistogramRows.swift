@@ -24,7 +24,7 @@ struct HistogramRows {
         return 8 + batch.rowCount * 4 + columns * 8 + bytes.count
     }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(UInt32(batch.histograms.timestamps.count))
         writer.integer(UInt32(bytes.count))
         writer.column(batch.histogramEnds)
@@ -35,10 +35,10 @@ struct HistogramRows {
 
     /// Reads the histograms into a batch whose rows are known.
     static func read(
-        from reader: inout WireReader,
+        from reader: inout RPCReader,
         hasStarts: Bool,
         into batch: inout WriteBatch
-    ) throws(WireError) {
+    ) throws(RPCMessageError) {
         let count = try reader.count(itemsOfAtLeast: 8 + HistogramBytes.minimumSize)
         let size = Int(try reader.integer(UInt32.self))
         batch.histogramEnds = try reader.column(batch.rowCount)
@@ -58,8 +58,8 @@ struct HistogramRows {
     private static func histogram(
         in bytes: [UInt8],
         at position: Int
-    ) throws(WireError) -> (Histogram, Int) {
-        try bytes.withUnsafeBufferPointer { (bytes) throws(WireError) -> (Histogram, Int) in
+    ) throws(RPCMessageError) -> (Histogram, Int) {
+        try bytes.withUnsafeBufferPointer { (bytes) throws(RPCMessageError) -> (Histogram, Int) in
             let rest = UnsafeBufferPointer(rebasing: bytes[position...])
             do throws(HistogramBytesError) {
                 return try HistogramBytes.read(UnsafeRawBufferPointer(rest))

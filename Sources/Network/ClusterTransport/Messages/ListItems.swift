@@ -8,9 +8,9 @@ extension String: ListItem {
 
     var encodedSize: Int { 4 + utf8.count }
 
-    func write(into writer: inout WireWriter) { writer.text(self) }
+    func write(into writer: inout RPCWriter) { writer.text(self) }
 
-    init(from reader: inout WireReader) throws(WireError) { self = try reader.text("text") }
+    init(from reader: inout RPCReader) throws(RPCMessageError) { self = try reader.text("text") }
 }
 
 extension Labels: ListItem {
@@ -19,12 +19,12 @@ extension Labels: ListItem {
 
     var encodedSize: Int { 4 + key.count }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(UInt32(key.count))
         writer.bytes(key)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let size = try reader.integer(UInt32.self)
         let key = try reader.bytes(Int(size))
         do throws(LabelsError) {
@@ -46,7 +46,7 @@ extension SelectedSeries: ListItem {
         chunks.reduce(labels.encodedSize + 4) { $0 + Self.chunkHeaderSize + $1.bytes.count }
     }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         labels.write(into: &writer)
         writer.integer(UInt32(chunks.count))
         for chunk in chunks {
@@ -58,7 +58,7 @@ extension SelectedSeries: ListItem {
         }
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let labels = try Labels(from: &reader)
         let count = try reader.count(itemsOfAtLeast: Self.chunkHeaderSize)
         var chunks: [EncodedChunk] = []
@@ -74,7 +74,8 @@ extension SelectedSeries: ListItem {
     }
 
     /// The bytes of the chunk are checked when it is decoded.
-    private static func chunk(from reader: inout WireReader) throws(WireError) -> EncodedChunk {
+    private static func chunk(from reader: inout RPCReader) throws(RPCMessageError) -> EncodedChunk
+    {
         let minTime = try reader.integer(Int64.self)
         let maxTime = try reader.integer(Int64.self)
         let count = try reader.integer(UInt32.self)

@@ -8,12 +8,12 @@ struct ListMessage<Item: ListItem>: WireMessage {
 
     var bodySize: Int { items.reduce(4) { $0 + $1.encodedSize } }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(UInt32(items.count))
         for item in items { item.write(into: &writer) }
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let count = try reader.count(itemsOfAtLeast: Item.leastSize)
         items = []
         for _ in 0..<count { items.append(try Item(from: &reader)) }
@@ -30,9 +30,9 @@ protocol ListItem: Sendable {
 
     var encodedSize: Int { get }
 
-    func write(into writer: inout WireWriter)
+    func write(into writer: inout RPCWriter)
 
-    init(from reader: inout WireReader) throws(WireError)
+    init(from reader: inout RPCReader) throws(RPCMessageError)
 
     /// Splits the element into several of about `size` bytes each.
     func split(into size: Int) -> [Self]

@@ -58,7 +58,7 @@ struct PushMessage: WireMessage {
     }
 
     /// - Precondition: The batch is consistent.
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         let flags =
             (layout.hasSampleEnds ? Self.hasSampleEnds : 0)
             | (batch.keys.isEmpty ? 0 : Self.hasKeys)
@@ -97,7 +97,7 @@ struct PushMessage: WireMessage {
         if let receipt = batch.withdrawnReceipt { writer.integer(receipt) }
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let sequence = try reader.integer(UInt64.self)
         let flags = try reader.integer(UInt8.self)
         guard flags & ~Self.knownFlags == 0 else {
@@ -144,10 +144,10 @@ struct PushMessage: WireMessage {
 
     /// Reads the columns that follow plain floats.
     private static func readOthers(
-        from reader: inout WireReader,
+        from reader: inout RPCReader,
         flags: UInt8,
         into batch: inout WriteBatch
-    ) throws(WireError) {
+    ) throws(RPCMessageError) {
         if flags & hasStarts != 0 {
             batch.startTimestamps = try reader.column(batch.timestamps.count)
         }
@@ -164,22 +164,22 @@ struct PushMessage: WireMessage {
     }
 
     private static func sampleEnds(
-        from reader: inout WireReader,
+        from reader: inout RPCReader,
         present: Bool,
         _ rowCount: Int,
         _ sampleCount: Int
-    ) throws(WireError) -> [UInt32] {
+    ) throws(RPCMessageError) -> [UInt32] {
         if present { return try reader.column(rowCount) }
         guard rowCount == sampleCount else { throw .inconsistentColumns }
         return (0..<rowCount).map { UInt32($0) + 1 }
     }
 
     private static func timestamps(
-        from reader: inout WireReader,
+        from reader: inout RPCReader,
         width: UInt8,
         base: Int64,
         count: Int
-    ) throws(WireError) -> [Int64] {
+    ) throws(RPCMessageError) -> [Int64] {
         switch width {
         case 0: return [Int64](repeating: base, count: count)
         case 2: return try reader.column(count, from: base, as: UInt16.self)

@@ -26,7 +26,7 @@ enum PushReply: WireMessage, Equatable {
         }
     }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         switch self {
         case .answer(let sequence, let answer):
             writer.integer(UInt8(answer.receipt == nil ? 0 : 3))
@@ -48,7 +48,7 @@ enum PushReply: WireMessage, Equatable {
         }
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let status = try reader.integer(UInt8.self)
         switch status {
         case 0, 3:
@@ -69,7 +69,8 @@ enum PushReply: WireMessage, Equatable {
         }
     }
 
-    private static func answer(from reader: inout WireReader) throws(WireError) -> WriteAnswer {
+    private static func answer(from reader: inout RPCReader) throws(RPCMessageError) -> WriteAnswer
+    {
         let unknownCount = Int(try reader.integer(UInt32.self))
         let refusalCount = Int(try reader.integer(UInt32.self))
         var answer = WriteAnswer()

@@ -8,12 +8,12 @@ struct QueryPartMessage: WireMessage, Equatable {
 
     var bodySize: Int { 4 + bytes.count }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(UInt32(bytes.count))
         writer.bytes(bytes)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         bytes = try reader.bytes(try reader.count(itemsOfAtLeast: 1))[...]
     }
 }

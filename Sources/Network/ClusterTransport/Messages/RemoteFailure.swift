@@ -14,20 +14,20 @@ enum RemoteFailure: WireMessage, Equatable {
     init(_ error: any Error) {
         switch error {
         case let error as IngesterError: self = .ingester(error)
-        case let error as WireError: self = .ingester(.invalidRequest(error.description))
+        case let error as RPCMessageError: self = .ingester(.invalidRequest(error.description))
         default: self = .other(String(describing: error))
         }
     }
 
     var bodySize: Int { 1 + 8 + 4 + Self.cut(parts.text).utf8.count }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(parts.code)
         writer.integer(parts.limit)
         writer.text(Self.cut(parts.text))
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let code = try reader.integer(UInt8.self)
         let limit = try reader.integer(Int64.self)
         let text = try reader.text("error")

@@ -25,7 +25,7 @@ enum ReplicaAnswerMessage: WireMessage, Equatable {
         }
     }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         switch self {
         case .end(let end, let pieceCount):
             writer.integer(UInt8(0))
@@ -54,7 +54,7 @@ enum ReplicaAnswerMessage: WireMessage, Equatable {
         }
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         switch try reader.integer(UInt8.self) {
         case 0:
             let code = Int(try reader.integer(UInt8.self))
@@ -77,8 +77,8 @@ enum ReplicaAnswerMessage: WireMessage, Equatable {
     }
 
     private static func newestSamples(
-        from reader: inout WireReader
-    ) throws(WireError) -> NewestSamples {
+        from reader: inout RPCReader
+    ) throws(RPCMessageError) -> NewestSamples {
         var newest = NewestSamples()
         newest.labels = try ListMessage<Labels>(from: &reader).items
         let count = try reader.count(itemsOfAtLeast: 28)

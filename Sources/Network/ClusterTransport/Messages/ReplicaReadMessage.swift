@@ -25,7 +25,7 @@ struct ReplicaReadMessage: WireMessage, Equatable {
             + 16 * fields.detail.fields.fingerprints.count
     }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         let (content, detail, labels) = fields
         SelectMessage(read.request).write(into: &writer)
         writer.integer(UInt8(read.request.shards.numbers.lowerBound))
@@ -37,7 +37,7 @@ struct ReplicaReadMessage: WireMessage, Equatable {
         writer.fingerprints(detail.fields.fingerprints)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         var request = try SelectMessage(from: &reader).request
         let (first, end) = (
             Int(try reader.integer(UInt8.self)), Int(try reader.integer(UInt8.self))

@@ -8,13 +8,13 @@ extension SampleChange: ListItem {
 
     var encodedSize: Int { Self.leastSize }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(range.start)
         writer.integer(range.end)
         writer.integer(number)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let start = try reader.integer(Int64.self)
         let end = try reader.integer(Int64.self)
         self.init(

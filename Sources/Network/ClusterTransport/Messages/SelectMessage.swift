@@ -49,7 +49,7 @@ struct SelectMessage: WireMessage, Equatable {
         return size
     }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.text(request.tenant.name)
         writer.integer(request.range.start)
         writer.integer(request.range.end)
@@ -62,7 +62,7 @@ struct SelectMessage: WireMessage, Equatable {
         }
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let tenantSize = try reader.integer(UInt32.self)
         let tenant = try reader.tenant(size: Int(tenantSize))
         let start = try reader.integer(Int64.self)
@@ -78,7 +78,9 @@ struct SelectMessage: WireMessage, Equatable {
         )
     }
 
-    private static func matcher(from reader: inout WireReader) throws(WireError) -> LabelMatcher {
+    private static func matcher(
+        from reader: inout RPCReader
+    ) throws(RPCMessageError) -> LabelMatcher {
         let code = try reader.integer(UInt8.self)
         guard let operation = operation(of: code) else {
             throw .invalidField("operation", found: UInt64(code))

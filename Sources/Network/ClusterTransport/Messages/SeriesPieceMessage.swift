@@ -19,13 +19,13 @@ struct SeriesPieceMessage: WireMessage, Equatable {
 
     var bodySize: Int { 1 + 8 + series.encodedSize }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(UInt8(isLast ? 1 : 0))
         writer.integer(total)
         series.write(into: &writer)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let last = try reader.integer(UInt8.self)
         guard last <= 1 else { throw .invalidField("last", found: UInt64(last)) }
         isLast = last == 1
@@ -37,7 +37,7 @@ struct SeriesPieceMessage: WireMessage, Equatable {
 extension PackedSeries {
     var encodedSize: Int { 4 + 4 + count * 20 + bytes.count }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(UInt32(count))
         writer.integer(UInt32(bytes.count))
         writer.fingerprints(fingerprints)
@@ -45,7 +45,7 @@ extension PackedSeries {
         writer.column(bytes)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let count = try reader.count(itemsOfAtLeast: 20 + PackedSeries.leastItemSize)
         let size = Int(try reader.integer(UInt32.self))
         let fingerprints = try reader.fingerprints(count)
@@ -67,7 +67,7 @@ struct SeriesPieceCount {
     /// Checks the next piece.
     ///
     /// - Throws: If a piece is missing before it, or if the last piece has come already.
-    mutating func take(_ piece: SeriesPieceMessage) throws(WireError) {
+    mutating func take(_ piece: SeriesPieceMessage) throws(RPCMessageError) {
         guard !isComplete else { throw .invalidField("last", found: 1) }
         let (sum, overflow) = total.addingReportingOverflow(UInt64(piece.series.count))
         guard !overflow, sum == piece.total else {

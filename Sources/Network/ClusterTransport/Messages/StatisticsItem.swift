@@ -8,14 +8,14 @@ extension TenantStatistics: ListItem {
 
     var encodedSize: Int { Self.leastSize + tenant.name.utf8.count }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.text(tenant.name)
         writer.integer(UInt64(max(0, seriesCount)))
         writer.integer(UInt64(max(0, activeSeriesCount)))
         writer.integer(sampleRate.bitPattern)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         let size = try reader.integer(UInt32.self)
         let tenant = try reader.tenant(size: Int(size))
         let series = try reader.integer(UInt64.self)

@@ -17,7 +17,7 @@ struct TraceMessage: WireMessage {
         headers.fields.reduce(4) { $0 + 8 + $1.name.rawValue.utf8.count + $1.value.utf8.count }
     }
 
-    func write(into writer: inout WireWriter) {
+    func write(into writer: inout RPCWriter) {
         writer.integer(UInt32(headers.fields.count))
         for (name, value) in headers.fields {
             writer.text(name.rawValue)
@@ -25,7 +25,7 @@ struct TraceMessage: WireMessage {
         }
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout RPCReader) throws(RPCMessageError) {
         for _ in 0..<(try reader.count(itemsOfAtLeast: 8)) {
             let (name, value) = (try reader.text("name"), try reader.text("value"))
             headers.add(name, value)

@@ -7,10 +7,10 @@ protocol WireMessage: Sendable {
     /// Size of the message without its header, in bytes.
     var bodySize: Int { get }
 
-    func write(into writer: inout WireWriter)
+    func write(into writer: inout RPCWriter)
 
     /// Reads the body; the caller checks the header and the end.
-    init(from reader: inout WireReader) throws(WireError)
+    init(from reader: inout RPCReader) throws(RPCMessageError)
 }
 
 /// The start of every message: the version, the kind, and two bytes for features that a reader must know.
@@ -29,7 +29,7 @@ extension WireMessage {
 
     /// Writes the whole message into memory of ``encodedSize`` bytes.
     func encode(into bytes: UnsafeMutableRawBufferPointer) {
-        var writer = WireWriter(bytes)
+        var writer = RPCWriter(bytes)
         writer.integer(WireHeader.version)
         writer.integer(Self.kind)
         writer.integer(UInt16(0))
@@ -44,8 +44,8 @@ extension WireMessage {
         }
     }
 
-    init(decoding bytes: UnsafeRawBufferPointer) throws(WireError) {
-        var reader = WireReader(bytes)
+    init(decoding bytes: UnsafeRawBufferPointer) throws(RPCMessageError) {
+        var reader = RPCReader(bytes)
         let version = try reader.integer(UInt8.self)
         guard WireHeader.readable.contains(Int(version)) else {
             throw .unsupportedVersion(found: version)
@@ -60,8 +60,8 @@ extension WireMessage {
         if !reader.isNewer { try reader.finish() }
     }
 
-    init(decoding bytes: [UInt8]) throws(WireError) {
-        self = try bytes.withUnsafeBufferPointer { bytes throws(WireError) in
+    init(decoding bytes: [UInt8]) throws(RPCMessageError) {
+        self = try bytes.withUnsafeBufferPointer { bytes throws(RPCMessageError) in
             try Self(decoding: UnsafeRawBufferPointer(bytes))
         }
     }

@@ -4,7 +4,7 @@ internal import NIOHPACK
 /// Answers the calls of one gRPC service.
 protocol CallService: Sendable {
     /// Sends all of an answer but its status.
-    func answer(_ call: Call, _ headers: HPACKHeaders) async throws
+    func answer(_ call: RPCCall, _ headers: HPACKHeaders) async throws
 
     /// The status for an error of the work.
     static func status(of error: any Error) -> CallError
@@ -12,7 +12,7 @@ protocol CallService: Sendable {
 
 extension CallService {
     /// Answers one call; errors go to the client.
-    func answer(_ call: Call) async {
+    func answer(_ call: RPCCall) async {
         do {
             let headers = try await call.headers()
             guard CallHeaders.areOfGRPC(headers) else { return call.refuse([":status": "415"]) }
@@ -26,7 +26,7 @@ extension CallService {
     }
 }
 
-extension Call {
+extension RPCCall {
     /// Waits for a request that is one message.
     func onlyMessage() async throws -> Payload {
         guard let payload = try await message() else {

@@ -18,7 +18,7 @@ struct IngesterService: CallService {
     /// Set when clients have to stop sending writes.
     let draining: StopSignal
 
-    func answer(_ call: Call, _ headers: HPACKHeaders) async throws {
+    func answer(_ call: RPCCall, _ headers: HPACKHeaders) async throws {
         let path = headers.first(name: ":path") ?? ""
         guard let method = IngesterMethod(path: path) else {
             throw CallError(.unimplemented, "this ingester has no method \(path)")
@@ -65,7 +65,7 @@ struct IngesterService: CallService {
         _ payload: Payload,
         _ headers: HPACKHeaders,
         _ start: HPACKHeaders,
-        _ call: Call
+        _ call: RPCCall
     ) async throws {
         var read = method == .read ? try payload.decode(ReplicaReadMessage.self).read : nil
         var message =
@@ -92,7 +92,7 @@ struct IngesterService: CallService {
     }
 
     /// Sends a list in pieces; each waits until the client has taken most of those before.
-    func send(_ items: [some ListItem], _ call: Call) async throws {
+    func send(_ items: [some ListItem], _ call: RPCCall) async throws {
         for piece in items.pieces(ofSize: settings.pieceSize) {
             try Task.checkCancellation()
             try await call.sendSoon(Payload(ListMessage(piece)))

@@ -28,7 +28,7 @@ struct PushReceiver: Sendable {
     /// Answers each batch, in any order, until the client ends the request.
     ///
     /// - Throws: If the connection breaks, or if a message is invalid.
-    func serve(_ call: Call) async throws {
+    func serve(_ call: RPCCall) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
                 await draining.wait()
@@ -40,7 +40,7 @@ struct PushReceiver: Sendable {
         }
     }
 
-    private func answer(_ call: Call) async throws {
+    private func answer(_ call: RPCCall) async throws {
         try await withThrowingTaskGroup(of: Int.self) { group in
             var (running, runningSize) = (0, 0)
             var nextTrace = TraceHeaders()
@@ -96,7 +96,7 @@ struct PushReceiver: Sendable {
         _ type: Message.Type,
         in payload: Payload
     ) throws -> Message {
-        do throws(WireError) {
+        do throws(RPCMessageError) {
             return try payload.decode(type)
         } catch {
             let code: CallError.Code = error.isOfOtherVersion ? .unimplemented : .invalidArgument

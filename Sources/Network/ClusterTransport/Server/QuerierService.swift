@@ -16,7 +16,7 @@ struct QuerierService: CallService {
     let key: String
     let pieceSize: Int
 
-    func answer(_ call: Call, _ headers: HPACKHeaders) async throws {
+    func answer(_ call: RPCCall, _ headers: HPACKHeaders) async throws {
         guard headers.first(name: ":path") == Self.path else {
             throw CallError(.unimplemented, "this is a querier, which has only \(Self.path)")
         }

@@ -4,7 +4,7 @@ import Testing
 @testable import ClusterTransport
 
 @Suite struct InboxTests {
-    private static func message(_ size: Int) -> Call.Part {
+    private static func message(_ size: Int) -> RPCCall.Part {
         .message(Payload([UInt8](repeating: 0, count: size)))
     }
 

@@ -36,7 +36,7 @@ import Testing
         var counted = CountedSeries.some
         counted.columns.labelNumbers[0] = 9
         let bytes = ListMessage([counted]).encoded()
-        #expect(throws: WireError.inconsistentColumns) {
+        #expect(throws: RPCMessageError.inconsistentColumns) {
             try ListMessage<CountedSeries>(decoding: bytes)
         }
     }

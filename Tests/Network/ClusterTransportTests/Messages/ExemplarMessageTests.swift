@@ -67,7 +67,9 @@ import Testing
     @Test func `a damaged message is refused or consistent`() throws {
         let bytes = PushMessage(sequence: 5, batch: try Self.batch()).encoded()
         for size in bytes.indices {
-            #expect(throws: WireError.self) { try PushMessage(decoding: Array(bytes[..<size])) }
+            #expect(throws: RPCMessageError.self) {
+                try PushMessage(decoding: Array(bytes[..<size]))
+            }
         }
         for index in bytes.indices {
             for flip in [0x01, 0x10, 0x40, 0x80, 0xff] as [UInt8] {

@@ -42,7 +42,7 @@ import Testing
     @Test func `a damaged message is refused or consistent`() throws {
         let bytes = PushMessage(sequence: 5, batch: try Self.batch(starts: true)).encoded()
         for size in bytes.indices {
-            #expect(throws: WireError.self) {
+            #expect(throws: RPCMessageError.self) {
                 try PushMessage(decoding: Array(bytes[..<size]))
             }
         }
@@ -60,7 +60,7 @@ import Testing
     @Test func `starts of histograms without histograms are refused`() throws {
         var bytes = PushMessage(sequence: 5, batch: WriteBatch(tenant: .anonymous)).encoded()
         bytes[12] |= 16
-        #expect(throws: WireError.invalidField("flags", found: 16)) {
+        #expect(throws: RPCMessageError.invalidField("flags", found: 16)) {
             try PushMessage(decoding: bytes)
         }
     }

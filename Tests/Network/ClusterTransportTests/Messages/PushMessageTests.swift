@@ -77,14 +77,14 @@ import Testing
         var batch = WriteBatch.steady(tenant: .anonymous, rows: 3)
         batch.sampleEnds = [2, 1, 3]
         let bytes = PushMessage(sequence: 0, batch: batch).encoded()
-        #expect(throws: WireError.inconsistentColumns) { try PushMessage(decoding: bytes) }
+        #expect(throws: RPCMessageError.inconsistentColumns) { try PushMessage(decoding: bytes) }
     }
 
     @Test func `a tenant that cannot be one is refused`() throws {
         let message = PushMessage(sequence: 0, batch: WriteBatch(tenant: try TenantID("a")))
         var bytes = message.encoded()
         bytes[bytes.count - 1] = UInt8(ascii: "/")
-        #expect(throws: WireError.invalidTenant(.forbiddenCharacter(UInt8(ascii: "/")))) {
+        #expect(throws: RPCMessageError.invalidTenant(.forbiddenCharacter(UInt8(ascii: "/")))) {
             try PushMessage(decoding: bytes)
         }
     }
@@ -92,7 +92,9 @@ import Testing
     @Test func `another version is refused`() throws {
         var bytes = PushMessage(sequence: 0, batch: WriteBatch(tenant: .anonymous)).encoded()
         bytes[0] = 3
-        #expect(throws: WireError.unsupportedVersion(found: 3)) { try PushMessage(decoding: bytes) }
+        #expect(throws: RPCMessageError.unsupportedVersion(found: 3)) {
+            try PushMessage(decoding: bytes)
+        }
     }
 
     @Test func `counts larger than the message are refused before memory is taken for them`() {
@@ -100,9 +102,9 @@ import Testing
         for offset in 16..<28 {
             var changed = bytes
             changed[offset] = 0xff
-            #expect(throws: WireError.self) { try PushMessage(decoding: changed) }
+            #expect(throws: RPCMessageError.self) { try PushMessage(decoding: changed) }
         }
         for offset in 16..<28 { bytes[offset] = 0xff }
-        #expect(throws: WireError.self) { try PushMessage(decoding: bytes) }
+        #expect(throws: RPCMessageError.self) { try PushMessage(decoding: bytes) }
     }
 }

@@ -84,21 +84,23 @@ import Testing
     @Test func `labels that are not canonical are refused`() {
         let labels = Labels(unchecked: [0x0a, 6, 0x0a, 1, 0x61, 0x12, 1])
         let bytes = ListMessage([labels]).encoded()
-        #expect(throws: WireError.invalidLabels(.malformed(offset: 0))) {
+        #expect(throws: RPCMessageError.invalidLabels(.malformed(offset: 0))) {
             try ListMessage<Labels>(decoding: bytes)
         }
     }
 
     @Test func `a message of another kind is refused`() {
         let bytes = ListMessage(["a"]).encoded()
-        #expect(throws: WireError.unexpectedKind(expected: 6, found: 7)) {
+        #expect(throws: RPCMessageError.unexpectedKind(expected: 6, found: 7)) {
             try ListMessage<Labels>(decoding: bytes)
         }
     }
 
     @Test func `bytes after the end are refused`() {
         let bytes = ListMessage(["a"]).encoded() + [0]
-        #expect(throws: WireError.trailingBytes(1)) { try ListMessage<String>(decoding: bytes) }
+        #expect(throws: RPCMessageError.trailingBytes(1)) {
+            try ListMessage<String>(decoding: bytes)
+        }
     }
 
     @Test(arguments: [1, 60, 200, 1000, 1_000_000])

@@ -37,11 +37,11 @@ import Testing
         for version in [0, WireHeader.version + 2, 255] {
             var bytes = message.bytes
             bytes[0] = version
-            #expect(throws: WireError.unsupportedVersion(found: version)) {
+            #expect(throws: RPCMessageError.unsupportedVersion(found: version)) {
                 try message.isRead(bytes)
             }
         }
-        let error = WireError.unsupportedVersion(found: 3)
+        let error = RPCMessageError.unsupportedVersion(found: 3)
         #expect(error.description.contains("version 3, this process writes 1 and reads 1 to 2"))
     }
 
@@ -53,7 +53,7 @@ import Testing
             var bytes = message.bytes
             bytes[0] = version
             bytes[2] = 4
-            #expect(throws: WireError.unknownNeeds(4)) { try message.isRead(bytes) }
+            #expect(throws: RPCMessageError.unknownNeeds(4)) { try message.isRead(bytes) }
         }
     }
 
@@ -65,13 +65,15 @@ import Testing
         for size in 0..<message.bytes.count {
             var bytes = [UInt8](message.bytes.prefix(size))
             if size > 0 { bytes[0] = WireHeader.version + 1 }
-            #expect(throws: WireError.self, "\(size) bytes") { try message.isRead(bytes) }
+            #expect(throws: RPCMessageError.self, "\(size) bytes") { try message.isRead(bytes) }
         }
     }
 
     @Test func `bytes behind a message of this version are refused`() {
         for message in RecordedMessage.all {
-            #expect(throws: WireError.trailingBytes(1)) { try message.isRead(message.bytes + [0]) }
+            #expect(throws: RPCMessageError.trailingBytes(1)) {
+                try message.isRead(message.bytes + [0])
+            }
         }
     }
 
@@ -87,7 +89,9 @@ import Testing
         #expect(text.contains("status 9"))
         var old = recorded
         old[0] = 1
-        #expect(throws: WireError.invalidField("status", found: 9)) { try PushReply(decoding: old) }
+        #expect(throws: RPCMessageError.invalidField("status", found: 9)) {
+            try PushReply(decoding: old)
+        }
     }
 
     @Test func `a failure of a code of the next version is one in words`() throws {
@@ -100,7 +104,7 @@ import Testing
         #expect(try RemoteFailure(decoding: recorded) == .other("no more today"))
         var old = recorded
         old[0] = 1
-        #expect(throws: WireError.invalidField("error", found: 200)) {
+        #expect(throws: RPCMessageError.invalidField("error", found: 200)) {
             try RemoteFailure(decoding: old)
         }
     }

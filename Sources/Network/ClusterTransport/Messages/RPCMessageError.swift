@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 
 /// Why bytes are not a valid message.
-enum WireError: Error, Equatable, CustomStringConvertible {
+enum RPCMessageError: Error, Equatable, CustomStringConvertible {
     /// `needed` bytes must follow at `offset`, but there are fewer.
     case truncated(offset: Int, needed: Int, left: Int)
     /// The message has a version that this process cannot read.

@@ -7,7 +7,7 @@ internal import Synchronization
 ///
 /// Functions that wait are not ended by cancellation, only by the end of the stream. So the owner of the task calls
 /// ``abandon()`` when it is cancelled.
-final class Call: Sendable {
+final class RPCCall: Sendable {
     /// Something that the other end has sent.
     enum Part: Sendable {
         case headers(HPACKHeaders)

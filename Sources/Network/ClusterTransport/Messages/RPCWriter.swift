@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 /// Writes the fields of a message in order, into memory that has exactly the size of the message.
-struct WireWriter {
+struct RPCWriter {
     private let bytes: UnsafeMutableRawBufferPointer
     private(set) var offset = 0
 

@@ -3,7 +3,7 @@ internal import MetricsModel
 /// Reads the fields of a message in order, and checks before each how many bytes are left.
 ///
 /// Unlike `ByteReader` it has no varints: fields have a fixed size, and whole columns are copied at once.
-struct WireReader {
+struct RPCReader {
     private let bytes: UnsafeRawBufferPointer
     /// Offset of the next field.
     private(set) var offset = 0
@@ -18,7 +18,7 @@ struct WireReader {
 
     mutating func integer<Integer: FixedWidthInteger & BitwiseCopyable>(
         _ type: Integer.Type = Integer.self
-    ) throws(WireError) -> Integer {
+    ) throws(RPCMessageError) -> Integer {
         let field = try take(MemoryLayout<Integer>.size)
         return Integer(littleEndian: field.loadUnaligned(as: Integer.self))
     }
@@ -26,26 +26,28 @@ struct WireReader {
     /// Reads a count of items that take at least `minimumSize` bytes each.
     ///
     /// A count that cannot fit into the rest of the message is an error, before any memory is allocated for it.
-    mutating func count(itemsOfAtLeast minimumSize: Int) throws(WireError) -> Int {
+    mutating func count(itemsOfAtLeast minimumSize: Int) throws(RPCMessageError) -> Int {
         let count = Int(try integer(UInt32.self))
         try check(count, itemsOfAtLeast: minimumSize)
         return count
     }
 
-    func check(_ count: Int, itemsOfAtLeast minimumSize: Int) throws(WireError) {
+    func check(_ count: Int, itemsOfAtLeast minimumSize: Int) throws(RPCMessageError) {
         // Cannot overflow, because both factors are below 2³².
         guard count * minimumSize <= left else {
             throw .truncated(offset: offset, needed: count * minimumSize, left: left)
         }
     }
 
-    mutating func bytes(_ count: Int) throws(WireError) -> [UInt8] { [UInt8](try take(count)) }
+    mutating func bytes(_ count: Int) throws(RPCMessageError) -> [UInt8] {
+        [UInt8](try take(count))
+    }
 
     /// An array of fixed-size values, as they are in memory.
     mutating func column<Value: BitwiseCopyable>(
         _ count: Int,
         of type: Value.Type = Value.self
-    ) throws(WireError) -> [Value] {
+    ) throws(RPCMessageError) -> [Value] {
         try check(count, itemsOfAtLeast: MemoryLayout<Value>.stride)
         let source = try take(count * MemoryLayout<Value>.stride)
         return [Value](unsafeUninitializedCapacity: count) { target, initialized in
@@ -54,14 +56,14 @@ struct WireReader {
         }
     }
 
-    /// Reads what ``WireWriter/column(_:from:as:)`` has written.
+    /// Reads what ``RPCWriter/column(_:from:as:)`` has written.
     ///
     /// An overflow wraps around, so that an invalid message gives a wrong time and no crash.
     mutating func column<Narrow: FixedWidthInteger & BitwiseCopyable>(
         _ count: Int,
         from base: Int64,
         as type: Narrow.Type
-    ) throws(WireError) -> [Int64] {
+    ) throws(RPCMessageError) -> [Int64] {
         let size = MemoryLayout<Narrow>.size
         try check(count, itemsOfAtLeast: size)
         let source = try take(count * size)
@@ -74,19 +76,19 @@ struct WireReader {
         }
     }
 
-    mutating func fingerprints(_ count: Int) throws(WireError) -> [Fingerprint] {
+    mutating func fingerprints(_ count: Int) throws(RPCMessageError) -> [Fingerprint] {
         try column(count)
     }
 
     /// Reads the name of a tenant and checks it.
-    mutating func tenant(size: Int) throws(WireError) -> TenantID {
+    mutating func tenant(size: Int) throws(RPCMessageError) -> TenantID {
         guard let name = String(validating: try take(size), as: UTF8.self) else {
             throw .invalidText("tenant")
         }
         do throws(TenantError) { return try TenantID(name) } catch { throw .invalidTenant(error) }
     }
 
-    mutating func text(_ field: String) throws(WireError) -> String {
+    mutating func text(_ field: String) throws(RPCMessageError) -> String {
         let size = Int(try integer(UInt32.self))
         guard let text = String(validating: try take(size), as: UTF8.self) else {
             throw .invalidText(field)
@@ -95,11 +97,11 @@ struct WireReader {
     }
 
     /// Refuses bytes after the last field.
-    func finish() throws(WireError) {
+    func finish() throws(RPCMessageError) {
         guard left == 0 else { throw .trailingBytes(left) }
     }
 
-    private mutating func take(_ count: Int) throws(WireError) -> UnsafeRawBufferPointer {
+    private mutating func take(_ count: Int) throws(RPCMessageError) -> UnsafeRawBufferPointer {
         guard count <= left else { throw .truncated(offset: offset, needed: count, left: left) }
         defer { offset += count }
         return UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + count])
