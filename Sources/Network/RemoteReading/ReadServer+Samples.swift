@@ -28,13 +28,13 @@ extension ReadServer {
                 while let part = try await reply.part() {
                     frames.append(part)
                     while let frame = try frames.next() {
-                        try ReadAnswer.read(frame: frame) { try series.add($0, $1, take) }
+                        try RemoteReadMessages.read(frame: frame) { try series.add($0, $1, take) }
                     }
                 }
                 try frames.finish()
             } else {
                 let body = try await reply.body(limit: Self.maximumAnswerSize)
-                try ReadAnswer.read(samples: body, limit: Self.maximumAnswerSize) {
+                try RemoteReadMessages.read(samples: body, limit: Self.maximumAnswerSize) {
                     try series.add($0, take)
                 }
             }

@@ -148,7 +148,7 @@ package struct ReadServer {
     private static func isRemoteRead(_ reply: ServerReply) async throws -> Bool {
         guard let body = try? await reply.body(limit: 1 << 20) else { return false }
         return reply.isStream
-            || (try? ReadAnswer.read(samples: body, limit: 1 << 20) { _ in }) != nil
+            || (try? RemoteReadMessages.read(samples: body, limit: 1 << 20) { _ in }) != nil
     }
 
     /// Percent escapes for all but letters, digits and `-._`.

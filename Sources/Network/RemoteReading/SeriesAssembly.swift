@@ -23,7 +23,11 @@ struct SeriesAssembly {
     }
 
     /// Adds chunks; if they begin a new series, the previous series is passed to `take`.
-    mutating func add(_ labels: Labels, _ chunks: [ReadAnswer.ReceivedChunk], _ take: Take) throws {
+    mutating func add(
+        _ labels: Labels,
+        _ chunks: [RemoteReadMessages.ReceivedChunk],
+        _ take: Take
+    ) throws {
         try begin(labels, take)
         for chunk in chunks {
             try add { [range] samples in
@@ -42,7 +46,7 @@ struct SeriesAssembly {
     }
 
     /// Adds samples in the same way.
-    mutating func add(_ series: ReadAnswer.ReceivedSeries, _ take: Take) throws {
+    mutating func add(_ series: RemoteReadMessages.ReceivedSeries, _ take: Take) throws {
         try begin(series.labels, take)
         try add { [range] samples in
             for index in Self.order(of: series.timestamps, in: range) {

@@ -98,7 +98,7 @@ package final class BlockFolder: ExportOutput {
         // Names sort as the days do.
         let id = ULID(time: now + Int64(blocks.count), using: &random)
         let folder = "\(path)/\(id)\(Self.unfinished)"
-        let folders = [folder, "\(folder)/\(BlockLayout.chunksFolder)"]
+        let folders = [folder, "\(folder)/\(PrometheusBlockLayout.chunksFolder)"]
         blocks.append(id)
         for folder in folders where mkdir(folder, 0o777) != 0 {
             throw ExportError.system("create", folder)

@@ -97,7 +97,7 @@ import Testing
     }
 
     @Test func `damaged records give valid labels and histograms, or are refused`() {
-        var record = LogRecord()
+        var record = PrometheusLogRecord()
         var type: UInt8 = 0
         let (total, accepted) = FuzzRun.run(
             "prometheus-record",
@@ -124,7 +124,7 @@ import Testing
             corpus: corpus
         ) { bytes in
             var reader = LogSegmentReader(MemoryFile(bytes: bytes), isNewest: true)
-            var record = LogRecord()
+            var record = PrometheusLogRecord()
             var hasRecords = false
             for _ in 0...bytes.count {
                 let result = try? reader.next(into: &record)

@@ -14,14 +14,14 @@ import Testing
 
     private static var frame: [UInt8] {
         let chunks = PrometheusChunk.chunks(of: samples).map {
-            ReadAnswer.Chunk(
+            RemoteReadMessages.Chunk(
                 minTime: $0.minTime,
                 maxTime: $0.maxTime,
                 encoding: $0.encoding.rawValue,
                 bytes: $0.bytes
             )
         }
-        return ReadAnswer.frame(labels, chunks, query: 0)
+        return RemoteReadMessages.frame(labels, chunks, query: 0)
     }
 
     @Test func `a damaged stream gives only whole messages`() throws {
@@ -44,16 +44,17 @@ import Testing
         }
         #expect(accepted < total)
         let (_, read) = FuzzRun.run("read-chunks", seed: 62, cases: 4000, corpus: [message]) {
-            (try? ReadAnswer.read(frame: $0) { labels, _ in Self.check(labels) }) != nil
+            (try? RemoteReadMessages.read(frame: $0) { labels, _ in Self.check(labels) }) != nil
         }
         #expect(read > 0)
     }
 
     @Test func `damaged samples are read with valid labels, or refused`() {
-        let series = ReadAnswer.series(Self.labels, Self.samples)
-        let corpus = [ReadAnswer.beginning(ofResultWith: series.count) + series]
+        let series = RemoteReadMessages.series(Self.labels, Self.samples)
+        let corpus = [RemoteReadMessages.beginning(ofResultWith: series.count) + series]
         let (total, accepted) = FuzzRun.run("read-samples", seed: 63, cases: 4000, corpus: corpus) {
-            (try? ReadAnswer.read(samples: SnappyBlock.compress($0), limit: 1 << 20) { series in
+            (try? RemoteReadMessages.read(samples: SnappyBlock.compress($0), limit: 1 << 20) {
+                series in
                 Self.check(series.labels)
                 #expect(series.timestamps.count == series.values.count)
             }) != nil

@@ -182,14 +182,14 @@ import Testing
                     values: samples.map(\.1)
                 )
                 let chunks = PrometheusChunk.chunks(of: columns).map {
-                    ReadAnswer.Chunk(
+                    RemoteReadMessages.Chunk(
                         minTime: $0.minTime,
                         maxTime: $0.maxTime,
                         encoding: 1,
                         bytes: $0.bytes
                     )
                 }
-                return ReadAnswer.frame(labels, chunks, query: query)
+                return RemoteReadMessages.frame(labels, chunks, query: query)
             }
             #expect(body == expected)
             // The frame has its length and its checksum in front.

@@ -137,20 +137,20 @@ final class FakeServer: ReadTransport {
             return Answer(status: 422, body: limit)
         }
         guard streams, request.form == .streamedChunks else {
-            let result = found.reversed().flatMap { ReadAnswer.series($0.key, $0.value) }
-            let message = ReadAnswer.beginning(ofResultWith: result.count) + result
+            let result = found.reversed().flatMap { RemoteReadMessages.series($0.key, $0.value) }
+            let message = RemoteReadMessages.beginning(ofResultWith: result.count) + result
             return Answer(type: "application/x-protobuf", body: SnappyBlock.compress(message))
         }
         let frames = found.prefix(maximumSeries).flatMap { labels, samples in
             // One frame for each chunk, which two replicas have.
             PrometheusChunk.chunks(of: samples, keepingStarts: true).flatMap {
-                let chunk = ReadAnswer.Chunk(
+                let chunk = RemoteReadMessages.Chunk(
                     minTime: $0.minTime,
                     maxTime: $0.maxTime,
                     encoding: $0.encoding.rawValue,
                     bytes: $0.bytes
                 )
-                return ReadAnswer.frame(labels, [chunk, chunk], query: 0)
+                return RemoteReadMessages.frame(labels, [chunk, chunk], query: 0)
             }
         }
         return Answer(

@@ -35,7 +35,7 @@ struct ChunkFiles {
         if let current, current.number == number { return try current.window.get() }
         let opened = Result { () throws(PrometheusFormatError) in
             let window = SourceWindow(try openFile(number))
-            _ = try window.version(afterMagic: BlockLayout.chunksMagic, known: 1...1)
+            _ = try window.version(afterMagic: PrometheusBlockLayout.chunksMagic, known: 1...1)
             return window
         }
         current = (number, opened)

@@ -19,10 +19,13 @@ package final class IndexReader {
         self.source = source
         references = SourceWindow(source)
         entries = SourceWindow(source, readAhead: 64 << 10)
-        version = try entries.version(afterMagic: BlockLayout.indexMagic, known: 1...3)
+        version = try entries.version(afterMagic: PrometheusBlockLayout.indexMagic, known: 1...3)
 
-        let toc = max(0, source.size - BlockLayout.tocSize)
-        try entries.verify(toc..<toc + BlockLayout.tocSize - 4, of: "the table of contents")
+        let toc = max(0, source.size - PrometheusBlockLayout.tocSize)
+        try entries.verify(
+            toc..<toc + PrometheusBlockLayout.tocSize - 4,
+            of: "the table of contents"
+        )
         // The table of contents has six offsets: the symbols come first, and the postings table last.
         symbolsOffset = try Self.offset(at: toc, in: entries)
         let table = try Self.offset(at: toc + 5 * 8, in: entries)
@@ -44,7 +47,8 @@ package final class IndexReader {
     package func read(_ number: Int, into series: inout IndexedSeries) throws(PrometheusFormatError)
     {
         series.reference = try references.uint32(at: referencesOffset + 4 * number)
-        series.offset = Int(series.reference) * (version == 1 ? 1 : BlockLayout.seriesAlignment)
+        series.offset =
+            Int(series.reference) * (version == 1 ? 1 : PrometheusBlockLayout.seriesAlignment)
         let entry = try entries.part(at: series.offset)
         try entries.verify(entry, of: "a series")
         try entries.fields(at: entry.lowerBound, count: entry.count) {

@@ -16,7 +16,7 @@ struct Tombstones {
             throw source.failure("the file has more than \(Self.maximumSize) bytes", at: 0)
         }
         let window = SourceWindow(source)
-        _ = try window.version(afterMagic: BlockLayout.tombstonesMagic, known: 1...1)
+        _ = try window.version(afterMagic: PrometheusBlockLayout.tombstonesMagic, known: 1...1)
         let entries = Self.headerSize..<max(Self.headerSize, source.size - 4)
         try window.verify(entries, of: "the deletions")
         try window.fields(at: entries.lowerBound, count: entries.count) {

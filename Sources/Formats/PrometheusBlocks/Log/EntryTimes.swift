@@ -41,7 +41,12 @@ struct EntryTimes {
         return true
     }
 
-    func entry<Value>(_ value: Value) -> LogRecord.Entry<Value> {
-        LogRecord.Entry(reference: reference, timestamp: timestamp, start: start, value: value)
+    func entry<Value>(_ value: Value) -> PrometheusLogRecord.Entry<Value> {
+        PrometheusLogRecord.Entry(
+            reference: reference,
+            timestamp: timestamp,
+            start: start,
+            value: value
+        )
     }
 }

@@ -37,7 +37,9 @@ package struct LogSegmentReader: ~Copyable {
     /// Reads the next record, and returns false at the end.
     ///
     /// - Throws: If something is damaged; the next call continues after the damage.
-    package mutating func next(into record: inout LogRecord) throws(PrometheusFormatError) -> Bool {
+    package mutating func next(
+        into record: inout PrometheusLogRecord
+    ) throws(PrometheusFormatError) -> Bool {
         guard let (start, type) = try assemble() else { return false }
         do {
             try decompressor.withContent(of: stored, type: type) {

@@ -11,7 +11,7 @@ struct IndexWriter {
         let reference: UInt64
     }
 
-    private var file = BlockFileWriter(BlockLayout.indexFile)
+    private var file = BlockFileWriter(PrometheusBlockLayout.indexFile)
     /// All names and values, sorted; the first is empty.
     private let symbols: [[UInt8]]
     private let numbers: [[UInt8]: Int]
@@ -33,7 +33,7 @@ struct IndexWriter {
         }
         symbols = texts.sorted { $0.lexicographicallyPrecedes($1) }
         numbers = Dictionary(zip(symbols, 0...)) { first, _ in first }
-        file.pending.appendBigEndian(BlockLayout.indexMagic)
+        file.pending.appendBigEndian(PrometheusBlockLayout.indexMagic)
         file.pending.append(2)
         symbolsStart = file.position
         var content: [UInt8] = []
@@ -49,8 +49,9 @@ struct IndexWriter {
         _ chunks: [ChunkEntry],
         to output: PrometheusBlockWriter.Output
     ) throws {
-        file.align(to: BlockLayout.seriesAlignment)
-        guard let reference = UInt32(exactly: file.position / BlockLayout.seriesAlignment) else {
+        file.align(to: PrometheusBlockLayout.seriesAlignment)
+        guard let reference = UInt32(exactly: file.position / PrometheusBlockLayout.seriesAlignment)
+        else {
             throw BlockTooLarge()
         }
         postings[0, default: []].append(reference)

@@ -79,8 +79,8 @@ package struct PrometheusBlockWriter {
     private mutating func finish(seriesCount: Int) throws {
         try chunkFile.flush(to: output)
         try index.finish(to: output)
-        var tombstones = BlockFileWriter(BlockLayout.tombstonesFile)
-        tombstones.pending.appendBigEndian(BlockLayout.tombstonesMagic)
+        var tombstones = BlockFileWriter(PrometheusBlockLayout.tombstonesFile)
+        tombstones.pending.appendBigEndian(PrometheusBlockLayout.tombstonesMagic)
         tombstones.pending.append(1)
         tombstones.append(checked: [])
         try tombstones.flush(to: output)
@@ -101,12 +101,12 @@ package struct PrometheusBlockWriter {
             }
 
             """
-        try output(BlockLayout.metaFile, Array(meta.utf8))
+        try output(PrometheusBlockLayout.metaFile, Array(meta.utf8))
     }
 
     private static func chunkFile(_ number: Int) -> BlockFileWriter {
-        var file = BlockFileWriter(BlockLayout.chunkFile(number: number))
-        file.pending.appendBigEndian(BlockLayout.chunksMagic)
+        var file = BlockFileWriter(PrometheusBlockLayout.chunkFile(number: number))
+        file.pending.appendBigEndian(PrometheusBlockLayout.chunksMagic)
         file.pending += [1, 0, 0, 0]
         return file
     }

@@ -58,19 +58,22 @@ final class RemoteReadAnswer: Sendable {
         try state.withLock { state in
             switch form {
             case .samples:
-                state.pending += ReadAnswer.series(labels, samples)
+                state.pending += RemoteReadMessages.series(labels, samples)
                 if state.pending.count >= Self.partSize { try compress(&state) }
             case .streamedChunks:
                 let all = PrometheusChunk.chunks(of: samples, keepingStarts: keepsStarts)
                 for chunks in Self.frames(all) {
-                    try append(ReadAnswer.frame(labels, chunks, query: state.queryCount), &state)
+                    try append(
+                        RemoteReadMessages.frame(labels, chunks, query: state.queryCount),
+                        &state
+                    )
                 }
             }
         }
     }
 
-    private static func frames(_ chunks: [PrometheusChunk]) -> [[ReadAnswer.Chunk]] {
-        var frames: [[ReadAnswer.Chunk]] = [[]]
+    private static func frames(_ chunks: [PrometheusChunk]) -> [[RemoteReadMessages.Chunk]] {
+        var frames: [[RemoteReadMessages.Chunk]] = [[]]
         var size = 0
         for chunk in chunks {
             if size + chunk.bytes.count > maximumFrameSize, size > 0 {
@@ -79,7 +82,7 @@ final class RemoteReadAnswer: Sendable {
             }
             size += chunk.bytes.count
             frames[frames.count - 1].append(
-                ReadAnswer.Chunk(
+                RemoteReadMessages.Chunk(
                     minTime: chunk.minTime,
                     maxTime: chunk.maxTime,
                     encoding: chunk.encoding.rawValue,
@@ -96,7 +99,7 @@ final class RemoteReadAnswer: Sendable {
             state.queryCount += 1
             guard form == .samples else { return }
             try compress(&state)
-            let beginning = ReadAnswer.beginning(ofResultWith: state.querySize)
+            let beginning = RemoteReadMessages.beginning(ofResultWith: state.querySize)
             state.size += beginning.count + state.querySize
             state.beginnings.append((state.queryStart, SnappyBlock.part(beginning)))
             state.queryStart = state.spool.count

@@ -38,7 +38,7 @@ struct Folder {
     var name: String { String(path.split(separator: "/").last ?? "") }
 
     /// The names of its blocks; those of unfinished and half removed ones have a suffix such as `.tmp`.
-    var blockNames: [String] { names.filter(BlockLayout.isBlockName) }
+    var blockNames: [String] { names.filter(PrometheusBlockLayout.isBlockName) }
 
     /// Whether the folder has a log, or files that only a server with a log creates.
     var hasLog: Bool {
@@ -47,12 +47,12 @@ struct Folder {
 
     /// Whether it has the files of a block itself.
     var isBlock: Bool {
-        names.contains(BlockLayout.metaFile)
-            || names.contains(BlockLayout.chunksFolder)
-                && names.contains(BlockLayout.indexFile)
+        names.contains(PrometheusBlockLayout.metaFile)
+            || names.contains(PrometheusBlockLayout.chunksFolder)
+                && names.contains(PrometheusBlockLayout.indexFile)
     }
 
-    var hasData: Bool { hasLog || names.contains(where: BlockLayout.isBlockName) }
+    var hasData: Bool { hasLog || names.contains(where: PrometheusBlockLayout.isBlockName) }
 
     subscript(name: String) -> String { path + "/" + name }
 

@@ -133,7 +133,7 @@ struct PrometheusLog {
             return true
         }
         var reader = LogSegmentReader(file, isNewest: segment.isNewest)
-        var record = LogRecord()
+        var record = PrometheusLogRecord()
         while true {
             try Task.checkCancellation()
             do {

@@ -49,7 +49,7 @@ struct PrometheusLogReplay {
     var newestTime: Int64 { series.reduce(endOfBlocks) { max($0, $1.newest ?? .min) } }
 
     /// - Parameter isLate: Whether the record is from the log of out-of-order samples.
-    mutating func apply(_ record: borrowing LogRecord, isLate: Bool) throws {
+    mutating func apply(_ record: borrowing PrometheusLogRecord, isLate: Bool) throws {
         for (reference, labels) in record.series { define(reference, labels) }
         for entry in record.floats {
             guard let index = accept(entry.reference, entry.timestamp, isLate) else { continue }

@@ -16,7 +16,7 @@ struct SourceBlock {
 
     /// Nil if there is no `meta.json`.
     init?(path: String) throws(PrometheusFormatError) {
-        guard let file = try OpenFile.ifPresent(path + "/" + BlockLayout.metaFile) else {
+        guard let file = try OpenFile.ifPresent(path + "/" + PrometheusBlockLayout.metaFile) else {
             return nil
         }
         self.path = path
@@ -24,10 +24,10 @@ struct SourceBlock {
     }
 
     /// Whether its server has removed it since it was listed.
-    var isGone: Bool { !Folder.exists(file(BlockLayout.metaFile)) }
+    var isGone: Bool { !Folder.exists(file(PrometheusBlockLayout.metaFile)) }
 
     /// The size of its deletions; nil without a file for them.
-    var tombstonesSize: Int? { Folder.size(of: file(BlockLayout.tombstonesFile)) }
+    var tombstonesSize: Int? { Folder.size(of: file(PrometheusBlockLayout.tombstonesFile)) }
 
     /// Changes with the samples: only deletions are added to a block.
     var version: String { "\(meta.id):\(tombstonesSize ?? 0)" }
@@ -36,7 +36,7 @@ struct SourceBlock {
     ///
     /// The index says this, because the times in `meta.json` do not always include all chunks.
     func chunkCounts(within range: TimeRange) throws -> [Int64: Int] {
-        let index = try IndexReader(OpenFile.required(file(BlockLayout.indexFile)))
+        let index = try IndexReader(OpenFile.required(file(PrometheusBlockLayout.indexFile)))
         var series = IndexedSeries()
         var counts: [Int64: Int] = [:]
         // Neighbouring chunks mostly have the same day, and are counted together.
@@ -120,11 +120,11 @@ struct SourceBlock {
 
     private func open() throws(PrometheusFormatError) -> PrometheusBlockReader {
         // The index comes last: if it is still there, missing deletions were not removed with the block.
-        let tombstones = try OpenFile.ifPresent(file(BlockLayout.tombstonesFile))
-        let index = try OpenFile.required(file(BlockLayout.indexFile))
+        let tombstones = try OpenFile.ifPresent(file(PrometheusBlockLayout.tombstonesFile))
+        let index = try OpenFile.required(file(PrometheusBlockLayout.indexFile))
         return try PrometheusBlockReader(index: index, tombstones: tombstones) {
             number throws(PrometheusFormatError) in
-            try OpenFile.required(file(BlockLayout.chunkFile(number: number)))
+            try OpenFile.required(file(PrometheusBlockLayout.chunkFile(number: number)))
         }
     }
 

@@ -18,7 +18,12 @@ import Testing
         var reader = try PrometheusBlockReader(
             index: MemoryFile(name: "index", bytes: block.index),
             tombstones: MemoryFile(name: "tombstones", bytes: block.tombstones)
-        ) { MemoryFile(name: BlockLayout.chunkFile(number: $0), bytes: block.chunkFiles[$0]) }
+        ) {
+            MemoryFile(
+                name: PrometheusBlockLayout.chunkFile(number: $0),
+                bytes: block.chunkFiles[$0]
+            )
+        }
         var (samples, damage, pieceCount) = ([String](), [PrometheusBlockReader.Damage](), 0)
         for number in 0..<reader.seriesCount {
             reader.read(number, within: range) { _ in

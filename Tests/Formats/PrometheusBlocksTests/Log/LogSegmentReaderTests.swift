@@ -15,7 +15,7 @@ import Testing
 
     private static func read(_ bytes: [UInt8], isNewest: Bool = false) -> Content {
         var reader = LogSegmentReader(MemoryFile(name: "wal", bytes: bytes), isNewest: isNewest)
-        var (record, content) = (LogRecord(), Content())
+        var (record, content) = (PrometheusLogRecord(), Content())
         while true {
             do {
                 guard try reader.next(into: &record) else { break }

@@ -115,7 +115,7 @@ import Testing
         )
         // The message with a series has the same form in both directions.
         var decoded = DecodedSeries()
-        try SnappyBlock.compress(ReadAnswer.series(labels, samples)).withUnsafeBytes {
+        try SnappyBlock.compress(RemoteReadMessages.series(labels, samples)).withUnsafeBytes {
             try RemoteWriteReader(.one).read($0, limits: WriteRequestLimits(), into: &decoded)
         }
         #expect(decoded.rows.count == 1)

@@ -1,7 +1,7 @@
 package import MetricsModel
 
 /// Reads the answers of other servers. Bytes that closures get are valid during the call.
-extension ReadAnswer {
+extension RemoteReadMessages {
     /// A chunk as it is in a message.
     package struct ReceivedChunk {
         /// The chunk encoding, as numbered by Prometheus.
@@ -149,7 +149,7 @@ private struct ReceivedLabels {
     mutating func add(_ message: UnsafeRawBufferPointer) throws {
         var name = UnsafeBufferPointer<UInt8>(start: nil, count: 0)
         var value = name
-        try ReadAnswer.parts(of: message) { field, bytes in
+        try RemoteReadMessages.parts(of: message) { field, bytes in
             if field == 1 { name = bytes.assumingMemoryBound(to: UInt8.self) }
             if field == 2 { value = bytes.assumingMemoryBound(to: UInt8.self) }
         }

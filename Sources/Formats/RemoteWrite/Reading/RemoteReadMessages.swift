@@ -1,7 +1,7 @@
 package import MetricsModel
 
 /// The messages that answer remote read, series by series.
-package enum ReadAnswer {
+package enum RemoteReadMessages {
     /// The field of a `prometheus.QueryResult` for one series.
     package static func series(_ labels: Labels, _ samples: SampleColumns) -> [UInt8] {
         var result = MessageWriter()

@@ -3,9 +3,9 @@ import PrometheusBlocks
 import TestSupport
 import Testing
 
-@Suite struct LogRecordTests {
-    private static func read(_ bytes: [UInt8]) throws -> LogRecord {
-        var record = LogRecord()
+@Suite struct PrometheusLogRecordTests {
+    private static func read(_ bytes: [UInt8]) throws -> PrometheusLogRecord {
+        var record = PrometheusLogRecord()
         try bytes.withUnsafeBytes { try record.read($0) }
         return record
     }

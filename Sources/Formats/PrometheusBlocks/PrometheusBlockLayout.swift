@@ -1,7 +1,7 @@
 /// The names and numbers that all blocks of Prometheus have in common.
 ///
 /// Numbers of fixed width are big-endian in all files.
-package enum BlockLayout {
+package enum PrometheusBlockLayout {
     package static let metaFile = "meta.json"
     package static let indexFile = "index"
     package static let tombstonesFile = "tombstones"

@@ -3,7 +3,7 @@ package import MetricsModel
 /// The content of one record of Prometheus' log; at most one of the lists has entries.
 ///
 /// Entries name their series by a reference that an earlier record has defined.
-package struct LogRecord {
+package struct PrometheusLogRecord {
     package struct Entry<Value> {
         package var reference: UInt64
         package var timestamp: Int64
