@@ -46,7 +46,7 @@ enum ServiceRunner {
         guard let duration = watch.sinceShutdown(), duration < shutdownBound else {
             logger.error(
                 "shutdown took too long",
-                metadata: ["bound": "\(DurationText.format(shutdownBound))"]
+                metadata: ["bound": "\(ConfigurationDuration.format(shutdownBound))"]
             )
             return .failure
         }

@@ -12,7 +12,7 @@ package struct PropertyText<Settings>: Sendable {
 
     package init<Value>(
         _ path: any WritableKeyPath<Settings, Value> & Sendable,
-        _ type: ValueType<Value>
+        _ type: SettingType<Value>
     ) {
         placeholder = type.placeholder
         expectation = type.expectation

@@ -40,6 +40,6 @@ enum TimeText {
 
     /// Milliseconds; nil if the text is not a duration as in queries.
     static func duration(_ text: String) -> Int64? {
-        DurationText.parse(text).map { Int64($0 / .milliseconds(1)) }
+        ConfigurationDuration.parse(text).map { Int64($0 / .milliseconds(1)) }
     }
 }

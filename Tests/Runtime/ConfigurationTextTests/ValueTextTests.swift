@@ -11,7 +11,7 @@ import Testing
         ("9223372036854ms", 9_223_372_036_854),
     ])
     func `durations are read`(text: String, milliseconds: Int64) {
-        #expect(DurationText.parse(text) == .milliseconds(milliseconds))
+        #expect(ConfigurationDuration.parse(text) == .milliseconds(milliseconds))
     }
 
     @Test(arguments: [
@@ -20,7 +20,7 @@ import Testing
         "106751991167d9223372036854775807ms",
     ])
     func `malformed durations are refused`(text: String) {
-        #expect(DurationText.parse(text) == nil)
+        #expect(ConfigurationDuration.parse(text) == nil)
     }
 
     @Test(arguments: [
@@ -28,7 +28,7 @@ import Testing
         (2_592_000_000, "30d"), (60_000, "1m"),
     ])
     func `durations are written in their shortest form`(milliseconds: Int64, text: String) {
-        #expect(DurationText.format(.milliseconds(milliseconds)) == text)
+        #expect(ConfigurationDuration.format(.milliseconds(milliseconds)) == text)
     }
 
     @Test func `written durations read back the same`() {
@@ -37,8 +37,8 @@ import Testing
             // All magnitudes are equally likely, so that every combination of units occurs.
             let value = Int64.random(in: 0...(1 << Int64(round % 43)), using: &generator)
             let duration = Duration.milliseconds(value)
-            let text = DurationText.format(duration)
-            #expect(DurationText.parse(text) == duration, "\(value) was written \(text)")
+            let text = ConfigurationDuration.format(duration)
+            #expect(ConfigurationDuration.parse(text) == duration, "\(value) was written \(text)")
         }
     }
 

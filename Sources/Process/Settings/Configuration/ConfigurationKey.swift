@@ -37,7 +37,7 @@ package struct ConfigurationKey: Sendable {
     init<Value>(
         _ name: String,
         _ path: any WritableKeyPath<ServiceSettings, Value> & Sendable,
-        _ type: ValueType<Value>,
+        _ type: SettingType<Value>,
         for executables: [Executable] = Executable.allCases,
         default describedDefault: String? = nil,
         holdsSecret: Bool = false,

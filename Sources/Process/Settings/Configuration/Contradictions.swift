@@ -125,13 +125,14 @@ enum Contradictions {
                     .heartbeatInterval * 3
             else { return nil }
             return "expected at least three times ring.heartbeatInterval, which is "
-                + DurationText.format(settings.roles.membership.heartbeatInterval)
+                + ConfigurationDuration.format(settings.roles.membership.heartbeatInterval)
         case "querier.roles":
             return settings.roles.querier.roles.isEmpty ? "expected at least one role" : nil
         case "compactor.grace":
             let timeout = Duration.milliseconds(settings.roles.querying.timeout)
             guard settings.roles.compactor.grace <= timeout else { return nil }
-            return "expected more than querier.timeout, which is " + DurationText.format(timeout)
+            return "expected more than querier.timeout, which is "
+                + ConfigurationDuration.format(timeout)
         case "distributor.maxDecodedSize":
             let size = settings.roles.distributor.maximumRequestSize
             guard settings.roles.distributor.requestLimits.maximumBodySize < size else {
@@ -149,7 +150,7 @@ enum Contradictions {
             return
                 "expected more than haTracker.updateTimeout, haTracker.updateJitter and 1.2 times "
                 + "haTracker.pollInterval together, which are "
-                + DurationText.format(.milliseconds(known))
+                + ConfigurationDuration.format(.milliseconds(known))
         case "limits.haReplicaLabel":
             guard settings.limits.haReplicaLabel == settings.limits.haClusterLabel else {
                 return nil

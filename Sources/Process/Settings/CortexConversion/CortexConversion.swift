@@ -99,8 +99,10 @@ package struct CortexConversion: Sendable {
         case .key(let key, let spelling):
             take(value, as: key, spelling, from: setting.path, line: line)
         case .longest(let key):
-            let known = texts[key].flatMap { DurationText.parse($0) }
-            if let known, let new = DurationText.parse(value.text ?? ""), new <= known { return }
+            let known = texts[key].flatMap { ConfigurationDuration.parse($0) }
+            if let known, let new = ConfigurationDuration.parse(value.text ?? ""), new <= known {
+                return
+            }
             take(value, as: key, from: setting.path, line: line)
         case .fallback, .alertmanagerDiscovery, .clientCertificates:
             relatedKeys.append(RelatedKey(setting: setting, value: value, line: line))

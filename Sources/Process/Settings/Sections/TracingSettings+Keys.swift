@@ -67,7 +67,7 @@ extension TracingSettings {
     ]
 }
 
-extension ValueType where Value == TraceEndpoint? {
+extension SettingType where Value == TraceEndpoint? {
     fileprivate static var traceEndpoint: Self {
         Self("URL", "a URL such as http://127.0.0.1:4318, or nothing") { text in
             text.isEmpty ? .some(nil) : TraceEndpoint(text).map { .some($0) }
@@ -77,7 +77,7 @@ extension ValueType where Value == TraceEndpoint? {
     }
 }
 
-extension ValueType where Value == [NamedText] {
+extension SettingType where Value == [NamedText] {
     fileprivate static func namedTexts(areHeaders: Bool) -> Self {
         Self("PAIRS", "NAME=VALUE, separated by commas, with percent-encoded values", .list) {
             text in
@@ -88,13 +88,13 @@ extension ValueType where Value == [NamedText] {
     }
 }
 
-extension ValueType where Value == String {
+extension SettingType where Value == String {
     fileprivate static var serviceName: Self {
         Self("NAME", "up to 255 bytes", read: { $0.utf8.count <= 255 ? $0 : nil }, format: { $0 })
     }
 }
 
-extension ValueType where Value == Double {
+extension SettingType where Value == Double {
     fileprivate static var ratio: Self {
         Self("RATIO", "a number from 0 to 1", .number) { text in
             Double(text).flatMap { (0...1).contains($0) ? $0 : nil }

@@ -10,7 +10,7 @@ package struct UISettings: Sendable, Equatable {
     package var directory = ""
     /// The address of a trace; empty if there is none.
     package var traceLink = ""
-    /// See ``ValueType/traceService``.
+    /// See ``SettingType/traceService``.
     package var traceService = "{app}.{namespace}"
     /// The template of a search for traces; empty for that of Jaeger.
     package var traceSearch = ""
@@ -80,7 +80,7 @@ package struct UISettings: Sendable, Equatable {
     ]
 }
 
-extension ValueType where Value == [TenantID: String] {
+extension SettingType where Value == [TenantID: String] {
     fileprivate static var jaegersOfTenants: Self {
         Self(
             "LIST",

@@ -1,7 +1,7 @@
 package import MetricsModel
 package import YAMLCoding
 
-extension ValueType where Value == Labels {
+extension SettingType where Value == Labels {
     /// Labels by name.
     package static var labels: Self {
         Self(

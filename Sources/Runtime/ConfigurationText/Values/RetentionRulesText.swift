@@ -3,9 +3,9 @@ internal import MetricsModel
 internal import PromQL
 internal import YAMLCoding
 
-extension ValueType where Value == [RetentionRule] {
+extension SettingType where Value == [RetentionRule] {
     /// A list in which the first selector that matches decides.
-    package static var retentionRules: ValueType<[RetentionRule]> {
+    package static var retentionRules: SettingType<[RetentionRule]> {
         Self(
             "LIST",
             "a YAML list of {selector: text, period: duration of at least 24h, or 0 for ever}",
@@ -14,7 +14,7 @@ extension ValueType where Value == [RetentionRule] {
             format: { rules in
                 let entries = rules.map { rule in
                     #"{"selector":\#(StructuredValue.quoted(rule.selector)),"#
-                        + #""period":"\#(DurationText.format(.milliseconds(rule.period)))"}"#
+                        + #""period":"\#(ConfigurationDuration.format(.milliseconds(rule.period)))"}"#
                 }
                 return "[" + entries.joined(separator: ",") + "]"
             }
@@ -115,7 +115,9 @@ private enum RetentionRulesText {
     }
 
     private static func period(_ node: YAMLNode, _ place: String) throws(ValueRefusal) -> Int64 {
-        guard let period = DurationText.parse(try StructuredValue.word(node, place))?.milliseconds
+        guard
+            let period = ConfigurationDuration.parse(try StructuredValue.word(node, place))?
+                .milliseconds
         else { throw StructuredValue.refusal(place, "is not a duration such as 14d, 8w or 3y") }
         guard period == 0 || periods.contains(period) else {
             throw StructuredValue.refusal(

@@ -24,9 +24,9 @@ package struct OverridesPolicy: Sendable, Equatable {
 
     /// Returns the rules with their periods capped at the hard limit for `retention`; nil if none exceeds it.
     private func shortened(rules text: String, of tenant: String) -> String? {
-        let type = ValueType<[RetentionRule]>.retentionRules
+        let type = SettingType<[RetentionRule]>.retentionRules
         guard let limit = hardOverrides[tenant]?["retention"] ?? hardLimits["retention"],
-            let greatest = DurationText.parse(limit)?.milliseconds,
+            let greatest = ConfigurationDuration.parse(limit)?.milliseconds,
             let rules = try? type.parse(text)
         else { return nil }
         let shortened = RetentionPolicy(rules: rules, period: 0).limited(to: greatest).rules
@@ -68,7 +68,7 @@ package struct OverridesPolicy: Sendable, Equatable {
     private static func magnitude(_ text: String, _ key: LimitKey) -> Int64? {
         let value =
             key.property.form == .duration
-            ? DurationText.parse(text)?.milliseconds : Int64(text)
+            ? ConfigurationDuration.parse(text)?.milliseconds : Int64(text)
         return value == 0 && key.definition.isUnlimitedAtZero ? .max : value
     }
 }

@@ -130,7 +130,7 @@ package struct OverridesReader {
         var names: Set<String> = []
         for (name, node) in pairs(of: node, section) {
             do throws(ValueRefusal) {
-                _ = try ValueType<String>.tenant.parse(name.text)
+                _ = try SettingType<String>.tenant.parse(name.text)
             } catch {
                 findings.add(
                     .invalidValue(

@@ -3,7 +3,7 @@ internal import ConfigurationText
 internal import MetricsModel
 internal import YAMLCoding
 
-extension ValueType where Value == LabelSetLimits {
+extension SettingType where Value == LabelSetLimits {
     /// Largest number of entries of a list.
     private static var maximumCount: Int { 100 }
 

@@ -44,10 +44,10 @@ extension LimitKey {
     }
 
     private func duration(_ text: String, in range: ClosedRange<Duration>) -> CortexValue {
-        guard let duration = DurationText.parse(text), duration > range.upperBound else {
+        guard let duration = ConfigurationDuration.parse(text), duration > range.upperBound else {
             return CortexValue(text: text)
         }
-        return greatest(DurationText.format(range.upperBound), insteadOf: text)
+        return greatest(ConfigurationDuration.format(range.upperBound), insteadOf: text)
     }
 
     private func greatest(_ greatest: String, insteadOf text: String) -> CortexValue {

@@ -142,7 +142,9 @@ package struct LimitsReader {
                 Value(key: $0, text: "true", place: place, source: name.source)
             }
         }
-        if name.text == "max_query_length", DurationText.parse(text).map({ $0 > .zero }) == true {
+        if name.text == "max_query_length",
+            ConfigurationDuration.parse(text).map({ $0 > .zero }) == true
+        {
             findings.warn(place, name.source, Self.queryLengthNote)
         }
         if let note = value.note { findings.warn(place, name.source, "\(name.text): \(note)") }

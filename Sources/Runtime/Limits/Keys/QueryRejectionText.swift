@@ -3,7 +3,7 @@ internal import ConfigurationText
 internal import MetricsModel
 internal import YAMLCoding
 
-extension ValueType where Value == QueryRejection {
+extension SettingType where Value == QueryRejection {
     /// The form that Cortex has, with an `action` for each entry.
     static var queryRejection: Self {
         Self(
@@ -100,7 +100,7 @@ private enum QueryRejectionText {
         var bounds = QueryRule.Bounds()
         for (name, value) in try StructuredValue.mapping(node, place) {
             guard
-                let duration = DurationText.parse(try StructuredValue.word(value, place)),
+                let duration = ConfigurationDuration.parse(try StructuredValue.word(value, place)),
                 duration >= .zero
             else { throw StructuredValue.refusal(place, "has \(name), which is no duration") }
             switch name {
@@ -128,7 +128,7 @@ private enum QueryRejectionText {
         func add(_ name: String, _ bounds: QueryRule.Bounds, _ names: (String, String)) {
             guard bounds != QueryRule.Bounds() else { return }
             let texts = zip([names.0, names.1], [bounds.first, bounds.second]).map { name, value in
-                "\"\(name)\":\"\(DurationText.format(.milliseconds(value)))\""
+                "\"\(name)\":\"\(ConfigurationDuration.format(.milliseconds(value)))\""
             }
             parts.append("\"\(name)\":{\(texts.joined(separator: ","))}")
         }

@@ -41,7 +41,7 @@ private enum RelabelText {
     }
 }
 
-extension ValueType where Value == [String] {
+extension SettingType where Value == [String] {
     /// Label names, which may be any text.
     static var labelNames: Self {
         Self(
@@ -56,7 +56,7 @@ extension ValueType where Value == [String] {
     }
 }
 
-extension ValueType where Value == [RelabelRule] {
+extension SettingType where Value == [RelabelRule] {
     /// The form of Prometheus' `relabel_config`.
     static var relabelRules: Self {
         Self(

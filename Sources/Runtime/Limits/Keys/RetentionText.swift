@@ -31,6 +31,6 @@ package enum RetentionText {
 
     /// Milliseconds as limits are written: `14d`, `0`.
     package static func text(ofPeriod period: Int64) -> String {
-        DurationText.format(.milliseconds(period))
+        ConfigurationDuration.format(.milliseconds(period))
     }
 }

@@ -58,7 +58,7 @@ struct DemoCommand: AsyncParsableCommand {
 
     private var pastMilliseconds: Int64 {
         get throws {
-            guard let length = DurationText.parse(past),
+            guard let length = ConfigurationDuration.parse(past),
                 .seconds(1800) ... .seconds(31 * 86_400) ~= length
             else { throw ValidationError("--past needs a duration from 30m to 31d") }
             return Int64(length / .milliseconds(1))

@@ -131,7 +131,7 @@ extension TokensCommand {
         fileprivate var lifetime: Duration? {
             get throws {
                 guard let expiresIn else { return nil }
-                guard let lifetime = DurationText.parse(expiresIn), lifetime > .zero else {
+                guard let lifetime = ConfigurationDuration.parse(expiresIn), lifetime > .zero else {
                     throw ValidationError(
                         "--expires-in: \"\(expiresIn)\" is not a duration such as 90d"
                     )

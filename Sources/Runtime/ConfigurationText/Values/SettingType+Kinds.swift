@@ -1,6 +1,6 @@
 internal import ClusterInterface
 
-extension ValueType where Value == Int {
+extension SettingType where Value == Int {
     package static func integer(_ range: ClosedRange<Int>) -> Self {
         Self(
             "NUMBER",
@@ -12,7 +12,7 @@ extension ValueType where Value == Int {
     }
 }
 
-extension ValueType where Value == Bool {
+extension SettingType where Value == Bool {
     package static var boolean: Self {
         Self(
             "BOOL",
@@ -34,23 +34,23 @@ extension ValueType where Value == Bool {
     }
 }
 
-extension ValueType where Value == Duration {
+extension SettingType where Value == Duration {
     package static func duration(_ range: ClosedRange<Duration>) -> Self {
-        let bounds = [range.lowerBound, range.upperBound].map(DurationText.format)
+        let bounds = [range.lowerBound, range.upperBound].map(ConfigurationDuration.format)
         return Self(
             "DURATION",
             "a duration from \(bounds[0]) to \(bounds[1])",
             .duration,
-            read: { DurationText.parse($0).flatMap { range.contains($0) ? $0 : nil } },
-            format: { DurationText.format($0) }
+            read: { ConfigurationDuration.parse($0).flatMap { range.contains($0) ? $0 : nil } },
+            format: { ConfigurationDuration.format($0) }
         )
     }
 }
 
-extension ValueType where Value == Int64 {
+extension SettingType where Value == Int64 {
     /// A duration that is kept in milliseconds.
     package static func milliseconds(_ range: ClosedRange<Duration>) -> Self {
-        let type = ValueType<Duration>.duration(range)
+        let type = SettingType<Duration>.duration(range)
         return Self(
             type.placeholder,
             type.expectation,
@@ -61,7 +61,7 @@ extension ValueType where Value == Int64 {
     }
 }
 
-extension ValueType where Value == Int {
+extension SettingType where Value == Int {
     /// A size that is shown as a number of bytes, and may be written with a unit.
     package static func bytes(_ range: ClosedRange<Int>) -> Self {
         Self(
@@ -89,7 +89,7 @@ extension ValueType where Value == Int {
     }
 }
 
-extension ValueType where Value == NetworkAddress {
+extension SettingType where Value == NetworkAddress {
     package static var address: Self {
         Self(
             "ADDRESS",
@@ -100,7 +100,7 @@ extension ValueType where Value == NetworkAddress {
     }
 }
 
-extension ValueType where Value == NetworkAddress? {
+extension SettingType where Value == NetworkAddress? {
     package static var optionalAddress: Self {
         Self(
             "ADDRESS",
@@ -111,7 +111,7 @@ extension ValueType where Value == NetworkAddress? {
     }
 }
 
-extension ValueType where Value == StoreURL {
+extension SettingType where Value == StoreURL {
     /// Formatted values are shown to users, so passwords are masked.
     package static var storeURL: Self {
         Self(
@@ -123,7 +123,7 @@ extension ValueType where Value == StoreURL {
     }
 }
 
-extension ValueType where Value == String {
+extension SettingType where Value == String {
     /// A file system path.
     package static var path: Self {
         Self("PATH", "a path", read: { $0.isEmpty ? nil : $0 }, format: { $0 })
@@ -173,7 +173,7 @@ extension ValueType where Value == String {
     }
 }
 
-extension ValueType where Value == [String] {
+extension SettingType where Value == [String] {
     /// A comma-separated list of distinct words, each one of `allowed`.
     package static func list(of allowed: [String]) -> Self {
         let expectation = "a list, separated by commas, of " + allowed.joined(separator: ", ")
@@ -258,7 +258,7 @@ extension ValueType where Value == [String] {
     }
 }
 
-extension ValueType where Value == String {
+extension SettingType where Value == String {
     /// A URL with `http` or `https`, or nothing.
     package static var optionalURL: Self {
         Self("URL", "a URL such as https://grafana.example, or nothing") { text in
@@ -280,7 +280,7 @@ extension String {
     }
 }
 
-extension ValueType where Value: RawRepresentable & CaseIterable, Value.RawValue == String {
+extension SettingType where Value: RawRepresentable & CaseIterable, Value.RawValue == String {
     /// One of the words of an enumeration.
     package static var choice: Self {
         let words = Value.allCases.map(\.rawValue)

@@ -1,5 +1,5 @@
 /// How the text of one kind of value is read, checked and written.
-package struct ValueType<Value: Sendable>: Sendable {
+package struct SettingType<Value: Sendable>: Sendable {
     /// The placeholder for the value in `--help`, such as `DURATION`.
     package let placeholder: String
     /// A description of the accepted values, for the documentation and for refusals: `a duration from 0 to 30d`.

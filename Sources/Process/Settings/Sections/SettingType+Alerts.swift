@@ -2,7 +2,7 @@ internal import AlertSending
 internal import ConfigurationText
 internal import MetricsModel
 
-extension ValueType where Value == [AlertReceiverURL] {
+extension SettingType where Value == [AlertReceiverURL] {
     /// A comma-separated list of URLs of Alertmanagers.
     static var alertmanagers: Self {
         list("URLs such as http://127.0.0.1:9093 or dns+alertmanager:9093, separated by commas") {
@@ -36,7 +36,7 @@ extension ValueType where Value == [AlertReceiverURL] {
     }
 }
 
-extension ValueType where Value == [TenantID: [AlertReceiverURL]] {
+extension SettingType where Value == [TenantID: [AlertReceiverURL]] {
     static var alertmanagersOfTenants: Self {
         Self("LIST", "entries such as team-a=http://127.0.0.1:9093, separated by commas", .list) {
             text in
@@ -49,7 +49,7 @@ extension ValueType where Value == [TenantID: [AlertReceiverURL]] {
     }
 }
 
-extension ValueType where Value == String {
+extension SettingType where Value == String {
     /// The name of a label that every version of Alertmanager takes, or nothing.
     static var optionalAlertLabel: Self {
         Self("LABEL", "letters, digits and underscores, other than alertname, or nothing") { text in

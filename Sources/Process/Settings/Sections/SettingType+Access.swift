@@ -1,7 +1,7 @@
 internal import AccessControl
 internal import ConfigurationText
 
-extension ValueType where Value == [String] {
+extension SettingType where Value == [String] {
     /// Texts without commas.
     static var texts: Self {
         Self("LIST", "a list, separated by commas, or nothing", .list) { text in
@@ -22,9 +22,9 @@ extension ValueType where Value == [String] {
     }
 }
 
-extension ValueType where Value == [Scope] {
+extension SettingType where Value == [Scope] {
     static var scopes: Self {
-        let words = ValueType<[String]>.list(of: Scope.allCases.map(\.rawValue))
+        let words = SettingType<[String]>.list(of: Scope.allCases.map(\.rawValue))
         return Self(
             words.placeholder,
             words.expectation,
@@ -35,7 +35,7 @@ extension ValueType where Value == [Scope] {
     }
 }
 
-extension ValueType where Value == [IPNetwork] {
+extension SettingType where Value == [IPNetwork] {
     static var networks: Self {
         Self("NETWORKS", "addresses such as 127.0.0.6 and 10.0.0.0/8, separated by commas", .list) {
             text in
@@ -48,7 +48,7 @@ extension ValueType where Value == [IPNetwork] {
     }
 }
 
-extension ValueType where Value == [MeshRule] {
+extension SettingType where Value == [MeshRule] {
     static var meshRules: Self {
         Self(
             "RULES",
@@ -70,7 +70,7 @@ extension ValueType where Value == [MeshRule] {
     }
 }
 
-extension ValueType where Value == String {
+extension SettingType where Value == String {
     /// Any text, or nothing.
     static var text: Self { Self("TEXT", "a text, or nothing", read: { $0 }, format: { $0 }) }
 

@@ -18,7 +18,7 @@ extension TenantID {
     }
 }
 
-extension ValueType where Value == [TenantID: String] {
+extension SettingType where Value == [TenantID: String] {
     /// One label name for each of some tenants.
     static var labelsOfTenants: Self {
         Self("LIST", "entries such as mesh=namespace, one for a tenant, separated by commas", .list)
@@ -26,7 +26,7 @@ extension ValueType where Value == [TenantID: String] {
             guard
                 let labels = TenantID.values(
                     in: text,
-                    { try? ValueType<String>.labelName.parse($0) }
+                    { try? SettingType<String>.labelName.parse($0) }
                 ),
                 labels.values.allSatisfy({ $0.count == 1 && !$0[0].contains(/["']/) })
             else { return nil }

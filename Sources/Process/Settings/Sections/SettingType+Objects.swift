@@ -1,7 +1,7 @@
 internal import ConfigurationText
 internal import ObjectStorage
 
-extension ValueType where Value == BucketURL? {
+extension SettingType where Value == BucketURL? {
     static var bucketURL: Self {
         Self("URL", "s3://bucket or s3://bucket/prefix, or nothing") { text in
             text.isEmpty ? .some(nil) : BucketURL(text).map(Optional.some)
@@ -11,7 +11,7 @@ extension ValueType where Value == BucketURL? {
     }
 }
 
-extension ValueType where Value == ServiceURL? {
+extension SettingType where Value == ServiceURL? {
     static var serviceURL: Self {
         Self("URL", "a URL such as https://s3.example:9000, or nothing") { text in
             text.isEmpty ? .some(nil) : ServiceURL(text).map(Optional.some)
@@ -21,14 +21,14 @@ extension ValueType where Value == ServiceURL? {
     }
 }
 
-extension ValueType where Value == Secret {
+extension SettingType where Value == Secret {
     /// Formatted values are shown to users, so they are masked.
     static var secret: Self {
         Self("SECRET", "a text, or nothing", read: { Secret($0) }, format: { $0.description })
     }
 }
 
-extension ValueType where Value == String {
+extension SettingType where Value == String {
     static func optionalText(_ placeholder: String) -> Self {
         Self(placeholder, "a text, or nothing", read: { $0 }, format: { $0 })
     }

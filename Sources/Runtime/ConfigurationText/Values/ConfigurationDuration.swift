@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import PromQL
 
 /// Durations as operators write them: `24h`, `1h30m`, `15s`, `100ms`, `1y`, `0`.
-package enum DurationText {
+package enum ConfigurationDuration {
     /// Reads a duration; nil if the text is malformed or the duration is longer than 292 years.
     ///
     /// It is written as in queries: whole numbers with units, the largest unit first. `0` needs no unit.
