@@ -111,4 +111,24 @@ import Testing
         let before = line[line.index(before: range.lowerBound)]
         return before.isLetter || before == "." || before == "_" || line.contains("func ")
     }
+
+    @Test func `no two top-level types have the same name`() throws {
+        let kinds: Set<Substring> = ["struct", "class", "enum", "actor", "protocol"]
+        var paths: [Substring: [String]] = [:]
+        let tree = try SourceTree.read()
+        let targets = tree.files.filter { tree.layers[$0.key] != .support }
+        for file in targets.values.joined() {
+            for line in file.code where line.first != " " {
+                let words = line.split(separator: " ")
+                guard !words.contains("import"),
+                    let name = words.drop(while: { !kinds.contains($0) }).dropFirst().first
+                else { continue }
+                paths[name.prefix { $0.isLetter || $0.isNumber }, default: []].append(file.path)
+            }
+        }
+        // Each executable has an entry point.
+        paths["Main"] = nil
+        #expect(paths.count > 100)
+        for (name, files) in paths { #expect(files.count == 1, "\(name) is declared in \(files)") }
+    }
 }
