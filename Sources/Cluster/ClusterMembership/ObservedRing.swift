@@ -30,7 +30,7 @@ public struct ObservedRing: Sendable {
     private let quorum: Quorum
     private var silence: MemberSilence
     private var dead: DeadMembers
-    private var places: HeldPlaces
+    private var places: ShardHandover
     private var departures = RingDepartures()
     private var history: RingHistory
     private var zones = ZoneHistory()
@@ -44,7 +44,7 @@ public struct ObservedRing: Sendable {
         quorum = Quorum(replicationFactor: settings.replicationFactor)
         silence = MemberSilence(longestPause: 2 * settings.pollInterval.milliseconds)
         dead = DeadMembers(heartbeatTimeout: heartbeatTimeout, quorum: quorum)
-        places = HeldPlaces(quorum: quorum, delay: settings.propagationDelay.milliseconds)
+        places = ShardHandover(quorum: quorum, delay: settings.propagationDelay.milliseconds)
         history = RingHistory(lag: lag)
     }
 

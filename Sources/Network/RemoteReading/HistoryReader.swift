@@ -99,7 +99,7 @@ package final class HistoryReader {
             where hasRead && failure.status == 400 && failure.kind == .final
         {
             // Cortex gives this status to all failures, and it has accepted such a request before.
-            failure.kind = .passing
+            failure.kind = .transient
             throw failure
         }
         hasRead = true

@@ -10,7 +10,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
         /// A request for fewer series may succeed.
         case tooManySeries
         /// The failure is transient, so a retry may succeed.
-        case passing
+        case transient
         /// The failure is permanent.
         case final
     }
@@ -48,9 +48,9 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
             case 413, 504: .tooMuch
             case 400, 422: limit ?? .final
             // A rate limit is transient, and smaller requests would only increase their number.
-            case 429: text.contains("memory") ? .tooMuch : .passing
-            case 500, 503: limit ?? .passing
-            case 408, 499, 502: .passing
+            case 429: text.contains("memory") ? .tooMuch : .transient
+            case 500, 503: limit ?? .transient
+            case 408, 499, 502: .transient
             default: .final
             }
         let words = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
@@ -65,8 +65,8 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
         let kind: Kind =
             switch error {
             case .tooLarge: .tooMuch
-            case .text(let text): Self.limit(namedIn: text) ?? .passing
-            case .cutOff, .checksum, .compression: .passing
+            case .text(let text): Self.limit(namedIn: text) ?? .transient
+            case .cutOff, .checksum, .compression: .transient
             case .message, .labels, .resultCount: .final
             }
         self.init(kind, error.description)

@@ -57,7 +57,7 @@ package struct ReadServer {
             reply = try await transport.send("\(prefix)/api/v1/\(name)", body: body)
         } catch {
             try Task.checkCancellation()
-            throw ReadFailure(.passing, "\(error)")
+            throw ReadFailure(.transient, "\(error)")
         }
         guard reply.status == 200 else { throw await ReadFailure(reply) }
         return reply
@@ -83,7 +83,7 @@ package struct ReadServer {
         for attempt in 1... {
             do {
                 return try await body()
-            } catch var failure as ReadFailure where failure.kind == .passing {
+            } catch var failure as ReadFailure where failure.kind == .transient {
                 guard attempt < Self.maximumTries else {
                     failure.kind = .final
                     failure.description += " (tried \(attempt) times)"

@@ -44,7 +44,7 @@ package struct ServerReply {
             return try await next()
         } catch {
             try Task.checkCancellation()
-            throw ReadFailure(.passing, "\(error)")
+            throw ReadFailure(.transient, "\(error)")
         }
     }
 

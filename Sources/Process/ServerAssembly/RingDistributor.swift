@@ -35,7 +35,7 @@ package struct RingDistributor: Sendable {
         services =
             [
                 builder.presence(of: process), RingWatchService(watch: watch), counting,
-                LogStampWitness(of: watch, over: transport, builder),
+                LogStampRecorder(of: watch, over: transport, builder),
                 MissedWritesReport(
                     distributor: distributor,
                     watch: watch,

@@ -4,7 +4,7 @@ package struct ConfigurationWarning: Sendable, Equatable, CustomStringConvertibl
     package let key: String
     package let source: ValueSource
     /// The number of other locations in the file with the same warning.
-    package internal(set) var furtherPlaces = 0
+    package internal(set) var otherLocationCount = 0
     /// The meaning of the setting in Engram, and the line to write instead.
     package let text: String
 
@@ -16,10 +16,10 @@ package struct ConfigurationWarning: Sendable, Equatable, CustomStringConvertibl
 
     package var description: String {
         let more =
-            switch furtherPlaces {
+            switch otherLocationCount {
             case 0: ""
             case 1: " and 1 more place"
-            default: " and \(furtherPlaces) more places"
+            default: " and \(otherLocationCount) more places"
             }
         return "\(key) in \(source)\(more): \(text)"
     }

@@ -22,7 +22,7 @@ package struct FileFindings {
     /// Adds a warning; the same text for several places of the file is one warning.
     package mutating func warn(_ key: String, _ source: ValueSource, _ text: String) {
         if let index = known[text] {
-            warnings[index].furtherPlaces += 1
+            warnings[index].otherLocationCount += 1
         } else {
             known[text] = warnings.count
             warnings.append(ConfigurationWarning(key: key, source: source, text: text))

@@ -12,7 +12,7 @@ enum OwnNames {
         "ClusterMembership/", "ClusterTransport/", "HashRing/", "MetricsModel/TenantID.swift",
         "PrometheusAPI/Admin/RingAPI.swift", "Querying/Replicas/Fetcher+Asking.swift",
         "Querying/Replicas/SenderChoice.swift", "Querying/Sharing/QuerierPeers.swift",
-        "Services/PeerService.swift", "Assembly/Distributor/LogStampWitness.swift",
+        "Services/PeerService.swift", "Assembly/Distributor/LogStampRecorder.swift",
         "Ruling/Workers/BorrowedPartitions.swift",
         "Credentials/TLS/IdentityWatch.swift", "StorageSchema/KnownTokens.swift",
         "ClusterInterface/Ingesters/IngesterIdentity.swift", "Diagnosis/",

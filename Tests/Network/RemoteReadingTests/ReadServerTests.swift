@@ -64,8 +64,8 @@ import Testing
             .tooMuch
         ),
         (503, "query timed out in query execution", .tooMuch), (504, "", .tooMuch),
-        (503, "2 ingesters did not answer, at most 1 may be missing", .passing),
-        (502, "Bad Gateway", .passing), (400, "bad matcher", .final), (401, "no org id", .final),
+        (503, "2 ingesters did not answer, at most 1 may be missing", .transient),
+        (502, "Bad Gateway", .transient), (400, "bad matcher", .final), (401, "no org id", .final),
     ])
     func `errors are told apart by what may help`(status: Int, text: String, kind: ReadFailure.Kind)
     {

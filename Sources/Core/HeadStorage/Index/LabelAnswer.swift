@@ -11,7 +11,7 @@ public struct LabelAnswer: Sendable {
     public let strings: [String]
     fileprivate let generation: UInt64
     fileprivate let name: UInt32?
-    fileprivate let witnesses: ClosedRange<Int64>
+    fileprivate let knownSampleTimes: ClosedRange<Int64>
 }
 
 extension Head {
@@ -19,23 +19,23 @@ extension Head {
     ///
     /// - Parameter strings: The names or values that the search found.
     public func lasting(_ search: LabelSearch, _ strings: [String]) -> LabelAnswer? {
-        guard isCurrent(search), let witnesses = search.witnesses,
+        guard isCurrent(search), let knownSampleTimes = search.knownSampleTimes,
             search.isFound.allSatisfy(\.self), strings.count == placeCount(search.name)
         else { return nil }
         return LabelAnswer(
             strings: strings,
             generation: labelGeneration,
             name: search.name,
-            witnesses: witnesses
+            knownSampleTimes: knownSampleTimes
         )
     }
 
     /// Whether a cached result is still what a search over the given range would find.
     public func holds(_ answer: LabelAnswer, in range: TimeRange) -> Bool {
         answer.generation == labelGeneration && placeCount(answer.name) == answer.strings.count
-            && range.start <= answer.witnesses.lowerBound
-            && answer.witnesses.upperBound < range.end
-            && newestDropped < answer.witnesses.lowerBound
+            && range.start <= answer.knownSampleTimes.lowerBound
+            && answer.knownSampleTimes.upperBound < range.end
+            && newestDropped < answer.knownSampleTimes.lowerBound
     }
 
     /// How many values a label has or had; without a name, how many label names there are or were.

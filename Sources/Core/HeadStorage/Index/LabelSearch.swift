@@ -19,20 +19,20 @@ public struct LabelSearch: Sendable {
     /// Indexes in ``isFound`` of the names or values that probing left undecided.
     var undecided: [Int] = []
     /// The time range that spans one known sample of each result; nil if any of these timestamps is unknown.
-    var witnesses: ClosedRange<Int64>?
-    var hasUnknownWitness = false
+    var knownSampleTimes: ClosedRange<Int64>?
+    var hasUnknownSampleTime = false
 
     /// Records the time of a sample that belongs to a result.
     ///
     /// - Parameter time: nil if it is not known.
     mutating func note(witness time: Int64?) {
-        guard let time, !hasUnknownWitness else {
-            witnesses = nil
-            hasUnknownWitness = true
+        guard let time, !hasUnknownSampleTime else {
+            knownSampleTimes = nil
+            hasUnknownSampleTime = true
             return
         }
-        let old = witnesses ?? time...time
-        witnesses = min(old.lowerBound, time)...max(old.upperBound, time)
+        let old = knownSampleTimes ?? time...time
+        knownSampleTimes = min(old.lowerBound, time)...max(old.upperBound, time)
     }
 
     /// How many series of one name or value are tried before all series are searched.

@@ -65,7 +65,7 @@ final class EvaluationMemory {
     /// The remaining budget of values-only reads that find no cached timestamps; each cache hit increases it.
     ///
     /// If most series have timestamps of their own, reading values twice costs more than it saves.
-    var vainReadsLeft = 256
+    var remainingWastedReads = 256
 
     /// Charges for ``samples``.
     let sampleMemory: ReusedMemory

@@ -7,7 +7,7 @@ internal import Synchronization
 /// asks for its labels. One table serves all ingesters: each has one of 63 slots, which is a bit in the entry of a
 /// series. If two ingesters share a slot, one of them has to ask more often.
 ///
-/// The size is limited, see ``StripedSeriesMemory``. A request takes a lock once to look up its series and once to
+/// The size is limited, see ``StripedSeriesCache``. A request takes a lock once to look up its series and once to
 /// record them.
 final class KnownSeries: Sendable {
     /// Number of slots for ingesters.
@@ -15,10 +15,10 @@ final class KnownSeries: Sendable {
     /// Set in every entry, so that the entry of a series is not 0 even if no ingester has its labels.
     static let presentMask: UInt64 = 1 << 63
 
-    private let memory: StripedSeriesMemory<UInt64>
+    private let memory: StripedSeriesCache<UInt64>
 
     /// - Parameter maximumSeries: How many series are remembered, in two generations together; 21 to 43 bytes each.
-    init(maximumSeries: Int) { memory = StripedSeriesMemory(maximumEntries: maximumSeries) }
+    init(maximumSeries: Int) { memory = StripedSeriesCache(maximumEntries: maximumSeries) }
 
     /// The entry of each series; 0 if it is not known.
     ///

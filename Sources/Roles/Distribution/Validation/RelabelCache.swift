@@ -14,10 +14,10 @@ final class RelabelCache: Sendable {
         case dropped
     }
 
-    private let memory: StripedSeriesMemory<Fate?>
+    private let memory: StripedSeriesCache<Fate?>
 
     /// - Parameter maximumSeries: How many series are remembered, in two generations together; 32 to 64 bytes each.
-    init(maximumSeries: Int) { memory = StripedSeriesMemory(maximumEntries: maximumSeries) }
+    init(maximumSeries: Int) { memory = StripedSeriesCache(maximumEntries: maximumSeries) }
 
     /// The result for each series; nil if it is not known.
     ///

@@ -7,12 +7,12 @@ internal import PromQL
 extension Fetcher {
     /// Label names of the matching series, sorted.
     func labelNames(_ request: SelectRequest) async throws -> [String] {
-        try await orFromMemory(request) { try await $0.labels(nil, request) }
+        try await withIngesterFallback(request) { try await $0.labels(nil, request) }
     }
 
     /// Values of one label of the matching series, sorted.
     func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String] {
-        try await orFromMemory(request) { try await $0.labels(name, request) }
+        try await withIngesterFallback(request) { try await $0.labels(name, request) }
     }
 
     /// - Parameter name: nil for the names of all labels.

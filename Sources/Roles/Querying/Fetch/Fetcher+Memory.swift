@@ -28,7 +28,7 @@ extension Fetcher {
     /// If the store does not answer, only ingesters are asked, and only if they have all samples of the answer.
     ///
     /// - Parameter ask: Fetches the answer through the given fetcher.
-    func orFromMemory<Answer>(
+    func withIngesterFallback<Answer>(
         _ request: SelectRequest,
         _ ask: (Fetcher) async throws -> Answer
     ) async throws -> Answer {

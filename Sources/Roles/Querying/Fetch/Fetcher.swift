@@ -75,7 +75,7 @@ struct Fetcher: Sendable {
         rename: (@Sendable (Labels) -> Labels)?,
         check: @escaping @Sendable () throws -> Void
     ) async throws -> FetchedSeries {
-        try await orFromMemory(request) {
+        try await withIngesterFallback(request) {
             try await $0.foundSamples(
                 request,
                 oldest: oldest,
@@ -137,7 +137,7 @@ struct Fetcher: Sendable {
 
     /// Label sets of matching series with samples in the range, sorted.
     func series(_ request: SelectRequest) async throws -> [Labels] {
-        try await orFromMemory(request) { try await $0.foundSeries(request) }
+        try await withIngesterFallback(request) { try await $0.foundSeries(request) }
     }
 
     private func foundSeries(_ request: SelectRequest) async throws -> [Labels] {

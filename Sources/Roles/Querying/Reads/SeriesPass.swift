@@ -77,7 +77,7 @@ extension Fetcher {
         rename: (@Sendable (Labels) -> Labels)?,
         newSorter: () -> SeriesSorter
     ) async throws -> SeriesPass {
-        try await orFromMemory(request) { fetcher in
+        try await withIngesterFallback(request) { fetcher in
             let known = try await fetcher.deletions(request)
             let recent = try await fetcher.sortedRecent(request, memory, newSorter)
             let stored = try await LabelPages(

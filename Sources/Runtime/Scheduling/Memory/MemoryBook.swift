@@ -14,7 +14,7 @@ struct MemoryBook {
     }
 
     /// The originator of a request for memory.
-    struct Asker {
+    struct Requester {
         let tenant: TenantID
         let weight: Int
         let use: MemoryUse
@@ -22,7 +22,7 @@ struct MemoryBook {
 
     /// A request that can be cancelled to free memory for others.
     struct Holder {
-        let asker: Asker
+        let requester: Requester
         let end: @Sendable (MemoryShortage) -> Void
         var size = 0
         var isEnding = false
@@ -72,10 +72,14 @@ struct MemoryBook {
         (uses[use.rawValue].limit, uses[use.rawValue].key) = (limit, key)
     }
 
-    mutating func add(_ bytes: Int, for asker: Asker) {
-        uses[asker.use.rawValue].shares.add(bytes, to: asker.tenant, weight: asker.weight)
-        guard asker.use != .spool else { return }
-        whole.shares.add(bytes, to: asker.tenant, weight: asker.weight)
+    mutating func add(_ bytes: Int, for requester: Requester) {
+        uses[requester.use.rawValue].shares.add(
+            bytes,
+            to: requester.tenant,
+            weight: requester.weight
+        )
+        guard requester.use != .spool else { return }
+        whole.shares.add(bytes, to: requester.tenant, weight: requester.weight)
     }
 
     /// Notes that bytes belong to a request that can be ended.
@@ -89,20 +93,27 @@ struct MemoryBook {
     /// - Parameters:
     ///   - held: The bytes that the claim has.
     ///   - limit: Replaces the limit of the use.
-    func shortage(of bytes: Int, for asker: Asker, held: Int, limit: Int? = nil) -> MemoryShortage?
-    {
-        let isOnlyClaim = asker.use.allowsOneLargeClaim && size(of: asker.use) == held
-        if !isOnlyClaim, let found = shortage(of: bytes, for: asker, in: asker.use, limit: limit) {
+    func shortage(
+        of bytes: Int,
+        for requester: Requester,
+        held: Int,
+        limit: Int? = nil
+    ) -> MemoryShortage? {
+        let isOnlyClaim = requester.use.allowsOneLargeClaim && size(of: requester.use) == held
+        if !isOnlyClaim,
+            let found = shortage(of: bytes, for: requester, in: requester.use, limit: limit)
+        {
             return found
         }
-        guard asker.use != .spool else { return nil }
-        if !asker.use.isWriting, let found = shortage(of: bytes, for: asker, in: nil) {
+        guard requester.use != .spool else { return nil }
+        if !requester.use.isWriting, let found = shortage(of: bytes, for: requester, in: nil) {
             return found
         }
         // Exempt small tenants, because they too can be above the average just after a large request has ended.
-        guard pressure == .exhausted || whole.shares.amount(of: asker.tenant) >= processSize / 32
+        guard
+            pressure == .exhausted || whole.shares.amount(of: requester.tenant) >= processSize / 32
         else { return nil }
-        return shortage(for: asker.tenant, from: .critical)
+        return shortage(for: requester.tenant, from: .critical)
     }
 
     /// Why a tenant is refused because of memory pressure in the whole process; nil if it is not.
@@ -117,20 +128,20 @@ struct MemoryBook {
     }
 
     /// Chooses a request of a tenant beyond its share, if the limit of a use or of the process is exceeded.
-    mutating func chooseEnding(for asker: Asker, wanting bytes: Int) -> Ending? {
-        for use in [asker.use, nil] where bytes > limit(of: use) - size(of: use) {
+    mutating func chooseEnding(for requester: Requester, wanting bytes: Int) -> Ending? {
+        for use in [requester.use, nil] where bytes > limit(of: use) - size(of: use) {
             let (page, inside) = (
-                page(use), holders.filter { use == nil || $0.value.asker.use == use }
+                page(use), holders.filter { use == nil || $0.value.requester.use == use }
             )
             // Requests that end need some time to give back their memory.
             let returning = inside.values.reduce(0) { $0 + ($1.isEnding ? $1.size : 0) }
             guard bytes - returning > page.limit - page.shares.total,
                 let (id, holder) = Self.largest(of: inside, by: page.shares),
-                holder.asker.tenant != asker.tenant || asker.use.isWriting
+                holder.requester.tenant != requester.tenant || requester.use.isWriting
             else { continue }
             var shares = page.shares
-            shares.add(bytes, to: asker.tenant, weight: asker.weight)
-            let other = holder.asker
+            shares.add(bytes, to: requester.tenant, weight: requester.weight)
+            let other = holder.requester
             let refusal = shares.refusal(
                 of: 0,
                 to: other.tenant,
@@ -155,13 +166,13 @@ struct MemoryBook {
         guard let (id, holder) = Self.largest(of: large, by: page(.queries).shares) else {
             return nil
         }
-        return end(id, holder, processShortage(for: holder.asker.tenant, .limit))
+        return end(id, holder, processShortage(for: holder.requester.tenant, .limit))
     }
 
     /// Whether the claim would fit the limit by itself, while the tenant's other claims hold a significant amount.
-    func mayFitAlone(_ asker: Asker, held: Int, wanting bytes: Int) -> Bool {
-        let others = uses[asker.use.rawValue].shares.amount(of: asker.tenant) - held
-        return bytes <= limit(of: asker.use) - held && others > held / 8
+    func mayFitAlone(_ requester: Requester, held: Int, wanting bytes: Int) -> Bool {
+        let others = uses[requester.use.rawValue].shares.amount(of: requester.tenant) - held
+        return bytes <= limit(of: requester.use) - held && others > held / 8
     }
 
     private mutating func end(
@@ -171,7 +182,7 @@ struct MemoryBook {
     ) -> Ending {
         holders[id]?.isEnding = true
         var cause = cause
-        cause.mayFitAlone = mayFitAlone(holder.asker, held: holder.size, wanting: 0)
+        cause.mayFitAlone = mayFitAlone(holder.requester, held: holder.size, wanting: 0)
         return (holder.end, cause)
     }
 
@@ -179,7 +190,7 @@ struct MemoryBook {
 
     private func shortage(
         of bytes: Int,
-        for asker: Asker,
+        for requester: Requester,
         in use: MemoryUse?,
         limit: Int? = nil
     ) -> MemoryShortage? {
@@ -187,11 +198,11 @@ struct MemoryBook {
         guard bytes > limit - size(of: use) else { return nil }
         return page(use).shares.refusal(
             of: bytes,
-            to: asker.tenant,
-            weight: asker.weight,
+            to: requester.tenant,
+            weight: requester.weight,
             limit: limit
         )
-        .map { describe($0, of: bytes, for: asker.tenant, in: use, limit) }
+        .map { describe($0, of: bytes, for: requester.tenant, in: use, limit) }
     }
 
     private func describe(
@@ -231,7 +242,7 @@ struct MemoryBook {
         by shares: TenantShares
     ) -> (ObjectIdentifier, Holder)? {
         func rank(_ holder: Holder) -> (Int, Int) {
-            (shares.amount(of: holder.asker.tenant) / holder.asker.weight, holder.size)
+            (shares.amount(of: holder.requester.tenant) / holder.requester.weight, holder.size)
         }
         return holders.filter { !$0.value.isEnding }.max { rank($0.value) < rank($1.value) }
             .map { ($0.key, $0.value) }

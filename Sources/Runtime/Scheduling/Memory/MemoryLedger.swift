@@ -69,8 +69,8 @@ package final class MemoryLedger: Sendable {
         for use: MemoryUse,
         limit: Int? = nil
     ) -> MemoryShortage? {
-        let asker = MemoryBook.Asker(tenant: tenant, weight: max(1, weight), use: use)
-        return book.withLock { $0.shortage(of: 1, for: asker, held: -1, limit: limit) }
+        let requester = MemoryBook.Requester(tenant: tenant, weight: max(1, weight), use: use)
+        return book.withLock { $0.shortage(of: 1, for: requester, held: -1, limit: limit) }
     }
 
     /// Why large work of a tenant that is not charged has to end, because the process is short of memory; nil if it
@@ -92,10 +92,14 @@ package final class MemoryLedger: Sendable {
 
     func take(_ bytes: Int, for claim: MemoryClaim) throws(MemoryShortage) {
         let (shortage, ending) = book.withLock { book in
-            var shortage = book.shortage(of: bytes, for: claim.asker, held: claim.size)
-            shortage?.mayFitAlone = book.mayFitAlone(claim.asker, held: claim.size, wanting: bytes)
+            var shortage = book.shortage(of: bytes, for: claim.requester, held: claim.size)
+            shortage?.mayFitAlone = book.mayFitAlone(
+                claim.requester,
+                held: claim.size,
+                wanting: bytes
+            )
             let isAtFault = shortage.map { $0.refusal != .crowded } ?? false
-            let ending = isAtFault ? nil : book.chooseEnding(for: claim.asker, wanting: bytes)
+            let ending = isAtFault ? nil : book.chooseEnding(for: claim.requester, wanting: bytes)
             if shortage == nil { Self.add(bytes, to: claim, in: &book) }
             return (shortage, ending)
         }
@@ -108,16 +112,18 @@ package final class MemoryLedger: Sendable {
     }
 
     private static func add(_ bytes: Int, to claim: MemoryClaim, in book: inout MemoryBook) {
-        book.add(bytes, for: claim.asker)
+        book.add(bytes, for: claim.requester)
         guard let end = claim.end else { return }
         book.add(
             bytes,
             to: ObjectIdentifier(claim),
-            MemoryBook.Holder(asker: claim.asker, end: end)
+            MemoryBook.Holder(requester: claim.requester, end: end)
         )
     }
 }
 
 extension MemoryClaim {
-    fileprivate var asker: MemoryBook.Asker { .init(tenant: tenant, weight: weight, use: use) }
+    fileprivate var requester: MemoryBook.Requester {
+        .init(tenant: tenant, weight: weight, use: use)
+    }
 }

@@ -72,7 +72,7 @@ final class GrowthShapes: Sendable {
         of source: any SeriesSource,
         _ memory: EvaluationMemory
     ) throws(EvaluationError) -> Int? {
-        guard memory.vainReadsLeft > 0 else {
+        guard memory.remainingWastedReads > 0 else {
             memory.encodedTimes.removeAll(keepingCapacity: true)
             return nil
         }
@@ -87,10 +87,10 @@ final class GrowthShapes: Sendable {
         }
         guard isRead, let found else {
             if !canKeepTimes { memory.encodedTimes.removeAll(keepingCapacity: true) }
-            memory.vainReadsLeft -= 1
+            memory.remainingWastedReads -= 1
             return nil
         }
-        memory.vainReadsLeft += 1
+        memory.remainingWastedReads += 1
         try memory.stopCheck.count(memory.samples.values.count)
         compute(found.shape, memory.samples.values, found.inside, memory)
         return found.shape.processed

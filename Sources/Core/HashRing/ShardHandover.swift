@@ -2,7 +2,7 @@
 ///
 /// A member that becomes read-only or leaves still answers, so a querier with an older ring has no reason to ask its
 /// successor. That does no harm unless successors alone can acknowledge a write. Times are milliseconds.
-package struct HeldPlaces: Sendable {
+package struct ShardHandover: Sendable {
     private let quorum: Quorum
     private let delay: Int64
     /// The members that were eligible for tenant shards at the last read of the ring.

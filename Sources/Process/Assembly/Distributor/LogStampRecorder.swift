@@ -8,7 +8,7 @@ internal import Synchronization
 /// Remembers the stamps of the ingesters' logs while the ring cannot, and tells each ingester the last one.
 ///
 /// So an ingester notices that it has started on a snapshot from an outage of the store.
-package final class LogStampWitness: Service {
+package final class LogStampRecorder: Service {
     private struct State {
         /// The stamps by the name of the log; a stamp is dropped when its ingester has confirmed it after the outage.
         var stamps: [String: Int64]

@@ -12,7 +12,7 @@ protocol RememberedValue: Equatable, Sendable {
 ///
 /// When the young generation is full, it becomes the old one. Entries of the previous old generation are dropped unless
 /// they were used since.
-struct SeriesMemory<Value: RememberedValue> {
+struct SeriesCache<Value: RememberedValue> {
     private var young = SeriesTable<Value>()
     private var old = SeriesTable<Value>()
     /// The maximum number of entries in each generation.

@@ -5,7 +5,7 @@ internal import Synchronization
 ///
 /// It grows with the series that are sent. Tenants are spread over stripes, each with a lock. While there is room, a
 /// stripe may take all of it; when the cache is full, each stripe keeps at least its share.
-final class StripedSeriesMemory<Value: RememberedValue>: Sendable {
+final class StripedSeriesCache<Value: RememberedValue>: Sendable {
     /// The number of stripes, high enough that large tenants rarely share a lock.
     private static var stripeCount: Int { 64 }
 
@@ -19,7 +19,7 @@ final class StripedSeriesMemory<Value: RememberedValue>: Sendable {
 
     func withMemory<Result>(
         of tenant: TenantSeed,
-        _ body: (inout SeriesMemory<Value>) -> Result
+        _ body: (inout SeriesCache<Value>) -> Result
     ) -> Result {
         let index = Int(truncatingIfNeeded: tenant.value % UInt64(Self.stripeCount))
         return stripes[index].memory.withLock { memory in
@@ -40,6 +40,6 @@ final class StripedSeriesMemory<Value: RememberedValue>: Sendable {
     }
 
     private final class Stripe: Sendable {
-        let memory = Mutex(SeriesMemory<Value>())
+        let memory = Mutex(SeriesCache<Value>())
     }
 }
