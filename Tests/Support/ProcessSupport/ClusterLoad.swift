@@ -40,10 +40,10 @@ package struct ClusterLoad {
                     let refusal = writer.run(until: stop)
                     if let refusal {
                         refusals.append(refusal)
-                        breathe(0.05)
+                        sleepSeconds(0.05)
                     } else if !stop.isSet {
                         broken += 1
-                        breathe(0.05)
+                        sleepSeconds(0.05)
                     }
                 }
                 return (writer, refusals, broken)
@@ -80,11 +80,11 @@ package struct ClusterLoad {
     /// - Throws: If a writer has none within a minute.
     package mutating func run(atLeast seconds: Double) throws {
         let before = writers.map(\.acknowledged.count)
-        try run { breathe(seconds) }
+        try run { sleepSeconds(seconds) }
         try eventually(within: 60, "acknowledged request of each writer") {
             if zip(writers, before).allSatisfy({ $0.acknowledged.count > $1 }) { return true }
             let earlier = (refusals: refusals, broken: brokenConnections)
-            try run { breathe(0.3) }
+            try run { sleepSeconds(0.3) }
             refusals = earlier.refusals + refusals
             brokenConnections += earlier.broken
             return false

@@ -17,9 +17,9 @@ package func eventually(
     while try !condition() {
         let waited = (ContinuousClock.now - start) / .seconds(1)
         guard waited < seconds else { throw TestSupportError("no \(what()) within \(seconds) s") }
-        breathe(pause ?? min(0.01 + waited / 5, 0.5))
+        sleepSeconds(pause ?? min(0.01 + waited / 5, 0.5))
     }
 }
 
 /// Lets other threads run for some seconds.
-package func breathe(_ seconds: Double) { usleep(UInt32(seconds * 1_000_000)) }
+package func sleepSeconds(_ seconds: Double) { usleep(UInt32(seconds * 1_000_000)) }

@@ -41,7 +41,7 @@ struct ChaosReader: Sendable {
         var outcome = Outcome()
         while !stop.isSet {
             ask(&outcome, recent: recent, using: &random)
-            breathe(0.05)
+            sleepSeconds(0.05)
         }
         return outcome
     }
@@ -52,7 +52,7 @@ struct ChaosReader: Sendable {
             let port = ports.randomElement(using: &random)
         else { return }
         let newest = book.settled
-        guard newest >= 8 else { return breathe(0.1) }
+        guard newest >= 8 else { return sleepSeconds(0.1) }
         let length = recent ?? Int.random(in: 8...120, using: &random)
         let isNewest = recent != nil || Bool.random(using: &random)
         let last = isNewest ? newest : Int.random(in: 8...newest, using: &random)

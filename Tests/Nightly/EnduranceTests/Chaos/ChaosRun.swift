@@ -49,7 +49,7 @@ final class ChaosRun {
             let began = report.seconds
             try cluster.awaitReady()
             report.note("  all are ready again after \(Int(report.seconds - began)) s")
-            breathe(.random(in: 0.5...2, using: &random))
+            sleepSeconds(.random(in: 0.5...2, using: &random))
         }
     }
 
@@ -74,7 +74,7 @@ final class ChaosRun {
             let pause = Double.random(in: 1...6, using: &random)
             report.note("ingester \(number) hangs for \(Int(pause)) s")
             cluster.ingesters[number].pause()
-            breathe(pause)
+            sleepSeconds(pause)
             cluster.ingesters[number].resume()
         case .restartIngester:
             let number = Int.random(in: cluster.ingesters.indices, using: &random)
@@ -97,7 +97,7 @@ final class ChaosRun {
             let pause = Double.random(in: 3...12, using: &random)
             report.note("PostgreSQL is gone for \(Int(pause)) s")
             cluster.postgres.stopImmediately()
-            breathe(pause)
+            sleepSeconds(pause)
             try cluster.postgres.startAgain()
         case .killDistributor:
             report.note("kill -9 of a distributor")
@@ -109,7 +109,7 @@ final class ChaosRun {
             let pause = Double.random(in: 2...8, using: &random)
             report.note("the host of ingester 2 is cut off for \(Int(pause)) s")
             try cluster.host?.cutOff()
-            breathe(pause)
+            sleepSeconds(pause)
             try cluster.host?.connect()
         case .reuseAddress:
             report.note("ingester 1 starts at the address of the dead ingester 0")
@@ -121,7 +121,7 @@ final class ChaosRun {
             report.note("a standby takes over that lacks a flush of everything")
             try cluster.failOver {
                 try cluster.flush()
-                breathe(.random(in: 0...3, using: &random))
+                sleepSeconds(.random(in: 0...3, using: &random))
             }
         }
     }
@@ -130,7 +130,7 @@ final class ChaosRun {
     private func reuseAddress() throws {
         let (dead, late) = (cluster.ingesters[0], cluster.ingesters[1])
         late.killNow()
-        breathe(2)
+        sleepSeconds(2)
         dead.killNow()
         late.swapAddress(with: dead)
         try late.start()
@@ -155,14 +155,14 @@ final class ChaosRun {
 
     private func hang(_ process: EngramProcess) {
         process.pause()
-        breathe(.random(in: 1...3, using: &random))
+        sleepSeconds(.random(in: 1...3, using: &random))
         process.resume()
     }
 
     /// Kills a process, and starts it again a little later.
     private func kill(_ process: EngramProcess?) throws {
         process?.killNow()
-        breathe(.random(in: 0.2...3, using: &random))
+        sleepSeconds(.random(in: 0.2...3, using: &random))
         try process?.launch()
     }
 }

@@ -55,11 +55,11 @@ extension EnduranceTests.ChaosTests {
         let load = ChaosLoad(cluster, tenants: 2)
         report.note("the cluster is ready")
         let before = try load.run {
-            breathe(6)
+            sleepSeconds(6)
             try cluster.flush()
             let flushedAt = Moment.now
             // Longer than the range of the queries during the outage.
-            breathe(8)
+            sleepSeconds(8)
             try Self.awaitRecentInMemory(load.books, flushedAt: flushedAt)
         }
         #expect(before.writes.refusals.isEmpty, "\(before.writes.texts)")
@@ -95,7 +95,7 @@ extension EnduranceTests.ChaosTests {
             try Self.awaitFailedFlushes(cluster, within: 180)
             report.note("a flush has failed on each ingester")
             let least = ChaosSettings.outageSeconds ?? 0
-            while report.seconds - stopped < least { breathe(1) }
+            while report.seconds - stopped < least { sleepSeconds(1) }
         }
         outage.reads.add(ownReads)
         let due = Moment.now / Int64(1000 * ChaosCluster.blockSeconds)

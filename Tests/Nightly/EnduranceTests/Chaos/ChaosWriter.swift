@@ -49,7 +49,7 @@ struct ChaosWriter: Sendable {
                 }
             }
             guard book.time(of: request) <= Moment.now else {
-                breathe(0.01)
+                sleepSeconds(0.01)
                 continue
             }
             isPending = true
@@ -75,7 +75,7 @@ struct ChaosWriter: Sendable {
             outcome.lastTrouble = .now
             connection = nil
             turn += 1
-            breathe(0.1)
+            sleepSeconds(0.1)
         }
         return outcome
     }

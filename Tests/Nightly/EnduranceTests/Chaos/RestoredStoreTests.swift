@@ -20,7 +20,7 @@ extension EnduranceTests.RestoredStoreTests {
         let load = ChaosLoad(cluster, tenants: 1)
         let report = ChaosReport()
         let (writes, reads) = try load.run {
-            breathe(1)
+            sleepSeconds(1)
             // The rows as a backup from before the second start has them.
             try cluster.postgres.query(
                 "update ring_members set epoch = 1; update ring_epochs set epoch = 1",

@@ -24,7 +24,7 @@ extension EnduranceTests.CompactKillTests {
         var killed = 0
         for round in 0..<15 {
             let compact = try engram.compact()
-            breathe(Double.random(in: 0.02...0.6, using: &random))
+            sleepSeconds(Double.random(in: 0.02...0.6, using: &random))
             if compact.isRunning { killed += 1 }
             compact.killNow()
             guard round % 5 == 4 else { continue }

@@ -40,7 +40,7 @@ extension EnduranceTests.KillTests {
                 }
             }
             let flushing = round % 2 == 1 ? flushing(engram.port, until: stop) : nil
-            breathe(Double.random(in: 0.05...0.6, using: &random))
+            sleepSeconds(Double.random(in: 0.05...0.6, using: &random))
             engram.killNow()
             stop.set()
             let results = try running.map { try $0.join() }
@@ -52,7 +52,7 @@ extension EnduranceTests.KillTests {
             if round % 3 == 2 {
                 // Kills it again while it replays its log.
                 try engram.launch()
-                breathe(Double.random(in: 0...0.3, using: &random))
+                sleepSeconds(Double.random(in: 0...0.3, using: &random))
                 engram.killNow()
             }
             try engram.start()

@@ -43,7 +43,7 @@ extension EnduranceTests.RequestMemoryTests {
                 try eventually(within: 120, "end") { stop.isSet }
             }
         }
-        breathe(4)
+        sleepSeconds(4)
         let peak = try engram.peakSize()
         stop.set()
         for writer in writers { try writer.join() }

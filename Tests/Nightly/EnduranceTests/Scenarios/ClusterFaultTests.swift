@@ -77,7 +77,7 @@ extension EnduranceTests.ClusterFaultTests {
         try load.run(atLeast: 1)
         try load.expectNoRefusal("without the database")
         let before = load.acknowledgedCount
-        breathe(2)
+        sleepSeconds(2)
         try load.run(atLeast: 0.5)
         try load.expectNoRefusal("without the database for a while")
         #expect(load.acknowledgedCount > before)

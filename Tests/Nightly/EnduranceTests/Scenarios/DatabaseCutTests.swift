@@ -34,7 +34,7 @@ extension EnduranceTests.DatabaseCutTests {
         )
         // Nothing is known of samples from before the first start, and they may be 12 s ahead. The queries below reach
         // back 2 s.
-        breathe(15)
+        sleepSeconds(15)
         for process in cluster.ingesters + cluster.queriers { #expect(try process.stop() == 0) }
         try cluster.start()
         try cluster.awaitConnections(tenant: Self.tenant)
@@ -51,9 +51,9 @@ extension EnduranceTests.DatabaseCutTests {
                     < .seconds(2)
             }
             // Longer than the heartbeat timeout.
-            breathe(4)
+            sleepSeconds(4)
             try host.connect()
-            breathe(4)
+            sleepSeconds(4)
         }
         try load.expectNoRefusal("while the database is away, and when it is back")
         try cluster.awaitRing()

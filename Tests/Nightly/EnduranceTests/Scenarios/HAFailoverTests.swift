@@ -40,7 +40,7 @@ extension EnduranceTests.HAFailoverTests {
         mutating func run(until stop: StopFlag) throws {
             for scrape in 0... as PartialRangeFrom<Int64> {
                 let time = start + scrape * step
-                while Moment.now < time, !stop.isSet { breathe(0.005) }
+                while Moment.now < time, !stop.isSet { sleepSeconds(0.005) }
                 guard !stop.isSet else { return }
                 try send(at: time)
             }
@@ -66,7 +66,7 @@ extension EnduranceTests.HAFailoverTests {
                     last = time
                     return
                 }
-                breathe(0.05)
+                sleepSeconds(0.05)
             }
             throw TestSupportError("\(name) is refused: \(statuses)")
         }

@@ -24,7 +24,7 @@ extension EnduranceTests.ScaleTests {
             try eventually(within: 60, "samples for the newer ingester", every: 0.05) {
                 try newer.metric("engram_ingester_samples_appended_total") > 0
             }
-            breathe(0.3)
+            sleepSeconds(0.3)
         }
         try load.expectNoRefusal("while one takes the other's place")
         #expect(older.log.contains("another process has taken"), "\(older.log)")

@@ -68,7 +68,7 @@ extension IntegrationTests.AlertTests {
             for ingester in cluster.ingesters[1...] { ingester.pause() }
             let slow = Background { try HTTPConnection.send(write, port: port).status }
             // This is how slow the write is; a longer pause raises the alert too.
-            breathe(3)
+            sleepSeconds(3)
             for ingester in cluster.ingesters[1...] { ingester.resume() }
             _ = try slow.join()
         }
