@@ -3,7 +3,7 @@ import SuiteScheduling
 import Testing
 
 /// The tests of this target block their threads while servers in the same process have to answer.
-@Suite(.sideBySide) struct SideBySideTests {
+@Suite(.sideBySide) struct BlockingTaskTests {
     @Test func `more tasks than cores can block, and other tasks still run`() async {
         let count = 2 * ProcessInfo.processInfo.activeProcessorCount
         let (blocked, released) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))

@@ -8,7 +8,7 @@ import Testing
 @testable import NetworkFixtures
 
 /// Series that are sent in order of their fingerprints, piece by piece.
-@Suite(.timeLimit(.minutes(3))) struct StreamTests {
+@Suite(.timeLimit(.minutes(3))) struct SeriesStreamingTests {
     private static let request = SelectRequest.everything(of: .anonymous)
 
     @Test(arguments: [0, 1, 2, 30])

@@ -7,10 +7,10 @@ import Testing
 
 extension IntegrationTests {
     /// The tables of `docs/guides/moving-from-cortex.md` that lead from metrics of Cortex to ours.
-    @Suite struct MovingMetricTests {}
+    @Suite struct CortexMetricMappingTests {}
 }
 
-extension IntegrationTests.MovingMetricTests {
+extension IntegrationTests.CortexMetricMappingTests {
     private static func text(of path: String) throws -> String {
         let file = Checkout.file(path)
         return try String(contentsOf: file, encoding: .utf8)

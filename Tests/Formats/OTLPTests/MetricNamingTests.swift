@@ -2,7 +2,7 @@ import MetricsModel
 import OTLP
 import Testing
 
-@Suite struct NameTests {
+@Suite struct MetricNamingTests {
     @Test(arguments: [
         (
             "sum", "jobs.total.failed", "", "jobs_failed_total", "jobs_total_failed",

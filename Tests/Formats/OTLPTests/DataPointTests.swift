@@ -2,7 +2,7 @@ import MetricsModel
 import OTLP
 import Testing
 
-@Suite struct PointTests {
+@Suite struct DataPointTests {
     private static let buckets = "'count':6,'sum':9,'explicitBounds':[0.5,2],'bucketCounts':[1,2,3]"
 
     @Test func `a histogram becomes cumulative buckets, each with its exemplars`() throws {

@@ -4,7 +4,7 @@ import QueryFuzzing
 import TestSupport
 import Testing
 
-@Suite struct GeneratorTests {
+@Suite struct QueryGeneratorTests {
     @Test func `the same seed gives the same queries and data`() {
         func draw() -> [String] {
             var generator = ExpressionGenerator(.everything, random: SeededGenerator(seed: 4))

@@ -8,7 +8,7 @@ import Testing
 @testable import NetworkFixtures
 
 /// What a server answers to bytes that our client would not send.
-@Suite(.timeLimit(.minutes(3))) struct ForeignBytesTests {
+@Suite(.timeLimit(.minutes(3))) struct MalformedCallTests {
     static let methods: [IngesterMethod] = [.write, .select, .series, .labelNames, .labelValues]
 
     @Test(arguments: methods)

@@ -6,7 +6,7 @@ import Testing
 @testable import NetworkFixtures
 @testable import ObjectStorage
 
-@Suite(.timeLimit(.minutes(2))) struct RequestTests {
+@Suite(.timeLimit(.minutes(2))) struct S3RequestTests {
     /// 2026-01-15T12:00:00Z.
     private static let noon: Int64 = 1_768_478_400_000
 

@@ -19,7 +19,7 @@ import Testing
         "a measurement; set ENGRAM_STORE_BENCHMARK=1"
     )
 )
-struct CeilingTests {
+struct PostgresThroughputTests {
     private static let taskCount = 4
 
     @Test func `blocks are stored and read at this speed`() async throws {

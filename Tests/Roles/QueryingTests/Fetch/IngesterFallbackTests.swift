@@ -6,7 +6,7 @@ import Testing
 
 @testable import Querying
 
-@Suite(.timeLimit(.minutes(1))) struct StoreAwayTests {
+@Suite(.timeLimit(.minutes(1))) struct IngesterFallbackTests {
     private let tenant = TenantID.anonymous
     private let away = StoreError.unavailable("connection refused")
     /// Samples from 100 s on.

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 /// Tests each limit that protects the server from a query.
-@Suite struct BoundTests {
+@Suite struct QueryResourceLimitTests {
     @Test(arguments: [
         "(a+)+$", "(a|aa)+b", "(a*)*b", "(.*a){12}b", "(x+x+)+y", "((a{0,9}){0,9}){0,9}b",
     ])

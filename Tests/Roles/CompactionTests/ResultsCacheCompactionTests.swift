@@ -12,7 +12,7 @@ import Testing
 @testable import StorageFixtures
 
 /// Results are kept while blocks come, merge and go.
-@Suite struct KeptResultTests {
+@Suite struct ResultsCacheCompactionTests {
     private static let queries = [
         "sum by (Zone) (rate(metric_1[5m]))", "metric_2", "avg(metric_3 + on (instance) metric_3)",
         "count by (__name__) ({instance!=\"\"})", "histogram_sum(sum(metric_2))",

@@ -8,7 +8,7 @@ import Testing
 @testable import StorageFixtures
 
 @Suite(.disabled(if: TestDatabase.isMissing, TestDatabase.skipReason))
-struct SessionTests {
+struct PostgresSessionTests {
     private static let settings = [
         "statement_timeout", "idle_in_transaction_session_timeout", "engram.tenant",
         "engram.all_tenants", "transaction_read_only",

@@ -7,7 +7,7 @@ import Testing
 @testable import Querying
 
 /// Names and values that only look the same are different.
-@Suite struct LookAlikeTests {
+@Suite struct UnicodeEquivalenceTests {
     private static let one = "caf\u{E9}"
     /// Comes first in the order of bytes.
     private static let other = "cafe\u{301}"

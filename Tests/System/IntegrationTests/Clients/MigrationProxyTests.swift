@@ -7,10 +7,11 @@ import Testing
 
 extension IntegrationTests {
     /// The files of `deploy/moving`, for those who run another system beside Engram for a while.
-    @Suite(.enabled(if: NginxProcess.isInstalled, "nginx is not installed")) struct MovingTests {}
+    @Suite(.enabled(if: NginxProcess.isInstalled, "nginx is not installed"))
+    struct MigrationProxyTests {}
 }
 
-extension IntegrationTests.MovingTests {
+extension IntegrationTests.MigrationProxyTests {
     @Test func `nginx copies each write to a second server, and does not need it`() throws {
         let file = Checkout.file("deploy/moving/nginx.conf")
         let text = try String(contentsOf: file, encoding: .utf8)

@@ -5,7 +5,7 @@ import Testing
 @testable import PrometheusAPI
 
 /// Requests that scripts and forms on web pages send.
-@Suite struct OtherSiteTests {
+@Suite struct CrossSiteRequestTests {
     private static let site = HTTPField.Name("Sec-Fetch-Site")
 
     private func request(_ fields: [(HTTPField.Name?, String)]) -> HTTPRequest {

@@ -3,10 +3,10 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    @Suite struct StopTests {}
+    @Suite struct GracefulShutdownTests {}
 }
 
-extension IntegrationTests.StopTests {
+extension IntegrationTests.GracefulShutdownTests {
     @Test func `after SIGTERM under load the process exits with 0, and nothing is lost`() throws {
         let engram = try EngramProcess.single(keepsPort: true)
         var writers = (0..<3).map { number in

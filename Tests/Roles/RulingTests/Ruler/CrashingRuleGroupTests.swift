@@ -7,7 +7,7 @@ import Testing
 @testable import Ruling
 
 /// Groups during whose evaluation processes die.
-@Suite struct SetAsideTests {
+@Suite struct CrashingRuleGroupTests {
     private static let minute: Int64 = 60_000
 
     /// Processes that follow each other on one store.
