@@ -2,12 +2,12 @@
 ///
 /// Every estimate is a measured cost times the load, plus the reserve in ``ProcessSizes``. The model covers only costs that
 /// grow with the number of series, samples, tenants or processes.
-public struct CapacityModel: Sendable, Equatable {
-    public let load: ClusterLoad
-    public let sizes: ProcessSizes
-    public let figures: MeasuredFigures
+package struct CapacityModel: Sendable, Equatable {
+    package let load: ClusterLoad
+    package let sizes: ProcessSizes
+    package let figures: MeasuredFigures
 
-    public init(
+    package init(
         load: ClusterLoad,
         sizes: ProcessSizes = ProcessSizes(),
         figures: MeasuredFigures = MeasuredFigures()
@@ -19,11 +19,11 @@ public struct CapacityModel: Sendable, Equatable {
     }
 
     /// Samples a second that ingesters receive, each copy counted.
-    public var copiesPerSecond: Double { load.samplesPerSecond * Double(load.replicationFactor) }
+    package var copiesPerSecond: Double { load.samplesPerSecond * Double(load.replicationFactor) }
 
     // MARK: Distributors
 
-    public var distributorCores: Double {
+    package var distributorCores: Double {
         // The cost was measured with three copies. Half of it is for receiving a sample, half for sending the copies.
         let copies = Double(load.replicationFactor) / 3
         return millions(load.samplesPerSecond) * figures.distributorSecondsPerMillion
@@ -31,30 +31,30 @@ public struct CapacityModel: Sendable, Equatable {
     }
 
     /// The number of distributors: at least two, so that one can fail.
-    public var distributors: Int { max(2, count(distributorCores / sizes.coresPerProcess)) }
+    package var distributors: Int { max(2, count(distributorCores / sizes.coresPerProcess)) }
 
     /// Bytes of one distributor for the series it knows, if each client stays with one distributor.
-    public var distributorMemory: Double {
+    package var distributorMemory: Double {
         load.activeSeries / Double(distributors) * figures.knownSeriesBytes
     }
 
     // MARK: Ingesters
 
-    public var ingesters: Int {
+    package var ingesters: Int {
         let copies = load.activeSeries * Double(load.replicationFactor)
         let bySeries = count(copies / sizes.seriesPerIngester)
         let byCores = count(ingesterCores / sizes.coresPerProcess)
         return max(load.replicationFactor, bySeries, byCores)
     }
 
-    public var ingesterCores: Double {
+    package var ingesterCores: Double {
         let taken = millions(copiesPerSecond) * figures.ingesterSecondsPerMillionCopies
         let stored = millions(load.samplesPerSecond) * figures.flushSecondsPerMillion
         return (taken + stored) / sizes.utilization
     }
 
     /// Bytes of one ingester's memory at the end of a time window.
-    public var ingesterMemory: Double {
+    package var ingesterMemory: Double {
         let series = load.activeSeries * Double(load.replicationFactor) / Double(ingesters)
         let samples = sizes.window / load.scrapeInterval
         return series * (figures.seriesBytes + samples * figures.sampleBytesInMemory)
@@ -63,32 +63,32 @@ public struct CapacityModel: Sendable, Equatable {
 
     /// Bytes of one ingester's write-ahead log and its checkpoints: the current time window, and the one that is being
     /// flushed; an old checkpoint stays until the new one is complete.
-    public var ingesterDisk: Double {
+    package var ingesterDisk: Double {
         copiesPerSecond / Double(ingesters) * 2 * sizes.window
             * (figures.logBytesPerSample + figures.checkpointBytesPerSample)
     }
 
     // MARK: Queriers
 
-    public var querierCores: Double {
+    package var querierCores: Double {
         let read = millions(load.samplesPerSecond) * load.samplesReadPerSampleWritten
         let merged = millions(load.samplesPerSecond) * figures.compactionSecondsPerMillion
         return (read * figures.querySecondsPerMillion + merged) / sizes.utilization
     }
 
     /// The number of queriers: at least two, so that one can fail.
-    public var queriers: Int { max(2, count(querierCores / sizes.coresPerProcess)) }
+    package var queriers: Int { max(2, count(querierCores / sizes.coresPerProcess)) }
 
     // MARK: Network, bytes a second
 
-    public var bytesFromSenders: Double { load.samplesPerSecond * figures.requestBytesPerSample }
+    package var bytesFromSenders: Double { load.samplesPerSecond * figures.requestBytesPerSample }
 
-    public var bytesToIngesters: Double { copiesPerSecond * figures.copyBytesPerSample }
+    package var bytesToIngesters: Double { copiesPerSecond * figures.copyBytesPerSample }
 
     // MARK: Database
 
     /// Bytes a second, of flushed blocks and of merged ones.
-    public var bytesIntoStore: Double {
+    package var bytesIntoStore: Double {
         load.samplesPerSecond * (figures.flushedBytesPerSample + figures.mergedBytesPerSample)
     }
 
@@ -96,20 +96,20 @@ public struct CapacityModel: Sendable, Equatable {
     package var databaseLogBytes: Double { bytesIntoStore * figures.databaseLogBytesPerByte }
 
     /// Bytes of all samples within the retention, once they are merged.
-    public var storedBytes: Double {
+    package var storedBytes: Double {
         load.samplesPerSecond * figures.mergedBytesPerSample * 86_400 * load.retentionDays
     }
 
     /// Flushed blocks a second: one for each tenant and time window from each ingester that holds series of the tenant.
-    public var blocksPerSecond: Double {
+    package var blocksPerSecond: Double {
         let shard = min(load.shardSize ?? .infinity, Double(ingesters))
         return load.tenants * shard / sizes.window
     }
 
     /// Bytes a second that all processes read to follow the ring.
-    public var polledBytes: Double { polls * figures.bytesPerPoll }
+    package var polledBytes: Double { polls * figures.bytesPerPoll }
 
-    public var storeCores: Double {
+    package var storeCores: Double {
         let stored = millions(load.samplesPerSecond) * figures.storeSecondsPerMillion
         let ring =
             polls * Double(ingesters) * figures.polledSecondsPerMember

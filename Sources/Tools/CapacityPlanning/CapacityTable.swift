@@ -1,10 +1,10 @@
 /// A Markdown table with a column for each cluster.
-public struct CapacityTable: Sendable {
+package struct CapacityTable: Sendable {
     private let models: [CapacityModel]
 
-    public init(_ models: [CapacityModel]) { self.models = models }
+    package init(_ models: [CapacityModel]) { self.models = models }
 
-    public var text: String {
+    package var text: String {
         var lines = [row("") { Self.short($0.load.activeSeries) + " series" }]
         lines.append("| --- |" + String(repeating: " ---: |", count: models.count))
         lines += [

@@ -1,46 +1,46 @@
 /// Measured costs; docs/operation/scaling.md has the method and the machine.
-public struct MeasuredFigures: Sendable, Equatable {
+package struct MeasuredFigures: Sendable, Equatable {
     /// CPU seconds of a distributor to receive a million samples and send three copies.
-    public var distributorSecondsPerMillion = 0.61
+    package var distributorSecondsPerMillion = 0.61
     /// CPU seconds of an ingester to append and log a million samples.
-    public var ingesterSecondsPerMillionCopies = 0.32
+    package var ingesterSecondsPerMillionCopies = 0.32
     /// CPU seconds of all ingesters together to flush a million samples.
-    public var flushSecondsPerMillion = 0.32
+    package var flushSecondsPerMillion = 0.32
     /// CPU seconds of PostgreSQL to store a million samples.
-    public var storeSecondsPerMillion = 0.02
+    package var storeSecondsPerMillion = 0.02
     /// CPU seconds of a querier to read and aggregate a million samples.
-    public var querySecondsPerMillion = 0.02
+    package var querySecondsPerMillion = 0.02
     /// CPU seconds of a compactor to merge a million samples.
-    public var compactionSecondsPerMillion = 0.05
+    package var compactionSecondsPerMillion = 0.05
 
     /// Bytes of a sample in a remote-write request, compressed.
-    public var requestBytesPerSample = 43.0
+    package var requestBytesPerSample = 43.0
     /// Bytes of a sample on its way from a distributor to an ingester.
-    public var copyBytesPerSample = 17.4
+    package var copyBytesPerSample = 17.4
     /// Bytes of a sample in an ingester's write-ahead log.
-    public var logBytesPerSample = 6.3
+    package var logBytesPerSample = 6.3
     /// Bytes of a sample in a checkpoint of the log.
-    public var checkpointBytesPerSample = 1.6
+    package var checkpointBytesPerSample = 1.6
     /// Bytes of a sample in a flushed block, labels and index included.
-    public var flushedBytesPerSample = 0.77
+    package var flushedBytesPerSample = 0.77
     /// Bytes of a sample in a merged day in PostgreSQL, labels and index included.
-    public var mergedBytesPerSample = 0.67
+    package var mergedBytesPerSample = 0.67
 
     /// Bytes of PostgreSQL's own log for a byte of a block: written once, and once more when the block is deleted.
     package var databaseLogBytesPerByte = 2.2
     /// Bytes of a series in an ingester's memory, without its samples.
-    public var seriesBytes = 757.0
+    package var seriesBytes = 757.0
     /// Bytes of a sample in an ingester's memory.
-    public var sampleBytesInMemory = 1.51
+    package var sampleBytesInMemory = 1.51
     /// Bytes of a series that a distributor knows, in its memory.
-    public var knownSeriesBytes = 43.0
+    package var knownSeriesBytes = 43.0
 
     /// Bytes that a process reads from the database when it polls a ring that has not changed.
-    public var bytesPerPoll = 3800.0
+    package var bytesPerPoll = 3800.0
     /// CPU seconds of PostgreSQL for each member when a process reads the ring.
-    public var polledSecondsPerMember = 1.1e-6
+    package var polledSecondsPerMember = 1.1e-6
     /// CPU seconds of PostgreSQL for a heartbeat.
-    public var heartbeatSeconds = 0.000135
+    package var heartbeatSeconds = 0.000135
 
-    public init() {}
+    package init() {}
 }

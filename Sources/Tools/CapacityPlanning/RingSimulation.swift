@@ -1,35 +1,35 @@
-public import HashRing
+internal import HashRing
 
 /// Builds a ring in memory as a cluster does, one ingester after the other, and measures it.
-public struct RingSimulation: Sendable {
+package struct RingSimulation: Sendable {
     /// The measurements.
-    public struct Report: Sendable, Equatable {
+    package struct Report: Sendable, Equatable {
         /// Seconds to choose the tokens of the last member.
-        public var secondsToJoin: Double
+        package var secondsToJoin: Double
         /// Seconds to build the lookup table of the ring.
-        public var secondsToBuild: Double
+        package var secondsToBuild: Double
         /// Nanoseconds to find the replicas of a series.
-        public var nanosecondsToLookUp: Double
+        package var nanosecondsToLookUp: Double
         /// The smallest and the largest share of all copies that an ingester has; 1 is an even share.
-        public var copies: ClosedRange<Double>
+        package var copies: ClosedRange<Double>
         /// The smallest and the largest share of the hash range that an ingester owns; 1 is an even share.
-        public var ownership: ClosedRange<Double>
+        package var ownership: ClosedRange<Double>
         /// Share of all copies that move when an ingester joins; 1 / (members + 1) is ideal.
-        public var movedByJoin: Double
+        package var movedByJoin: Double
         /// Share of all copies that move when an ingester leaves; 1 / members is ideal.
-        public var movedByLeave: Double
+        package var movedByLeave: Double
         /// Share of all copies that move while a whole zone is unhealthy; 0 without zones.
-        public var movedByZone: Double
+        package var movedByZone: Double
     }
 
-    public var ingesters: Int
-    public var zones: Int
-    public var replicationFactor: Int
-    public var tokens: Int
-    public var series: Int
+    package var ingesters: Int
+    package var zones: Int
+    package var replicationFactor: Int
+    package var tokens: Int
+    package var series: Int
 
     /// - Parameter series: Number of random series for measuring lookups and moves.
-    public init(
+    package init(
         ingesters: Int,
         zones: Int = 3,
         replicationFactor: Int = 3,
@@ -45,7 +45,7 @@ public struct RingSimulation: Sendable {
     }
 
     /// - Parameter progress: Called with the number of members after each join.
-    public func run(
+    package func run(
         using generator: inout some RandomNumberGenerator,
         progress: (Int) -> Void = { _ in }
     ) -> Report {

@@ -1,8 +1,8 @@
 /// The measurements of a simulated ring, as text.
-public struct RingSimulationText: Sendable {
-    public let text: String
+package struct RingSimulationText: Sendable {
+    package let text: String
 
-    public init(_ simulation: RingSimulation, _ report: RingSimulation.Report) {
+    package init(_ simulation: RingSimulation, _ report: RingSimulation.Report) {
         let members = Double(simulation.ingesters)
         text = """
             \(simulation.ingesters) ingesters, \(simulation.zones) zones, \(simulation.tokens) tokens each, \
