@@ -1,18 +1,18 @@
 internal import BlockFormat
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 /// Prints the content of blocks as text, reading page by page.
-public struct BlockDump: Sendable {
+package struct BlockDump: Sendable {
     private let store: any BlockStore
 
-    public init(store: any BlockStore) { self.store = store }
+    package init(store: any BlockStore) { self.store = store }
 
     /// Series whose samples are in memory at the same time.
     private static let seriesPerStep = 256
 
     /// Prints one line of JSON for each series of the block that has samples in the range.
-    public func samples(
+    package func samples(
         of block: BlockRecord,
         in range: TimeRange,
         print: (String) -> Void
@@ -40,7 +40,7 @@ public struct BlockDump: Sendable {
     }
 
     /// Prints the size of each section of the block, as a table or as a line of JSON.
-    public func structure(
+    package func structure(
         of block: BlockRecord,
         isJSON: Bool,
         print: (String) -> Void

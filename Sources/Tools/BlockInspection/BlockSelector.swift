@@ -1,21 +1,21 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 /// Selects blocks of a store.
-public struct BlockSelector: Sendable, Equatable {
+package struct BlockSelector: Sendable, Equatable {
     /// nil selects all tenants.
-    public var tenant: TenantID?
+    package var tenant: TenantID?
     /// The first digits of the block's hexadecimal name; nil selects all blocks.
-    public var block: String?
-    public var range = TimeRange.all
+    package var block: String?
+    package var range = TimeRange.all
 
-    public init() {}
+    package init() {}
 
     /// The maximum number of tenants in one call to the store.
     private static let tenantsPerPage = 1000
 
     /// The selected catalog rows, by tenant and then by time.
-    public func blocks(
+    package func blocks(
         of store: any BlockStore,
         _ catalog: any BlockCatalog
     ) async throws -> [BlockRecord] {

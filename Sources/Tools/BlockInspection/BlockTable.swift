@@ -1,11 +1,11 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import MetricsModel
 
 /// The output of `engram blocks list`.
-public struct BlockTable: Sendable {
+package struct BlockTable: Sendable {
     private let blocks: [BlockRecord]
 
-    public init(_ blocks: [BlockRecord]) { self.blocks = blocks }
+    package init(_ blocks: [BlockRecord]) { self.blocks = blocks }
 
     private static let header = [
         "TENANT", "BLOCK", "FROM", "TO", "LEVEL", "SERIES", "SAMPLES", "BYTES", "BYTES/SAMPLE",
@@ -14,7 +14,7 @@ public struct BlockTable: Sendable {
     /// A table with a line for each block and a line of totals.
     ///
     /// Times are UTC. If any block is in the bucket, a last column says where each one is.
-    public var text: String {
+    package var text: String {
         var rows = [Self.header]
         for block in blocks {
             rows.append([
@@ -40,7 +40,7 @@ public struct BlockTable: Sendable {
     /// A JSON object for each block, one per line.
     ///
     /// Times are milliseconds since 1970; `end` is not part of the range. Only blocks in the bucket have `object`.
-    public var json: String {
+    package var json: String {
         blocks.map { block in
             "{\"tenant\":\(block.tenant.name.jsonQuoted()),\"block\":\"\(block.id)\","
                 + "\"start\":\(block.range.start),\"end\":\(block.range.end),\"level\":\(block.level),"

@@ -1,31 +1,31 @@
 internal import BlockFormat
-public import ClusterInterface
+package import ClusterInterface
 internal import MetricsModel
 
 /// Verifies several blocks of a store at the same time.
-public struct BlockVerifier: Sendable {
+package struct BlockVerifier: Sendable {
     /// The progress of a verification.
-    public struct Progress: Sendable, Equatable {
-        public var blockCount: Int
-        public var verifiedBlocks = 0
+    package struct Progress: Sendable, Equatable {
+        package var blockCount: Int
+        package var verifiedBlocks = 0
         /// Size in bytes of all blocks.
-        public var size: Int
-        public var verifiedSize = 0
+        package var size: Int
+        package var verifiedSize = 0
 
         /// The verified fraction, from 0 to 1.
-        public var share: Double { size == 0 ? 1 : min(1, Double(verifiedSize) / Double(size)) }
+        package var share: Double { size == 0 ? 1 : min(1, Double(verifiedSize) / Double(size)) }
     }
 
     /// The result for all blocks.
-    public struct Report: Sendable, Equatable {
-        public var verified = 0
-        public var damaged = 0
+    package struct Report: Sendable, Equatable {
+        package var verified = 0
+        package var damaged = 0
         /// Blocks that compaction or retention removed while they were being read.
-        public var gone = 0
+        package var gone = 0
     }
 
     /// An event that the verifier reports while it works.
-    public enum Event: Sendable {
+    package enum Event: Sendable {
         case progress(Progress)
         /// One line for each damaged place of a block.
         case damage([String])
@@ -35,14 +35,14 @@ public struct BlockVerifier: Sendable {
     private let concurrency: Int
 
     /// - Parameter concurrency: Blocks that are read at the same time; each takes some MiB of memory.
-    public init(store: any BlockStore, concurrency: Int) {
+    package init(store: any BlockStore, concurrency: Int) {
         self.store = store
         self.concurrency = max(1, concurrency)
     }
 
     /// - Parameter tell: Called with each event, in order.
     /// - Throws: An error if the store does not answer.
-    public func verify(
+    package func verify(
         _ blocks: [BlockRecord],
         tell: (Event) -> Void
     ) async throws -> Report {

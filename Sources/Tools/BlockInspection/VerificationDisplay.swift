@@ -1,15 +1,15 @@
 /// Shows the progress of a verification: as a bar on a terminal, otherwise as a line for every tenth.
-public struct VerificationDisplay: Sendable {
+package struct VerificationDisplay: Sendable {
     private let isTerminal: Bool
     private var shownPercent = -1
     private var hasBar = false
 
     private static let width = 30
 
-    public init(isTerminal: Bool) { self.isTerminal = isTerminal }
+    package init(isTerminal: Bool) { self.isTerminal = isTerminal }
 
     /// The text that an event adds to standard output, and to standard error.
-    public mutating func show(
+    package mutating func show(
         _ event: BlockVerifier.Event
     ) -> (output: String, error: String) {
         switch event {
@@ -23,7 +23,7 @@ public struct VerificationDisplay: Sendable {
     }
 
     /// The text that removes the bar at the end.
-    public func end() -> String { hasBar ? "\r\u{1B}[K" : "" }
+    package func end() -> String { hasBar ? "\r\u{1B}[K" : "" }
 
     private mutating func line(_ progress: BlockVerifier.Progress) -> String {
         let percent = Int(progress.share * 100)
