@@ -1,7 +1,7 @@
 /// What an examination has found, as text.
-public struct Diagnosis: Sendable, Equatable {
+package struct Diagnosis: Sendable, Equatable {
     /// The problems, the most severe first.
-    public let problems: [Problem]
+    package let problems: [Problem]
     /// What was looked at, for the sentence that all is well.
     private let scope: String
     /// A sentence about what was not looked at; nil if there is nothing.
@@ -24,7 +24,7 @@ public struct Diagnosis: Sendable, Equatable {
         self.unexamined = unexamined
     }
 
-    public var text: String { findings + (margin.map { "\n\($0)\n" } ?? "") }
+    package var text: String { findings + (margin.map { "\n\($0)\n" } ?? "") }
 
     private var findings: String {
         guard !problems.isEmpty else {

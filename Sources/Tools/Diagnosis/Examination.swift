@@ -4,23 +4,23 @@ internal import Foundation
 internal import HashRing
 internal import Machine
 internal import QueryClient
-public import StorageSchema
+package import StorageSchema
 
 /// Looks at a running cluster, or at a single `engram`: at its store, and then at the pages of its processes.
-public struct Examination: Sendable {
-    public var store: any SQLStore
+package struct Examination: Sendable {
+    package var store: any SQLStore
     /// The address of a single `engram`, which is on no ring: `http://HOST:PORT`.
-    public var singleURL: String
+    package var singleURL: String
     /// Sent to processes that ask for access tokens.
-    public var token: String?
+    package var token: String?
     /// A process without a heartbeat for longer is dead, in milliseconds.
-    public var heartbeatTimeout: Int64 = 60_000
+    package var heartbeatTimeout: Int64 = 60_000
     /// The replication factor; nil to ask the processes for it.
-    public var replicationFactor: Int?
+    package var replicationFactor: Int?
     /// The bucket in the configuration of the command, if there is one.
     package var bucket: ManagedBucket?
     /// Called with what is being done.
-    public var onProgress: @Sendable (String) -> Void = { _ in }
+    package var onProgress: @Sendable (String) -> Void = { _ in }
 
     /// Processes that are asked at the same time.
     private static let concurrency = 16
@@ -31,12 +31,12 @@ public struct Examination: Sendable {
     /// What was found, and what was looked at if all is well; for a cluster, also ``RingChecks/margin``.
     private typealias Findings = (problems: [Problem], scope: String, margin: String?)
 
-    public init(store: any SQLStore, singleURL: String) {
+    package init(store: any SQLStore, singleURL: String) {
         self.store = store
         self.singleURL = singleURL
     }
 
-    public func run() async throws -> Diagnosis {
+    package func run() async throws -> Diagnosis {
         onProgress("asking the database")
         var server: DatabaseServer?
         do {
@@ -75,7 +75,7 @@ public struct Examination: Sendable {
     /// Looks at one process, without its store.
     ///
     /// - Parameter url: `http://HOST:PORT`.
-    public static func run(on url: String, token: String?) async -> Diagnosis {
+    package static func run(on url: String, token: String?) async -> Diagnosis {
         let report = await ProcessReport.read(ProcessTarget(single: url), token: token)
         return Diagnosis(
             ProcessChecks(report, now: SystemClock.seconds()).problems,

@@ -1,6 +1,6 @@
 /// Something that is wrong with a running cluster, and what to do about it.
-public struct Problem: Sendable, Equatable {
-    public enum Severity: Int, Sendable, Comparable {
+package struct Problem: Sendable, Equatable {
+    package enum Severity: Int, Sendable, Comparable {
         /// Requests fail, or samples may be lost.
         case critical
         /// Something does not work, and nobody notices yet.
@@ -8,18 +8,18 @@ public struct Problem: Sendable, Equatable {
         /// Somebody should know.
         case notice
 
-        public static func < (left: Severity, right: Severity) -> Bool {
+        package static func < (left: Severity, right: Severity) -> Bool {
             left.rawValue < right.rawValue
         }
     }
 
-    public var severity: Severity
+    package var severity: Severity
     /// A sentence that says what is wrong.
-    public var text: String
+    package var text: String
     /// Sentences that say what to do.
-    public var remedy: String
+    package var remedy: String
     /// The page and heading that say more.
-    public var page: String
+    package var page: String
 
     init(_ severity: Severity, _ text: String, remedy: String, page: String) {
         self.severity = severity
