@@ -1,10 +1,10 @@
 internal import HTTPTypes
 internal import Hummingbird
-public import MetricsModel
+package import MetricsModel
 internal import Querying
 
 /// How a request identifies its caller and its tenant.
-public enum Authentication: Sendable {
+package enum Authentication: Sendable {
     /// Everything belongs to one tenant; the header is not read.
     case none(TenantID)
     /// `X-Scope-OrgID` names the tenant; a trusted proxy in front has checked it.

@@ -7,7 +7,7 @@ internal import NIOCore
 ///
 /// A page can have a name that points to its own server first, and then to this one. The browser takes both for the same
 /// site, so the page could read every response. But the browser still sends the name in `Host`.
-public struct HostPolicy: Sendable {
+package struct HostPolicy: Sendable {
     private let names: [String]
     private let isLocal: Bool
     private let machine: String
@@ -15,7 +15,7 @@ public struct HostPolicy: Sendable {
     /// - Parameters:
     ///   - names: The names of this server, in lower case; `*` is any name, and `*.` in front any name below a domain.
     ///   - isLocal: Whether the server listens on loopback only.
-    public init(names: [String] = [], isLocal: Bool) {
+    package init(names: [String] = [], isLocal: Bool) {
         self.init(names: names, isLocal: isLocal, machine: Self.machineName)
     }
 

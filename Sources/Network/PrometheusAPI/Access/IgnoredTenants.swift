@@ -1,7 +1,7 @@
 internal import CoreMetrics
 internal import HTTPTypes
 internal import Hummingbird
-public import Logging
+package import Logging
 internal import MetricsModel
 internal import Querying
 internal import Synchronization
@@ -10,7 +10,7 @@ internal import Telemetry
 /// Notes which tenants requests name while all data belong to one tenant (`auth.mode` is `none`).
 ///
 /// Data that were stored together cannot be separated later, so operators have to hear of it.
-public final class IgnoredTenants: Sendable {
+package final class IgnoredTenants: Sendable {
     /// The maximum number of names that are remembered and logged.
     static let maximumCount = 100
 
@@ -21,10 +21,10 @@ public final class IgnoredTenants: Sendable {
     )
     private let logger: Logger
 
-    public init(logger: Logger) { self.logger = logger }
+    package init(logger: Logger) { self.logger = logger }
 
     /// The names so far, sorted.
-    public var names: [String] { known.withLock { $0.map(\.name) }.sorted() }
+    package var names: [String] { known.withLock { $0.map(\.name) }.sorted() }
 
     /// Notes what a request names, and logs each name once.
     ///

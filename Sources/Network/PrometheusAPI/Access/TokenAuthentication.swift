@@ -1,4 +1,4 @@
-public import AccessControl
+package import AccessControl
 internal import HTTPTypes
 internal import Hummingbird
 internal import MetricsModel
@@ -6,7 +6,7 @@ internal import Querying
 internal import Synchronization
 
 /// Admits requests by their access tokens, or by what a service mesh says about requests without one.
-public final class TokenAuthentication: Sendable {
+package final class TokenAuthentication: Sendable {
     private let directory: any AccessTokenDirectory
     private let mesh: MeshAccess
     /// How long a request with a wrong token waits for its answer.
@@ -18,7 +18,7 @@ public final class TokenAuthentication: Sendable {
 
     private static let forwardedCertificate = HTTPField.Name("x-forwarded-client-cert")
 
-    public init(
+    package init(
         _ directory: any AccessTokenDirectory,
         mesh: MeshAccess = MeshAccess(),
         pause: Duration = .seconds(1)

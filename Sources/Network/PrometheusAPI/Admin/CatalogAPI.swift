@@ -1,4 +1,4 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import Foundation
 internal import HTTPTypes
 internal import Hummingbird
@@ -7,7 +7,7 @@ internal import MetricsModel
 package import Querying
 
 /// Lists tenants and counts the series of each metric by day, from the catalog alone.
-public struct CatalogAPI: Sendable {
+package struct CatalogAPI: Sendable {
     private let catalog: any BlockCatalog
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
@@ -23,7 +23,7 @@ public struct CatalogAPI: Sendable {
     static let standardDays: Int64 = 7
 
     /// - Parameter spoolDirectory: Keeps long answers while clients read them.
-    public init(
+    package init(
         catalog: any BlockCatalog,
         spoolDirectory: String? = nil,
         now: @escaping @Sendable () -> Int64

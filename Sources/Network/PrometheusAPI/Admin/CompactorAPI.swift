@@ -1,14 +1,14 @@
-public import Compaction
+package import Compaction
 internal import Hummingbird
 internal import JSONCoding
 internal import MetricsModel
 
 /// The state of the compactor in this process.
-public struct CompactorAPI: Sendable {
+package struct CompactorAPI: Sendable {
     private let status: @Sendable () -> CompactionStatus
 
     /// - Parameter status: Returns the current status.
-    public init(status: @escaping @Sendable () -> CompactionStatus) { self.status = status }
+    package init(status: @escaping @Sendable () -> CompactionStatus) { self.status = status }
 
     var routes: [Route] {
         [

@@ -1,19 +1,19 @@
 internal import AccessControl
-public import ClusterInterface
+package import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
 internal import JSONCoding
-public import MetricsModel
+package import MetricsModel
 internal import Querying
 
 /// Deletion of series, as in Prometheus' administration API.
 ///
 /// Queries leave deleted samples out as soon as the request is answered. Compaction removes their bytes later.
-public struct DeletionAPI: Sendable {
+package struct DeletionAPI: Sendable {
     /// Stops everything that would write to a tenant again, such as its rules.
     ///
     /// If it throws, nothing is deleted.
-    public var willDeleteTenant: @Sendable (TenantID) async throws -> Void = { _ in }
+    package var willDeleteTenant: @Sendable (TenantID) async throws -> Void = { _ in }
 
     private let querier: Querier
     private let store: any DeletionStore
@@ -24,7 +24,7 @@ public struct DeletionAPI: Sendable {
     private static let maximumListed = 1000
 
     /// - Parameter query: Counts what a deletion request would delete.
-    public init(_ query: QueryAPI, store: any DeletionStore) {
+    package init(_ query: QueryAPI, store: any DeletionStore) {
         querier = query.querier
         now = query.now
         self.store = store

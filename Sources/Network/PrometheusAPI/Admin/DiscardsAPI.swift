@@ -1,13 +1,13 @@
-public import Distribution
+package import Distribution
 internal import Hummingbird
 internal import JSONCoding
 internal import MetricsModel
 
 /// The series of a tenant with recently refused samples, exemplars or metadata.
-public struct DiscardsAPI: Sendable {
+package struct DiscardsAPI: Sendable {
     private let distributor: Distributor
 
-    public init(distributor: Distributor) { self.distributor = distributor }
+    package init(distributor: Distributor) { self.distributor = distributor }
 
     var routes: [Route] {
         [

@@ -1,16 +1,16 @@
-public import Distribution
+package import Distribution
 internal import HTTPTypes
 internal import Hummingbird
 internal import JSONCoding
 internal import MetricsModel
 
 /// Shows the clusters of HA replicas, and elects replicas by hand.
-public struct HATrackerAPI: Sendable {
+package struct HATrackerAPI: Sendable {
     private let distributor: Distributor
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
 
-    public init(distributor: Distributor, now: @escaping @Sendable () -> Int64) {
+    package init(distributor: Distributor, now: @escaping @Sendable () -> Int64) {
         self.distributor = distributor
         self.now = now
     }

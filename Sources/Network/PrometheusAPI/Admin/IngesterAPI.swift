@@ -1,12 +1,12 @@
 internal import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
-public import Ingestion
+package import Ingestion
 
 /// Operations on one ingester.
-public struct IngesterAPI: Sendable {
+package struct IngesterAPI: Sendable {
     /// Operations that an ingester needs a ring for.
-    public struct Control: Sendable {
+    package struct Control: Sendable {
         let isReadOnly: @Sendable () -> Bool
         let setReadOnly: @Sendable (Bool) throws -> Void
         let leave: @Sendable () async -> Bool
@@ -15,7 +15,7 @@ public struct IngesterAPI: Sendable {
         ///   - isReadOnly: Whether an operator has stopped its writes.
         ///   - setReadOnly: Stops or allows writes, also after restarts.
         ///   - leave: Flushes everything and leaves the ring; false if the process ends first.
-        public init(
+        package init(
             isReadOnly: @escaping @Sendable () -> Bool,
             setReadOnly: @escaping @Sendable (Bool) throws -> Void,
             leave: @escaping @Sendable () async -> Bool
@@ -30,7 +30,7 @@ public struct IngesterAPI: Sendable {
     private let control: Control?
 
     /// - Parameter control: Nil without a ring.
-    public init(ingester: Ingester, control: Control?) {
+    package init(ingester: Ingester, control: Control?) {
         self.ingester = ingester
         self.control = control
     }

@@ -3,9 +3,9 @@ internal import HTTPTypes
 internal import Hummingbird
 
 /// Readiness, metrics and configuration of a process.
-public struct OperationsAPI: Sendable {
+package struct OperationsAPI: Sendable {
     /// The values that a request wants to see; the raw value is that of the parameter `mode`.
-    public enum ShownValues: String, Sendable, CaseIterable {
+    package enum ShownValues: String, Sendable, CaseIterable {
         /// The values in force, which are shown if `mode` is absent.
         case inForce = ""
         /// The values in force that are not the defaults.
@@ -14,19 +14,19 @@ public struct OperationsAPI: Sendable {
     }
 
     /// The sources of the answers, called for each request.
-    public struct Sources: Sendable {
+    package struct Sources: Sendable {
         /// The metrics of the process in the text format of Prometheus.
-        public var metrics: @Sendable () -> String
+        package var metrics: @Sendable () -> String
         /// The metrics in OpenMetrics, with exemplars; nil if the process has none.
         package var openMetrics: (@Sendable () -> String)?
         /// Whether the process can do its job; if not, the body has a line for each reason.
-        public var readiness: @Sendable () -> (isReady: Bool, body: String)
+        package var readiness: @Sendable () -> (isReady: Bool, body: String)
         /// The configuration as YAML, with masked secrets.
-        public var configuration: @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String
+        package var configuration: @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String
         /// The limits of single tenants as YAML, or those of all others.
-        public var overrides: @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String
+        package var overrides: @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String
 
-        public init(
+        package init(
             metrics: @escaping @Sendable () -> String,
             readiness: @escaping @Sendable () -> (isReady: Bool, body: String),
             configuration: @escaping @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String,
@@ -43,7 +43,7 @@ public struct OperationsAPI: Sendable {
     let title: String
     private let sources: Sources
 
-    public init(title: String, sources: Sources) {
+    package init(title: String, sources: Sources) {
         self.title = title
         self.sources = sources
     }

@@ -1,16 +1,16 @@
 internal import ClusterInterface
 internal import Foundation
 internal import HTTPTypes
-public import HashRing
+package import HashRing
 internal import Hummingbird
 internal import JSONCoding
 
 /// Shows the ring of ingesters, and removes dead ones.
-public struct RingAPI: Sendable {
+package struct RingAPI: Sendable {
     /// Removes an ingester from the ring: its name, and whether samples may be missing then.
     ///
     /// Returns why samples may be missing now, and throws ``ForgetRefusal``.
-    public typealias Forget = @Sendable (_ instance: String, _ force: Bool) async throws -> String?
+    package typealias Forget = @Sendable (_ instance: String, _ force: Bool) async throws -> String?
 
     private let members: @Sendable () async -> [ShownMember]
     private let forget: Forget?
@@ -20,7 +20,7 @@ public struct RingAPI: Sendable {
     /// - Parameters:
     ///   - members: Returns the members as last read from the store.
     ///   - forget: nil if the ring never changes.
-    public init(
+    package init(
         members: @escaping @Sendable () async -> [ShownMember],
         forget: Forget?,
         now: @escaping @Sendable () -> Int64

@@ -1,18 +1,18 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
 internal import JSONCoding
-public import MetricsModel
+package import MetricsModel
 
 /// How many series each tenant has in memory and how much it sends, under the paths and names of Cortex.
-public struct TenantStatisticsAPI: Sendable {
+package struct TenantStatisticsAPI: Sendable {
     private let replicationFactor: Int
     let statistics: @Sendable (TenantID?) async -> ClusterStatistics
 
     /// - Parameters:
     ///   - replicationFactor: Copies of each series in the numbers.
     ///   - statistics: Adds up what the ingesters have of one tenant, or of all if it is nil.
-    public init(
+    package init(
         replicationFactor: Int,
         statistics: @escaping @Sendable (TenantID?) async -> ClusterStatistics
     ) {

@@ -1,15 +1,15 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
 package import MetricsModel
 internal import NIOCore
 internal import PromQL
-public import Querying
+package import Querying
 internal import Scheduling
 package import Traffic
 
 /// The query part of Prometheus' HTTP API, under the prefixes of Prometheus, Cortex and Mimir.
-public struct QueryAPI: Sendable {
+package struct QueryAPI: Sendable {
     let querier: Querier
     /// Knows which features of PromQL are on for a tenant.
     let limits: LimitsTable
@@ -22,7 +22,7 @@ public struct QueryAPI: Sendable {
     let spoolDirectories: [String]
 
     /// Whether the server has the configuration API of rules.
-    public var canEditRules = false
+    package var canEditRules = false
     /// See the key `ui.traceService`.
     package var traceService = "{app}.{namespace}"
     package var traceServers = TraceServers()
@@ -35,7 +35,7 @@ public struct QueryAPI: Sendable {
 
     /// - Parameter spoolDirectory: Keeps long answers while clients read them; without it, the system's directory for
     ///   temporary files does.
-    public init(
+    package init(
         querier: Querier,
         limits: LimitsTable,
         version: String,

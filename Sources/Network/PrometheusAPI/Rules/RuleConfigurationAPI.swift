@@ -1,16 +1,16 @@
 internal import AccessControl
-public import ClusterInterface
+package import ClusterInterface
 internal import HTTPTypes
 internal import Hummingbird
 internal import JSONCoding
-public import MetricsModel
+package import MetricsModel
 internal import NIOCore
 internal import PromQL
 internal import Ruling
 internal import Scheduling
 
 /// Reads and changes the rule groups of a tenant, as in Cortex and Mimir.
-public struct RuleConfigurationAPI: Sendable {
+package struct RuleConfigurationAPI: Sendable {
     private let store: any RuleStore
     private let limits: LimitsTable
     private let folderGroups: @Sendable (TenantID) -> [RuleGroupKey: String]
@@ -27,7 +27,7 @@ public struct RuleConfigurationAPI: Sendable {
     /// - Parameters:
     ///   - folderGroups: The groups of a tenant that come from files, as YAML.
     ///   - onChange: Called after each change, so that it takes effect at once in this process.
-    public init(
+    package init(
         store: any RuleStore,
         limits: LimitsTable,
         folderGroups: @escaping @Sendable (TenantID) -> [RuleGroupKey: String] = { _ in [:] },

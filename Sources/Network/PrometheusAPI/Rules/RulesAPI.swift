@@ -1,15 +1,15 @@
 internal import Hummingbird
-public import MetricsModel
-public import Ruling
+package import MetricsModel
+package import Ruling
 
 /// The rules of a tenant with their alerts, as in Prometheus.
-public struct RulesAPI: Sendable {
+package struct RulesAPI: Sendable {
     /// The groups of a tenant, by namespace and name.
-    public typealias Source = @Sendable (TenantID) async throws -> [EvaluatedGroup]
+    package typealias Source = @Sendable (TenantID) async throws -> [EvaluatedGroup]
 
     private let source: Source
 
-    public init(_ source: @escaping Source) { self.source = source }
+    package init(_ source: @escaping Source) { self.source = source }
 
     /// - Parameter isConfigurable: Whether `/api/v1/rules` without a prefix belongs to the configuration API, as in
     ///   Cortex.

@@ -2,32 +2,32 @@ internal import Glibc
 internal import HTTPTypes
 internal import Hummingbird
 internal import HummingbirdCore
-public import Logging
-public import NIOCore
-public import ServiceLifecycle
+package import Logging
+package import NIOCore
+internal import ServiceLifecycle
 internal import Synchronization
 package import Telemetry
 
 /// The HTTP server of a process.
-public final class HTTPServer: Service {
+package final class HTTPServer: Service {
     /// The APIs that a process can serve; ``sections`` has their routes.
-    public struct Parts: Sendable {
-        public var operations: OperationsAPI
-        public var push: PushAPI?
-        public var query: QueryAPI?
-        public var catalog: CatalogAPI?
-        public var ingester: IngesterAPI?
-        public var ring: RingAPI?
+    package struct Parts: Sendable {
+        package var operations: OperationsAPI
+        package var push: PushAPI?
+        package var query: QueryAPI?
+        package var catalog: CatalogAPI?
+        package var ingester: IngesterAPI?
+        package var ring: RingAPI?
         package var limits: LimitsAPI?
         package var overrides: OverridesAPI?
-        public var discards: DiscardsAPI?
-        public var deletions: DeletionAPI?
-        public var compactor: CompactorAPI?
-        public var haTracker: HATrackerAPI?
-        public var statistics: TenantStatisticsAPI?
-        public var rules: RulesAPI?
-        public var ruleConfiguration: RuleConfigurationAPI?
-        public var web: WebAPI?
+        package var discards: DiscardsAPI?
+        package var deletions: DeletionAPI?
+        package var compactor: CompactorAPI?
+        package var haTracker: HATrackerAPI?
+        package var statistics: TenantStatisticsAPI?
+        package var rules: RulesAPI?
+        package var ruleConfiguration: RuleConfigurationAPI?
+        package var web: WebAPI?
         /// Samples the requests of tenants; nil if tracing is off.
         package var tracer: ProcessTracer?
         /// Further clients wait until a connection closes; nil for no limit.
@@ -36,7 +36,7 @@ public final class HTTPServer: Service {
         /// The tenants that tenant patterns are matched against.
         package var knownTenants: KnownTenants?
 
-        public init(operations: OperationsAPI) { self.operations = operations }
+        package init(operations: OperationsAPI) { self.operations = operations }
     }
 
     private let parts: Parts
@@ -61,7 +61,7 @@ public final class HTTPServer: Service {
     ///     response.
     ///   - protect: Adds TLS to an accepted connection; nil for connections without TLS.
     ///   - onListening: Called with the port when the server accepts connections, for a `port` of 0.
-    public init(
+    package init(
         parts: Parts,
         authentication: Authentication,
         host: String,
@@ -89,7 +89,7 @@ public final class HTTPServer: Service {
         self.onListening = onListening
     }
 
-    public func run() async throws {
+    package func run() async throws {
         do {
             try await serve()
         } catch let error as IOError where error.errnoCode == EADDRINUSE {

@@ -6,25 +6,25 @@ internal import MetricsModel
 internal import Querying
 
 /// Serves the web interface.
-public struct WebAPI: Sendable {
+package struct WebAPI: Sendable {
     /// The information that the page needs before its first request.
-    public struct Facts: Sendable {
+    package struct Facts: Sendable {
         /// The version of Engram.
-        public var version: String
+        package var version: String
         /// `none`, `header` or `token`.
-        public var authentication: String
+        package var authentication: String
         /// The address of a trace, with `{trace_id}` in the place of its ID; empty if there is none.
-        public var traceLink: String
+        package var traceLink: String
         /// See the key `ui.traceSearch`.
         package var traceSearch = ""
         /// A sentence at the top of every page; empty if there is none.
-        public var notice: String
+        package var notice: String
         /// Whether this process also takes samples.
-        public var takesWrites: Bool
+        package var takesWrites: Bool
         /// Copies of each series in the statistics of all tenants.
-        public var replicationFactor: Int
+        package var replicationFactor: Int
 
-        public init(
+        package init(
             version: String,
             authentication: String,
             traceLink: String = "",
@@ -51,7 +51,7 @@ public struct WebAPI: Sendable {
     ///   - directory: A folder with the files, read again for each request; if it is empty, the files come from the
     ///     executable.
     ///   - ignoredTenants: See ``IgnoredTenants``.
-    public init(
+    package init(
         facts: Facts,
         directory: String = "",
         ignoredTenants: @escaping @Sendable () -> [String] = { [] }

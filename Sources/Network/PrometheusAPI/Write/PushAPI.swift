@@ -5,10 +5,10 @@ internal import Hummingbird
 internal import RemoteWrite
 
 /// Writes over HTTP: remote write here, and the other protocols in the files beside it.
-public struct PushAPI: Sendable {
+package struct PushAPI: Sendable {
     let endpoint: WriteEndpoint
 
-    public init(_ endpoint: WriteEndpoint) { self.endpoint = endpoint }
+    package init(_ endpoint: WriteEndpoint) { self.endpoint = endpoint }
 
     var routes: [Route] {
         [

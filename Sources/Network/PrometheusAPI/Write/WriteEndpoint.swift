@@ -1,6 +1,6 @@
 internal import AccessControl
-public import ClusterInterface
-public import Distribution
+package import ClusterInterface
+package import Distribution
 internal import HTTPTypes
 internal import Hummingbird
 internal import MetricsModel
@@ -12,7 +12,7 @@ internal import Telemetry
 /// The way in for writes over HTTP, whatever their format: admission, receiving, decompression and storing.
 ///
 /// A process has one, so that all its routes share the limit on the bytes that are being received.
-public struct WriteEndpoint: Sendable {
+package struct WriteEndpoint: Sendable {
     let distributor: Distributor
     private let router: TenantRouter
     let limits: LimitsTable
@@ -22,8 +22,11 @@ public struct WriteEndpoint: Sendable {
     /// The maximum size in bytes of a body for which memory is reserved at once.
     private static let usualBodySize = 1 << 20
 
-    public init(distributor: Distributor, limits: LimitsTable, now: @escaping @Sendable () -> Int64)
-    {
+    package init(
+        distributor: Distributor,
+        limits: LimitsTable,
+        now: @escaping @Sendable () -> Int64
+    ) {
         self.distributor = distributor
         self.limits = limits
         router = TenantRouter(distributor: distributor, limits: limits)
