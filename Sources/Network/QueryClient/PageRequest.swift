@@ -4,17 +4,17 @@ internal import NIOCore
 internal import NIOHTTP1
 
 /// A request for a page of a process that is meant for operators, such as `/metrics`.
-public struct PageRequest: Sendable {
-    public var server: ServerURL
+package struct PageRequest: Sendable {
+    package var server: ServerURL
     /// Sent as bearer token.
-    public var token: String?
+    package var token: String?
     /// The timeout for the whole response, in seconds.
-    public var timeout = 5.0
+    package var timeout = 5.0
 
     /// Bytes of an answer that are read at most.
     private static let maximumAnswerSize = 64 << 20
 
-    public init(_ server: ServerURL, token: String? = nil) {
+    package init(_ server: ServerURL, token: String? = nil) {
         self.server = server
         self.token = token
     }
@@ -23,7 +23,7 @@ public struct PageRequest: Sendable {
     ///   - path: Begins with a slash; the prefix of the server is not added.
     ///   - environment: Names trusted authorities: `SSL_CERT_FILE`.
     /// - Throws: If there is no answer.
-    public func get(
+    package func get(
         _ path: String,
         environment: [String: String] = [:]
     ) async throws(QueryFailure) -> (status: Int, text: String) {

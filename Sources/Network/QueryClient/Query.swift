@@ -3,16 +3,16 @@ internal import NIOCore
 internal import NIOHTTP1
 
 /// A PromQL query to a server.
-public struct Query: Sendable, Equatable {
+package struct Query: Sendable, Equatable {
     /// The time that the query is evaluated at; the server checks the texts.
-    public enum Time: Sendable, Equatable {
+    package enum Time: Sendable, Equatable {
         /// An instant query at the given time; nil means now.
         case instant(String?)
         case range(start: String, end: String, step: String)
     }
 
     /// How the result is printed.
-    public enum Layout: Sendable, Equatable {
+    package enum Layout: Sendable, Equatable {
         /// A line for each series with all its labels, for scripts.
         case table
         /// A compact layout for people to read.
@@ -22,23 +22,23 @@ public struct Query: Sendable, Equatable {
         case csv
     }
 
-    public var expression: String
-    public var server: ServerURL
+    package var expression: String
+    package var server: ServerURL
     /// Sent as `X-Scope-OrgID`.
-    public var tenant: String?
+    package var tenant: String?
     /// Sent as bearer token.
-    public var token: String?
-    public var time = Time.instant(nil)
-    public var layout = Layout.table
+    package var token: String?
+    package var time = Time.instant(nil)
+    package var layout = Layout.table
     /// Whether the server also sends how it evaluates the query.
-    public var explains = false
+    package var explains = false
     /// The timeout for the whole response, in seconds.
-    public var timeout = 150.0
+    package var timeout = 150.0
 
     /// Bytes of an answer that are read at most.
     private static let maximumAnswerSize = 1 << 30
 
-    public init(_ expression: String, server: ServerURL = .local) {
+    package init(_ expression: String, server: ServerURL = .local) {
         self.expression = expression
         self.server = server
     }
@@ -47,7 +47,7 @@ public struct Query: Sendable, Equatable {
     ///
     /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
     /// - Throws: ``QueryFailure`` if there is no response.
-    public func run(environment: [String: String] = [:]) async throws -> QueryOutput {
+    package func run(environment: [String: String] = [:]) async throws -> QueryOutput {
         let answer = try await ServerResponse.fetch(
             request,
             from: server,
@@ -93,13 +93,13 @@ extension HTTPClientRequest {
 }
 
 /// What `engram query` prints.
-public struct QueryOutput: Sendable, Equatable {
-    public var standardOutput = ""
+package struct QueryOutput: Sendable, Equatable {
+    package var standardOutput = ""
     /// Warnings and errors.
-    public var standardError = ""
-    public var isSuccess = true
+    package var standardError = ""
+    package var isSuccess = true
     /// Whether a result for people has no series, which the caller has to say.
-    public var lacksSeries = false
+    package var lacksSeries = false
     /// Set if the server ignores the tenant of the query.
     package var tenantWarning: String?
 }

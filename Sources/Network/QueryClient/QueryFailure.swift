@@ -4,8 +4,8 @@ internal import NIOCore
 internal import NIOPosix
 
 /// Why there is no answer, in words for people.
-public struct QueryFailure: Error, Equatable, CustomStringConvertible {
-    public let description: String
+package struct QueryFailure: Error, Equatable, CustomStringConvertible {
+    package let description: String
     /// Whether the server has answered that it serves no such path.
     package private(set) var isNotFound = false
 

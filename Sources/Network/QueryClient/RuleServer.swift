@@ -3,30 +3,30 @@ internal import NIOCore
 internal import NIOHTTP1
 
 /// The rule groups on a server, through its configuration API.
-public struct RuleServer: Sendable {
-    public var server: ServerURL
-    public var tenant: String?
+package struct RuleServer: Sendable {
+    package var server: ServerURL
+    package var tenant: String?
     /// Sent as bearer token.
-    public var token: String?
+    package var token: String?
     /// Seconds until a whole answer has arrived.
-    public var timeout = 30.0
+    package var timeout = 30.0
 
     /// Bytes of an answer that are read at most.
     private static let maximumAnswerSize = 256 << 20
 
-    public init(_ server: ServerURL = .local) {
+    package init(_ server: ServerURL = .local) {
         self.server = server
     }
 
     /// All groups by namespace, as YAML, but those of the folder of the server.
-    public func groups(environment: [String: String]) async throws -> String {
+    package func groups(environment: [String: String]) async throws -> String {
         try await send(.GET, "?source=api&objectives=true", nil, environment)
     }
 
     /// Creates or replaces a group.
     ///
     /// - Parameter group: As YAML.
-    public func write(
+    package func write(
         _ group: String,
         to namespace: String,
         environment: [String: String]
@@ -34,7 +34,7 @@ public struct RuleServer: Sendable {
         _ = try await send(.POST, "/" + ServerURL.escaped(namespace), group, environment)
     }
 
-    public func delete(
+    package func delete(
         _ group: String,
         from namespace: String,
         environment: [String: String]

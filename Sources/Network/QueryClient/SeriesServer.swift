@@ -1,45 +1,45 @@
 internal import AsyncHTTPClient
 internal import ClusterInterface
 internal import Foundation
-public import MetricsModel
+package import MetricsModel
 internal import NIOCore
 internal import NIOHTTP1
 
 /// Results of range queries, and writes of samples, over the HTTP API of a server.
-public struct SeriesServer: Sendable {
+package struct SeriesServer: Sendable {
     /// One series in the result of a range query.
-    public struct Series: Sendable {
-        public var labels: Labels
+    package struct Series: Sendable {
+        package var labels: Labels
         /// Milliseconds since the Unix epoch, ascending.
-        public var timestamps: [Int64]
+        package var timestamps: [Int64]
         /// One for each timestamp.
-        public var values: [Double]
+        package var values: [Double]
         /// Whether some of its points are native histograms, which are left out.
-        public var hasHistograms: Bool
+        package var hasHistograms: Bool
     }
 
     /// What a server has done with samples.
-    public struct WriteAnswer: Sendable {
+    package struct WriteAnswer: Sendable {
         /// How many samples were refused, by the words of the server's metrics, such as `sample-too-old`.
-        public var refused: [String: Int] = [:]
+        package var refused: [String: Int] = [:]
         /// What the server says; empty if everything is stored.
-        public var text = ""
+        package var text = ""
     }
 
     /// A result that is too large for the client or the server.
     ///
     /// A shorter time range has a smaller one.
-    public struct TooLarge: Error, CustomStringConvertible {
-        public var description: String
+    package struct TooLarge: Error, CustomStringConvertible {
+        package var description: String
     }
 
     /// A group of rules on the server.
-    public struct RuleGroup: Sendable, Decodable {
-        public var name: String
+    package struct RuleGroup: Sendable, Decodable {
+        package var name: String
         /// Its file or namespace.
-        public var file: String
+        package var file: String
         /// The evaluation interval in seconds.
-        public var interval: Double
+        package var interval: Double
     }
 
     /// Bytes of a result that are read at most.
@@ -63,7 +63,7 @@ public struct SeriesServer: Sendable {
     ///   - reading: Where queries go.
     ///   - writing: Where samples go; must be reached in the same way as the other one.
     ///   - environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
-    public static func connect(
+    package static func connect(
         reading: ServerURL,
         writing: ServerURL,
         tenant: String?,
@@ -89,7 +89,7 @@ public struct SeriesServer: Sendable {
     }
 
     /// The rule groups that the server evaluates.
-    public func ruleGroups() async throws -> [RuleGroup] {
+    package func ruleGroups() async throws -> [RuleGroup] {
         struct Content: Decodable { var groups: [RuleGroup] }
         return try await get("rules?type=record", as: Content.self).groups
     }
@@ -108,7 +108,7 @@ public struct SeriesServer: Sendable {
     /// Evaluates a query at several times, in milliseconds.
     ///
     /// - Throws: ``TooLarge`` or ``QueryFailure``.
-    public func evaluate(
+    package func evaluate(
         _ expression: String,
         from start: Int64,
         through end: Int64,
@@ -144,7 +144,7 @@ public struct SeriesServer: Sendable {
     /// Writes samples.
     ///
     /// - Parameter body: A remote-write 1.0 request, compressed.
-    public func write(_ body: [UInt8]) async throws -> WriteAnswer {
+    package func write(_ body: [UInt8]) async throws -> WriteAnswer {
         var request = HTTPClientRequest(url: "\(writing)/api/v1/write")
         request.method = .POST
         request.headers.add(name: "Content-Type", value: "application/x-protobuf")

@@ -4,8 +4,8 @@ internal import NIOCore
 internal import NIOHTTP1
 
 /// Reads from the HTTP API of a server.
-public struct ServerAPI: Sendable {
-    public let server: ServerURL
+package struct ServerAPI: Sendable {
+    package let server: ServerURL
     private let tenant: String?
     private let token: String?
     private let environment: [String: String]
@@ -16,8 +16,12 @@ public struct ServerAPI: Sendable {
     private static let maximumAnswerSize = 256 << 20
 
     /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
-    public init(_ server: ServerURL, tenant: String?, token: String?, environment: [String: String])
-    {
+    package init(
+        _ server: ServerURL,
+        tenant: String?,
+        token: String?,
+        environment: [String: String]
+    ) {
         self.server = server
         self.tenant = tenant
         self.token = token
@@ -27,7 +31,8 @@ public struct ServerAPI: Sendable {
     /// An answer of the API of Prometheus.
     ///
     /// - Parameter path: What follows `/api/v1/`.
-    public func text(_ path: String, _ parameters: [(String, String)] = []) async throws -> String {
+    package func text(_ path: String, _ parameters: [(String, String)] = []) async throws -> String
+    {
         let query = parameters.map { "\(ServerURL.escaped($0))=\(ServerURL.escaped($1))" }.joined(
             separator: "&"
         )
@@ -35,12 +40,12 @@ public struct ServerAPI: Sendable {
     }
 
     /// A page beside the API of Prometheus, such as `/metrics`.
-    public func page(_ path: String) async throws -> String {
+    package func page(_ path: String) async throws -> String {
         try await get(server.description.replacing(/\/prometheus$/, with: "") + path)
     }
 
     /// - Throws: ``QueryFailure`` if the text is not the JSON of that type.
-    public func decode<Content: Decodable>(_ text: String) throws -> Content {
+    package func decode<Content: Decodable>(_ text: String) throws -> Content {
         guard let content = try? JSONDecoder().decode(Content.self, from: Data(text.utf8)) else {
             throw QueryFailure(
                 "\(server.authority) does not answer as Engram does: \(text.prefix(200))"
@@ -76,8 +81,8 @@ public struct ServerAPI: Sendable {
     }
 
     /// How the API of Prometheus wraps its answers.
-    public struct Envelope<Content: Decodable>: Decodable {
-        public let data: Content
+    package struct Envelope<Content: Decodable>: Decodable {
+        package let data: Content
         package let warnings: [String]?
     }
 }

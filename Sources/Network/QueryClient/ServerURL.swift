@@ -1,7 +1,7 @@
 internal import Foundation
 
 /// Where a server is: `https://HOST:PORT/PREFIX`.
-public struct ServerURL: Sendable, Equatable, CustomStringConvertible {
+package struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     let scheme: String
     /// The host, without the brackets of an IPv6 address.
     let host: String
@@ -15,7 +15,7 @@ public struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     let password: String?
 
     /// The single process on this machine.
-    public static let local = ServerURL(scheme: "http", host: "127.0.0.1", port: 9009)
+    package static let local = ServerURL(scheme: "http", host: "127.0.0.1", port: 9009)
 
     private init(scheme: String, host: String, port: Int) {
         self.scheme = scheme
@@ -32,7 +32,7 @@ public struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     /// Reads a URL of http or https; nil for anything else.
     ///
     /// Without a path, the prefix is `/prometheus`.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         guard let parts = URLComponents(string: text, encodingInvalidCharacters: false),
             let scheme = parts.scheme?.lowercased(), ["http", "https"].contains(scheme),
             let host = parts.host?.trimmingCharacters(in: ["[", "]"]), !host.isEmpty,
@@ -66,7 +66,7 @@ public struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     var authority: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 
     /// The URL without credentials.
-    public var description: String { "\(scheme)://\(authority)\(prefix)" }
+    package var description: String { "\(scheme)://\(authority)\(prefix)" }
 
     /// Percent escapes for all but letters, digits and `-._~`.
     package static func escaped(_ text: String) -> String {

@@ -1,10 +1,10 @@
 internal import Foundation
 
 /// A query that two servers are asked, with its time.
-public struct ComparedQuery: Sendable, Equatable {
-    public var expression: String
+package struct ComparedQuery: Sendable, Equatable {
+    package var expression: String
     /// nil if the query has no time of its own.
-    public var time: Query.Time?
+    package var time: Query.Time?
     /// For a selector with a range: samples up to this time, in milliseconds, are not compared.
     ///
     /// Prometheus 2 and servers with its engine have the sample at the start of the range, and others do not.
@@ -12,7 +12,7 @@ public struct ComparedQuery: Sendable, Equatable {
     /// The tolerance for this query; nil for that of the comparison.
     package var tolerance: Double?
 
-    public init(_ expression: String, time: Query.Time? = nil) {
+    package init(_ expression: String, time: Query.Time? = nil) {
         self.expression = expression
         self.time = time
     }
@@ -23,7 +23,7 @@ public struct ComparedQuery: Sendable, Equatable {
     /// `params`. Empty lines and comments are left out.
     ///
     /// - Throws: ``QueryFailure`` that names the line.
-    public static func read(lines text: String) throws(QueryFailure) -> [ComparedQuery] {
+    package static func read(lines text: String) throws(QueryFailure) -> [ComparedQuery] {
         var queries: [ComparedQuery] = []
         for (index, line) in text.split(
             omittingEmptySubsequences: false,

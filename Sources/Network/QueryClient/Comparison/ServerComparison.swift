@@ -3,16 +3,16 @@ internal import NIOCore
 internal import NIOHTTP1
 
 /// Asks two servers the same queries, one after the other, and compares their answers and how long these take.
-public struct ServerComparison: Sendable {
+package struct ServerComparison: Sendable {
     /// A server with the tenant and the token to send to it.
-    public struct Side: Sendable {
-        public var server: ServerURL
+    package struct Side: Sendable {
+        package var server: ServerURL
         /// Sent as `X-Scope-OrgID`.
-        public var tenant: String?
+        package var tenant: String?
         /// Sent as bearer token.
-        public var token: String?
+        package var token: String?
 
-        public init(_ server: ServerURL, tenant: String? = nil, token: String? = nil) {
+        package init(_ server: ServerURL, tenant: String? = nil, token: String? = nil) {
             self.server = server
             self.tenant = tenant
             self.token = token
@@ -20,33 +20,33 @@ public struct ServerComparison: Sendable {
     }
 
     /// The outcome of one query.
-    public struct Outcome: Sendable {
-        public var query: ComparedQuery
+    package struct Outcome: Sendable {
+        package var query: ComparedQuery
         /// Empty if the answers agree.
-        public var differences: [String]
+        package var differences: [String]
         /// How long each server took to answer; nil if it did not.
-        public var durations: (first: Duration?, second: Duration?)
+        package var durations: (first: Duration?, second: Duration?)
         /// Whether the answers agree only because both are errors or have no series.
         package var isEmpty = false
         /// The error with which the first server has answered.
         package var error: String?
     }
 
-    public var first: Side
-    public var second: Side
+    package var first: Side
+    package var second: Side
     /// The evaluation time of queries that have none.
-    public var time: Query.Time
+    package var time: Query.Time
     /// Two values are equal if they differ by at most this share of the larger one.
-    public var tolerance = 1e-6
+    package var tolerance = 1e-6
     /// Labels that only one of the servers has.
-    public var ignoredLabels: [String] = []
+    package var ignoredLabels: [String] = []
     /// The timeout for each response, in seconds.
-    public var timeout = 150.0
+    package var timeout = 150.0
 
     /// Bytes of an answer that are read at most; two answers are in memory at the same time.
     private static let maximumAnswerSize = 64 << 20
 
-    public init(_ first: Side, _ second: Side, time: Query.Time) {
+    package init(_ first: Side, _ second: Side, time: Query.Time) {
         self.first = first
         self.second = second
         self.time = time
@@ -55,7 +55,7 @@ public struct ServerComparison: Sendable {
     /// The queries that cost the first server the most lately.
     ///
     /// - Throws: ``QueryFailure``.
-    public func topQueries(
+    package func topQueries(
         limit: Int,
         environment: [String: String]
     ) async throws -> [ComparedQuery] {
@@ -75,7 +75,7 @@ public struct ServerComparison: Sendable {
     ///
     /// - Parameter take: Gets each outcome as soon as it is known.
     /// - Throws: ``QueryFailure`` if a server cannot be reached at all.
-    public func run(
+    package func run(
         _ queries: [ComparedQuery],
         environment: [String: String],
         _ take: (Outcome) -> Void
