@@ -1,7 +1,7 @@
-public import ClusterInterface
+package import ClusterInterface
 
 /// Why a call to another process failed.
-public enum TransportError: Error, Equatable, CustomStringConvertible {
+package enum TransportError: Error, Equatable, CustomStringConvertible {
     /// The text is not `host:port`.
     case invalidAddress(String)
     /// There is no connection, and nothing was sent.
@@ -25,7 +25,7 @@ public enum TransportError: Error, Equatable, CustomStringConvertible {
     /// This client has been stopped.
     case stopped(peer: String)
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .invalidAddress(let text): "\"\(text)\" is not host:port"
         case .unavailable(let peer, let cause): "no connection to \(peer): \(cause)"
@@ -46,11 +46,11 @@ public enum TransportError: Error, Equatable, CustomStringConvertible {
 }
 
 extension TransportError: ReplicaError {
-    public var isTooLarge: Bool {
+    package var isTooLarge: Bool {
         if case .tooLarge = self { true } else { false }
     }
 
-    public var failure: ReplicaFailure {
+    package var failure: ReplicaFailure {
         switch self {
         case .invalidAddress, .unavailable, .disconnected, .unprotected, .stopped: .unreachable
         case .timedOut, .slow: .timeout

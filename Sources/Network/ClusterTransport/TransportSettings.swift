@@ -3,57 +3,57 @@ internal import NIOCore
 internal import NIOHTTP2
 
 /// Limits and timeouts of the calls between Engram's processes, for clients and servers.
-public struct TransportSettings: Sendable, Equatable {
+package struct TransportSettings: Sendable, Equatable {
     /// Maximum duration of a write, from the call to its answer.
-    public var writeTimeout: Duration = .seconds(10)
+    package var writeTimeout: Duration = .seconds(10)
     /// Maximum duration of a read, from the call to the last piece of its answer.
-    public var readTimeout: Duration = .seconds(120)
+    package var readTimeout: Duration = .seconds(120)
     /// If the oldest write has no answer after this time, new ones are refused at once.
     ///
     /// Longer than a busy disk takes, and short enough to limit the writes that wait meanwhile.
-    public var slowAfter: Duration = .seconds(2)
+    package var slowAfter: Duration = .seconds(2)
     /// Maximum number of writes of one client that wait for an answer; others are refused at once.
     ///
     /// Below the limit of background writes of a distributor, so that one ingester cannot use them all.
-    public var maximumPendingWrites = 512
+    package var maximumPendingWrites = 512
     /// Maximum size of all writes of one client that wait for an answer, in bytes; others are refused at once.
     ///
     /// A server processes no more of one stream at the same time.
-    public var maximumPendingBytes = 64 << 20
+    package var maximumPendingBytes = 64 << 20
     /// Maximum size of a message in bytes, for clients and servers.
-    public var maximumMessageSize = 16 << 20
+    package var maximumMessageSize = 16 << 20
     /// Maximum size of the answer to a read in bytes, for all pieces together.
-    public var maximumAnswerSize = 512 << 20
+    package var maximumAnswerSize = 512 << 20
     /// Bytes of an answer that a server may send before the client takes them; a call can buffer twice as many.
     package var answerWindowSize = TransportSettings.windowSize
     /// Size in bytes at which a piece of an answer is sent.
-    public var pieceSize = 512 << 10
+    package var pieceSize = 512 << 10
     /// Maximum number of writes of one stream that a server processes at the same time.
-    public var maximumConcurrentWrites = 64
+    package var maximumConcurrentWrites = 64
     /// Maximum number of calls of one connection at the same time.
-    public var maximumConcurrentCalls = 256
+    package var maximumConcurrentCalls = 256
     /// Maximum number of connections that a server has open; further clients wait.
     package var maximumConnections = Int.max
     /// Maximum duration of an attempt to connect to one address, and then of the wait for its first answer.
     var connectTimeout: Duration = .seconds(10)
     /// The wait before the first attempt to replace a broken connection; it doubles up to the longest one.
-    public var shortestReconnectDelay: Duration = .milliseconds(50)
+    package var shortestReconnectDelay: Duration = .milliseconds(50)
     /// The longest wait between attempts to replace a broken connection.
-    public var longestReconnectDelay: Duration = .milliseconds(500)
+    package var longestReconnectDelay: Duration = .milliseconds(500)
     /// The idle time after which a process checks whether its peer is alive.
     ///
     /// If there is no answer after half of this time, the connection counts as broken.
-    public var keepaliveTime: Duration = .seconds(10)
+    package var keepaliveTime: Duration = .seconds(10)
     /// How long running calls may continue after a server was told to stop.
-    public var drainTimeout: Duration = .seconds(30)
+    package var drainTimeout: Duration = .seconds(30)
     /// False if this process writes only samples that it has made itself.
     ///
     /// Ingesters are told for the whole stream, because earlier versions would refuse a new flag of a batch.
-    public var writesForClients = true
+    package var writesForClients = true
     /// How the calls are protected.
-    public var security = TransportSecurity.plaintextOnLoopback
+    package var security = TransportSecurity.plaintextOnLoopback
 
-    public init() {}
+    package init() {}
 
     /// Larger frames and windows than the defaults.
     ///

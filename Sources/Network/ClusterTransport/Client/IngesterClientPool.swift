@@ -1,9 +1,9 @@
-public import ClusterInterface
-public import Logging
+package import ClusterInterface
+package import Logging
 internal import Synchronization
 
 /// The clients of all ingesters that this process calls, one for each address and identity.
-public final class IngesterClientPool: Sendable {
+package final class IngesterClientPool: Sendable {
     private let settings: TransportSettings
     private let positions: (any PositionExchange)?
     private let logger: Logger
@@ -13,12 +13,12 @@ public final class IngesterClientPool: Sendable {
     private let start: AsyncStream<RemoteIngesterClient>.Continuation
 
     /// An ingester at an address.
-    public struct Target: Sendable, Hashable {
+    package struct Target: Sendable, Hashable {
         let address: String
         let identity: IngesterIdentity?
 
         /// - Parameter identity: Nil for whichever ingester has the address.
-        public init(_ address: String, identity: IngesterIdentity? = nil) {
+        package init(_ address: String, identity: IngesterIdentity? = nil) {
             self.address = address
             self.identity = identity
         }
@@ -30,7 +30,7 @@ public final class IngesterClientPool: Sendable {
     }
 
     /// - Parameter positions: Learns the position of the database from all answers.
-    public init(
+    package init(
         settings: TransportSettings = .init(),
         positions: (any PositionExchange)? = nil,
         logger: Logger
@@ -44,7 +44,7 @@ public final class IngesterClientPool: Sendable {
     /// The client of an ingester; a new client starts to connect at once.
     ///
     /// - Throws: ``TransportError/invalidAddress(_:)``, or ``TransportError/stopped(peer:)`` after ``shutdown()``.
-    public func client(for target: Target) throws(TransportError) -> RemoteIngesterClient {
+    package func client(for target: Target) throws(TransportError) -> RemoteIngesterClient {
         try state.withLock { state throws(TransportError) in
             if let client = state.clients[target] { return client }
             guard !state.isStopped else { throw .stopped(peer: target.address) }
@@ -62,7 +62,7 @@ public final class IngesterClientPool: Sendable {
     }
 
     /// Closes the clients of all other ingesters; their pending calls can still finish.
-    public func retain(only targets: Set<Target>) {
+    package func retain(only targets: Set<Target>) {
         let removed = state.withLock { state in
             let removed = state.clients.filter { !targets.contains($0.key) }
             for target in removed.keys { state.clients[target] = nil }
@@ -74,7 +74,7 @@ public final class IngesterClientPool: Sendable {
     /// Runs the clients until ``shutdown()`` has been called and pending calls have ended.
     ///
     /// Cancelling the task ends all calls at once. Call it only once.
-    public func run() async {
+    package func run() async {
         await withDiscardingTaskGroup { group in
             for await client in started { group.addTask { await client.run() } }
         }
@@ -82,7 +82,7 @@ public final class IngesterClientPool: Sendable {
     }
 
     /// Accepts no more writes; ``run()`` returns once pending calls have ended.
-    public func shutdown() {
+    package func shutdown() {
         state.withLock { $0.isStopped = true }
         retain(only: [])
         start.finish()

@@ -1,13 +1,13 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 /// The client's side of each ``IngesterMethod`` but writes.
 extension RemoteIngesterClient {
-    public func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
+    package func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
         try await read(.select, SelectMessage(request))
     }
 
-    public func streamSeries(
+    package func streamSeries(
         _ request: SelectRequest,
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
     ) async throws {
@@ -19,7 +19,7 @@ extension RemoteIngesterClient {
         }
     }
 
-    public func read(
+    package func read(
         _ read: ReplicaRead,
         _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
     ) async throws -> ReplicaReadEnd {
@@ -31,32 +31,32 @@ extension RemoteIngesterClient {
         }
     }
 
-    public func series(_ request: SelectRequest) async throws -> [Labels] {
+    package func series(_ request: SelectRequest) async throws -> [Labels] {
         try await read(.series, SelectMessage(request))
     }
 
-    public func labelNames(_ request: SelectRequest) async throws -> [String] {
+    package func labelNames(_ request: SelectRequest) async throws -> [String] {
         try await read(.labelNames, SelectMessage(request))
     }
 
-    public func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String] {
+    package func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String] {
         try await read(.labelValues, SelectMessage(request, label: name))
     }
 
-    public func exemplars(_ request: SelectRequest) async throws -> [SelectedExemplars] {
+    package func exemplars(_ request: SelectRequest) async throws -> [SelectedExemplars] {
         try await read(.exemplars, SelectMessage(request))
     }
 
-    public func metadata(_ request: MetadataRequest) async throws -> [SeenMetadata] {
+    package func metadata(_ request: MetadataRequest) async throws -> [SeenMetadata] {
         try await read(.metadata, SelectMessage(request))
     }
 
-    public func storeSamples(of tenant: TenantID) async throws {
+    package func storeSamples(of tenant: TenantID) async throws {
         let request = SelectRequest(tenant: tenant, matchers: [], range: .all)
         let _: [String] = try await read(.storeSamples, SelectMessage(request))
     }
 
-    public func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {
+    package func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries] {
         do {
             return try await read(.countedSeries, SelectMessage(request))
         } catch TransportError.notSupported {
@@ -65,11 +65,11 @@ extension RemoteIngesterClient {
         }
     }
 
-    public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
+    package func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
         try await wholeSince(tenant, departure: departure, among: [], forQueryFrom: .max) ?? .max
     }
 
-    public func wholeSince(
+    package func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
         among known: [String],
@@ -89,7 +89,7 @@ extension RemoteIngesterClient {
         return time
     }
 
-    public func newestSent(by tenant: TenantID) async throws -> Int64? {
+    package func newestSent(by tenant: TenantID) async throws -> Int64? {
         let request = SelectRequest(tenant: tenant, matchers: [], range: .all)
         do {
             let answer: [String] = try await read(.newestSent, SelectMessage(request))
@@ -100,12 +100,12 @@ extension RemoteIngesterClient {
         }
     }
 
-    public func noteMissedWrites(of instance: String) async throws {
+    package func noteMissedWrites(of instance: String) async throws {
         let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
         let _: [String] = try await read(.missedWrites, SelectMessage(request, label: instance))
     }
 
-    public func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String] {
+    package func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String] {
         let request = SelectRequest(tenant: tenant, matchers: [], range: .all)
         return try await read(
             .senders,
@@ -113,12 +113,12 @@ extension RemoteIngesterClient {
         )
     }
 
-    public func ruleHeartbeats(adding own: String) async throws -> [String] {
+    package func ruleHeartbeats(adding own: String) async throws -> [String] {
         let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
         return try await read(.ruleHeartbeats, SelectMessage(request, label: own))
     }
 
-    public func logStamp(lastSeen: Int64) async throws -> Int64 {
+    package func logStamp(lastSeen: Int64) async throws -> Int64 {
         let request = SelectRequest(tenant: .anonymous, matchers: [], range: .all)
         do {
             let answer: [String] = try await read(
@@ -131,7 +131,7 @@ extension RemoteIngesterClient {
         }
     }
 
-    public func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
+    package func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         let request = SelectRequest(tenant: tenant, matchers: [], range: range)
         do {
             return try await read(.changes, SelectMessage(request))
@@ -141,7 +141,7 @@ extension RemoteIngesterClient {
         }
     }
 
-    public func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] {
+    package func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] {
         try await read(.statistics, SelectMessage(statisticsOf: tenant))
     }
 }

@@ -1,5 +1,5 @@
-public import ClusterInterface
-public import Logging
+package import ClusterInterface
+package import Logging
 internal import MetricsModel
 internal import NIOHPACK
 internal import Synchronization
@@ -10,9 +10,9 @@ internal import Telemetry
 /// All writes share one stream, which stays open; each read is a call of its own. Nothing is sent before ``run()`` is
 /// called, and earlier calls wait for it. Besides ``IngesterError``, every call may throw ``TransportError``, and
 /// `CancellationError` if its task is cancelled.
-public final class RemoteIngesterClient: IngesterClient {
+package final class RemoteIngesterClient: IngesterClient {
     /// `host:port` of the ingester.
-    public let address: String
+    package let address: String
 
     let client: CallClient
     let settings: TransportSettings
@@ -29,7 +29,7 @@ public final class RemoteIngesterClient: IngesterClient {
     ///   - identity: The ingester that has to answer; nil for whichever has the address.
     ///   - positions: Learns the ingester's position of the database, before the caller gets an answer.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
-    public init(
+    package init(
         address: String,
         identity: IngesterIdentity? = nil,
         positions: (any PositionExchange)? = nil,
@@ -55,7 +55,7 @@ public final class RemoteIngesterClient: IngesterClient {
     /// Keeps the connection open until ``shutdown()`` has been called and pending calls have ended.
     ///
     /// Cancelling the task ends all calls at once.
-    public func run() async {
+    package func run() async {
         async let _ = pushes.expireWrites()
         async let connections: Void = client.run()
         await keepStreamOpen()
@@ -66,14 +66,14 @@ public final class RemoteIngesterClient: IngesterClient {
 
     /// Whether a write may succeed: false after a failed connection until the next successful one, and while the
     /// ingester is leaving.
-    public var isReachable: Bool {
+    package var isReachable: Bool {
         switch pushes.link {
         case .connecting, .connected: true
         case .closing, .down, .retrying, .stopped: false
         }
     }
 
-    public var unreachableCause: String? {
+    package var unreachableCause: String? {
         switch pushes.link {
         // The stream knows only why it was lost, and not what keeps it from being opened again.
         case .down(let cause, _), .retrying(let cause): client.failure?.message ?? cause
@@ -82,9 +82,9 @@ public final class RemoteIngesterClient: IngesterClient {
     }
 
     /// Accepts no more writes; ``run()`` returns once pending calls have ended.
-    public func shutdown() { pushes.stop() }
+    package func shutdown() { pushes.stop() }
 
-    public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
+    package func write(_ batch: WriteBatch) async throws -> WriteAnswer {
         try await traced(.calling(IngesterMethod.write.spanName, at: address)) { span in
             try await pushes.write(batch, in: span.map { TraceMessage($0.headers) })
         }

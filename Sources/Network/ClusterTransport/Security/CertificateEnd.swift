@@ -1,13 +1,13 @@
 /// The expiry time of a certificate in a file, and the time by which it should be replaced.
 ///
 /// All times are in seconds since 1970.
-public struct CertificateEnd: Sendable, Equatable {
-    public let path: String
-    public let notAfter: Int64
+package struct CertificateEnd: Sendable, Equatable {
+    package let path: String
+    package let notAfter: Int64
     /// When to begin with warnings: 14 days before the end, or after three quarters of a short life.
     ///
     /// Automatic renewal happens earlier than that.
-    public let noticeAt: Int64
+    package let noticeAt: Int64
 
     private static let longestNotice: Int64 = 14 * 86_400
 

@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 /// Why the files are not a valid identity; `part` is the file with the fault.
-public enum IdentityError: Error, Equatable, CustomStringConvertible {
+package enum IdentityError: Error, Equatable, CustomStringConvertible {
     case unreadable(IdentityFiles.Part, path: String, reason: String)
     /// The file has no certificate or key.
     case invalid(IdentityFiles.Part, path: String, reason: String)
@@ -10,7 +10,7 @@ public enum IdentityError: Error, Equatable, CustomStringConvertible {
     /// The certificate, or one of its issuers in the file, ended before `now`; both in seconds since 1970.
     case expired(path: String, notAfter: Int64, now: Int64)
 
-    public var part: IdentityFiles.Part {
+    package var part: IdentityFiles.Part {
         switch self {
         case .unreadable(let part, _, _), .invalid(let part, _, _): part
         case .mismatch: .key
@@ -18,7 +18,7 @@ public enum IdentityError: Error, Equatable, CustomStringConvertible {
         }
     }
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .unreadable(_, let path, let reason): "cannot read \(path): \(reason)"
         case .invalid(let part, let path, let reason):

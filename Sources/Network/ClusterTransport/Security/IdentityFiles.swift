@@ -2,22 +2,22 @@ internal import Glibc
 internal import MetricsModel
 
 /// The paths of a process' certificate, its key, and the trusted authorities.
-public struct IdentityFiles: Sendable, Equatable {
+package struct IdentityFiles: Sendable, Equatable {
     /// Certificates in PEM: that of the process first, then those between it and an authority.
-    public var certificate: String
+    package var certificate: String
     /// The private key of the first certificate, in PEM, without a passphrase.
-    public var key: String
+    package var key: String
     /// Certificates of the authorities in PEM; nil if the other side needs no certificate.
-    public var trustRoots: String?
+    package var trustRoots: String?
 
-    public init(certificate: String, key: String, trustRoots: String?) {
+    package init(certificate: String, key: String, trustRoots: String?) {
         self.certificate = certificate
         self.key = key
         self.trustRoots = trustRoots
     }
 
     /// The role of a file in a TLS identity.
-    public enum Part: Sendable, Equatable {
+    package enum Part: Sendable, Equatable {
         case certificate
         case key
         case trustRoots
@@ -27,7 +27,7 @@ public struct IdentityFiles: Sendable, Equatable {
     static let maximumSize = 1 << 20
 
     /// The path of a file; empty if there is none.
-    public func path(of part: Part) -> String {
+    package func path(of part: Part) -> String {
         switch part {
         case .certificate: certificate
         case .key: key

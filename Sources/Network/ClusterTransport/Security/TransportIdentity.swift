@@ -1,4 +1,4 @@
-public import NIOCore
+package import NIOCore
 internal import NIOSSL
 internal import Synchronization
 
@@ -6,9 +6,9 @@ internal import Synchronization
 ///
 /// A connection keeps the certificates that were valid when it began. If changed files are invalid, the previous ones
 /// stay in use.
-public final class TransportIdentity: Sendable {
+package final class TransportIdentity: Sendable {
     /// The port that the identity protects, as in the names of configuration keys and metrics.
-    public enum Purpose: String, Sendable {
+    package enum Purpose: String, Sendable {
         /// Calls between processes, with TLS 1.3 and certificates on both sides.
         case rpc
         /// Requests to the HTTP server, with TLS 1.2 or 1.3; clients need a certificate only if there are trust roots.
@@ -16,7 +16,7 @@ public final class TransportIdentity: Sendable {
     }
 
     /// The result of checking the files for changes.
-    public enum Look: Sendable, Equatable {
+    package enum Look: Sendable, Equatable {
         /// The files have not changed since the last check.
         case unchanged
         /// New connections use the changed files.
@@ -27,7 +27,7 @@ public final class TransportIdentity: Sendable {
 
     /// The name that every server's certificate must have; nil for the host that is called.
     let serverName: String?
-    public let purpose: Purpose
+    package let purpose: Purpose
     private let files: IdentityFiles
     private let onRefusal: @Sendable (RefusedHandshake) -> Void
     private let state: Mutex<State>
@@ -46,7 +46,7 @@ public final class TransportIdentity: Sendable {
     ///   - now: Milliseconds since 1970.
     ///   - onRefusal: Called for each connection whose TLS handshake failed. It must not block.
     /// - Throws: If other processes could not accept the identity.
-    public init(
+    package init(
         _ files: IdentityFiles,
         for purpose: Purpose = .rpc,
         serverName: String? = nil,
@@ -67,19 +67,19 @@ public final class TransportIdentity: Sendable {
     }
 
     /// When the first certificate of this process expires, in seconds since 1970.
-    public var notAfter: Int64 { state.withLock { $0.contexts.notAfter } }
+    package var notAfter: Int64 { state.withLock { $0.contexts.notAfter } }
 
     /// For each file with certificates, the one that has to be replaced first.
-    public var ends: [CertificateEnd] { state.withLock { $0.contexts.ends } }
+    package var ends: [CertificateEnd] { state.withLock { $0.contexts.ends } }
 
     /// The serial number of this process' certificate, in hexadecimal digits.
-    public var serialNumber: String { state.withLock { $0.contexts.serialNumber } }
+    package var serialNumber: String { state.withLock { $0.contexts.serialNumber } }
 
     /// Checks the files for changes; called repeatedly by one task.
     ///
     /// Compares the whole content, so that a change behind a symbolic link is found, and one within a tick of the file
     /// system's clock. If key and certificate do not match, this is reported at the second check.
-    public func look(now: Int64) -> Look {
+    package func look(now: Int64) -> Look {
         let found = Result { () throws(IdentityError) in try files.read() }
         guard state.withLock({ $0.last != found }) else { return .unchanged }
         let contexts = Result { () throws(IdentityError) in
@@ -106,7 +106,7 @@ public final class TransportIdentity: Sendable {
     /// Adds TLS to an accepted connection that has no other handlers yet.
     ///
     /// Must be called on the channel's event loop.
-    public func protectAccepted(_ channel: any Channel) throws {
+    package func protectAccepted(_ channel: any Channel) throws {
         try channel.pipeline.syncOperations.addHandlers(serverHandlers)
     }
 
@@ -120,23 +120,23 @@ public final class TransportIdentity: Sendable {
 }
 
 extension TransportIdentity: Equatable {
-    public static func == (left: TransportIdentity, right: TransportIdentity) -> Bool {
+    package static func == (left: TransportIdentity, right: TransportIdentity) -> Bool {
         left === right
     }
 }
 
 /// A connection whose TLS handshake failed.
-public struct RefusedHandshake: Sendable, Equatable {
+package struct RefusedHandshake: Sendable, Equatable {
     /// The role of this process in the connection.
-    public enum Side: String, Sendable, CaseIterable {
+    package enum Side: String, Sendable, CaseIterable {
         /// This process has accepted the connection.
         case server
         /// This process has made the connection.
         case client
     }
 
-    public var side: Side
+    package var side: Side
     /// The address of the other process, if it is known.
-    public var peer: String
-    public var cause: String
+    package var peer: String
+    package var cause: String
 }

@@ -3,7 +3,7 @@ internal import NIOSSL
 internal import NIOTLS
 
 /// How the calls between processes are protected.
-public enum TransportSecurity: Sendable, Equatable {
+package enum TransportSecurity: Sendable, Equatable {
     /// No encryption; calls to and from other machines are therefore not allowed.
     case plaintextOnLoopback
     /// No encryption; for networks that nobody else can reach, or that encrypt by themselves.

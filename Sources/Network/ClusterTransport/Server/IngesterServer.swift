@@ -2,7 +2,7 @@ package import ClusterInterface
 package import MetricsModel
 
 /// The server of an ingester; answers the calls of ``RemoteIngesterClient``.
-public final class IngesterServer: Sendable {
+package final class IngesterServer: Sendable {
     package let server: RPCServer
 
     /// - Parameters:
@@ -42,7 +42,7 @@ public final class IngesterServer: Sendable {
     /// The address that the server listens on; waits until it does.
     ///
     /// - Throws: If the server cannot listen or has stopped.
-    public var listeningAddress: String {
+    package var listeningAddress: String {
         get async throws { try await server.listeningAddress }
     }
 
@@ -51,9 +51,9 @@ public final class IngesterServer: Sendable {
     /// Cancelling the task ends all calls at once.
     ///
     /// - Throws: If the server cannot listen.
-    public func run() async throws { try await server.run() }
+    package func run() async throws { try await server.run() }
 
     /// Accepts no more calls, tells clients to stop sending writes, and lets running calls finish within the drain
     /// timeout.
-    public func beginGracefulShutdown() { server.beginGracefulShutdown() }
+    package func beginGracefulShutdown() { server.beginGracefulShutdown() }
 }
