@@ -1,11 +1,11 @@
 import ClusterInterface
-public import StorageSchema
+package import StorageSchema
 
 extension PostgresConnection: SQLConnection {
-    public var dialect: SQLDialect { .postgres }
+    package var dialect: SQLDialect { .postgres }
 
     @discardableResult
-    public func query<Value>(
+    package func query<Value>(
         _ statement: SQLStatement,
         _ read: (any SQLRow) throws -> Value
     ) throws -> [Value] {
@@ -14,7 +14,7 @@ extension PostgresConnection: SQLConnection {
     }
 
     @discardableResult
-    public func execute(_ statement: SQLStatement) throws -> Int {
+    package func execute(_ statement: SQLStatement) throws -> Int {
         try result(of: statement).changedRowCount
     }
 

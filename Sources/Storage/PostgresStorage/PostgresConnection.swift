@@ -1,5 +1,5 @@
 import CLibpq
-public import ClusterInterface
+package import ClusterInterface
 import Glibc
 import StorageSchema
 import Telemetry
@@ -7,7 +7,7 @@ import Telemetry
 /// A connection that one thread uses; it is closed with the object.
 ///
 /// Sending and waiting have deadlines on this side too, because a host that has vanished sends no error.
-public final class PostgresConnection {
+package final class PostgresConnection {
     let address: ServerAddress
     private let connection: OpaquePointer
     private let settings: PostgresSettings
@@ -83,7 +83,7 @@ public final class PostgresConnection {
         return String(cString: quoted)
     }
 
-    public func run(_ script: String) throws(StoreError) {
+    package func run(_ script: String) throws(StoreError) {
         try run(script, within: settings.statementTimeout + Self.patience)
     }
 

@@ -1,39 +1,39 @@
 /// How the store uses its database.
-public struct PostgresSettings: Sendable {
+package struct PostgresSettings: Sendable {
     /// The number of connections, at least 1.
     ///
     /// Each has a thread.
-    public var connectionCount = 4
+    package var connectionCount = 4
     /// The longest time that a call waits for a free connection.
-    public var maximumWait: Duration = .seconds(10)
+    package var maximumWait: Duration = .seconds(10)
     /// The longest time that one statement may run; then the database ends it.
-    public var statementTimeout: Duration = .seconds(60)
+    package var statementTimeout: Duration = .seconds(60)
     /// The longest time to connect to one server; libpq counts whole seconds, at least 2.
     ///
     /// Shorter than ``answerTimeout``, so that the second server in a URL is reached if the first has vanished.
-    public var connectTimeout: Duration = .seconds(3)
+    package var connectTimeout: Duration = .seconds(3)
     /// If no connection can be opened and no transaction can begin for this long, the database counts as unavailable.
-    public var answerTimeout: Duration = .seconds(4)
+    package var answerTimeout: Duration = .seconds(4)
     /// The maximum number of bytes that one statement returns; longer reads take several.
-    public var maximumReadSize = 32 << 20
+    package var maximumReadSize = 32 << 20
     /// The name of this process in the list of sessions, the same after a restart; empty if it has none.
     ///
     /// Sessions that an earlier process of this name has left are closed.
-    public var clientName = ""
+    package var clientName = ""
     /// The newest position that an earlier run of this process knew; older servers are not used.
-    public var knownPosition: ServerPosition?
+    package var knownPosition: ServerPosition?
     /// Called for each new connection; the user and password of this URL, and then this password, replace those of the
     /// store's URL.
     package var credentials: @Sendable () throws -> (url: String?, password: String?) = {
         (nil, nil)
     }
 
-    public init() {}
+    package init() {}
 }
 
 /// The store's URL is not valid for libpq.
 ///
 /// The message does not contain the URL, which may include a password.
-public struct PostgresURLError: Error, CustomStringConvertible {
-    public var description: String { "the store URL is not a libpq connection URI" }
+package struct PostgresURLError: Error, CustomStringConvertible {
+    package var description: String { "the store URL is not a libpq connection URI" }
 }

@@ -1,5 +1,5 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 import StorageSchema
 
 /// The tables `store_terms` and `unchecked_ingesters`.
@@ -8,9 +8,9 @@ extension PostgresStore: StoreHistory {
     private static let historyLock = "store terms"
     static let now = SQLStatement.milliseconds(of: "clock_timestamp()")
 
-    public var currentTerm: String? { database.currentTerm }
+    package var currentTerm: String? { database.currentTerm }
 
-    public func status(advancing: StoreStatus.Advance) async throws -> StoreStatus {
+    package func status(advancing: StoreStatus.Advance) async throws -> StoreStatus {
         if advancing == .never,
             let status = try await read(.allTenants, { try Self.status(isMarkNew: false, $0) })
         {
@@ -25,7 +25,7 @@ extension PostgresStore: StoreHistory {
         }
     }
 
-    public func progress(ofTerms terms: [String]) async throws -> [String: Int64] {
+    package func progress(ofTerms terms: [String]) async throws -> [String: Int64] {
         try await read(.cluster) { connection in
             let rows = try connection.query(
                 "select term, progress from store_terms where term = any(\(.texts(terms)))"
@@ -34,7 +34,7 @@ extension PostgresStore: StoreHistory {
         }
     }
 
-    public func noteWentBack() async throws {
+    package func noteWentBack() async throws {
         try await write(.cluster) { try Self.noteWentBack($0) }
     }
 
@@ -51,7 +51,7 @@ extension PostgresStore: StoreHistory {
         try connection.execute("update unchecked_ingesters set went_back = true, since = \(now)")
     }
 
-    public func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws {
+    package func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws {
         try await write(.cluster) { connection in
             guard connection.term == term else { return }
             let change: SQLStatement =
@@ -62,7 +62,7 @@ extension PostgresStore: StoreHistory {
         }
     }
 
-    public func absentBlocks(_ ids: [BlockID], of tenant: TenantID) async throws -> [BlockID] {
+    package func absentBlocks(_ ids: [BlockID], of tenant: TenantID) async throws -> [BlockID] {
         guard !ids.isEmpty else { return [] }
         let found = try await read(.tenant(tenant)) { connection in
             try connection.query(
@@ -76,7 +76,8 @@ extension PostgresStore: StoreHistory {
         return ids.filter { !present.contains($0) }
     }
 
-    public func deletions(requestedSince time: Int64, limit: Int) async throws -> [SeriesDeletion] {
+    package func deletions(requestedSince time: Int64, limit: Int) async throws -> [SeriesDeletion]
+    {
         try await read(.allTenants) { connection in
             try connection.query(
                 """
@@ -97,7 +98,7 @@ extension PostgresStore: StoreHistory {
         }
     }
 
-    public func orderAgain(_ deletion: SeriesDeletion) async throws -> Bool {
+    package func orderAgain(_ deletion: SeriesDeletion) async throws -> Bool {
         let (tenant, range, time) = (deletion.tenant, deletion.range, deletion.requestedAt)
         return try await write(.tenant(tenant)) { connection in
             try connection.lock(Self.historyLock)
@@ -124,7 +125,7 @@ extension PostgresStore: StoreHistory {
     /// Processes then use it even if they know of a later timeline. Deletions that it lacks stay undone.
     ///
     /// - Returns: The number of pending deletion requests that ingesters had repeated, which are now withdrawn.
-    public func acceptAsRestored() async throws -> Int {
+    package func acceptAsRestored() async throws -> Int {
         try await write(.allTenants) { connection in
             try connection.lock(Self.historyLock)
             try Self.recordTerm(connection)

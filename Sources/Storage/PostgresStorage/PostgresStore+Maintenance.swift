@@ -6,7 +6,7 @@ extension PostgresStore {
 
     /// Creates the partitions of this week and the next, removes old leases and old empty partitions, and shrinks
     /// sparse ones.
-    public func maintain() async throws {
+    package func maintain() async throws {
         let now = try await write(.cluster) { connection in
             try connection.query(
                 """

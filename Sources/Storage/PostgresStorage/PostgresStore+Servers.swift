@@ -1,20 +1,20 @@
-public import ClusterInterface
+internal import ClusterInterface
 import Dispatch
-public import StorageSchema
+package import StorageSchema
 
 /// The servers of the URL.
 extension PostgresStore: ReplicatedStore, PositionExchange {
     /// The newest position that this process knows; see ``PostgresSettings/knownPosition``.
-    public var position: ServerPosition? { database.withChoice { $0.position } }
+    package var position: ServerPosition? { database.withChoice { $0.position } }
 
-    public var positionText: String? { position?.description }
+    package var positionText: String? { position?.description }
 
-    public func learn(positionText: String) {
+    package func learn(positionText: String) {
         if let told = ServerPosition(positionText) { database.learn(told) }
     }
 
     /// Surveys the servers, and switches to one that has replaced the server in use.
-    public func survey() async -> ServerSurvey {
+    package func survey() async -> ServerSurvey {
         guard search.addresses.count > 1 else { return ServerSurvey() }
         let (servers, silent) = await withCheckedContinuation { continuation in
             DispatchQueue(label: "engram.postgres.survey").async { [search] in
@@ -27,7 +27,7 @@ extension PostgresStore: ReplicatedStore, PositionExchange {
         return ServerSurvey(writable: writable, silent: silent)
     }
 
-    public func durability() async throws -> Durability {
+    package func durability() async throws -> Durability {
         try await transaction(.cluster, readOnly: true) { connection in
             // Ordinary roles see a row for each standby, but not whether it is synchronous.
             try connection.query(

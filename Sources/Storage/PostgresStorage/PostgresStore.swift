@@ -1,6 +1,6 @@
 import ClusterInterface
-public import SchemaMigrations
-public import StorageSchema
+package import SchemaMigrations
+package import StorageSchema
 
 /// The store in PostgreSQL, version 14 or later.
 ///
@@ -8,10 +8,10 @@ public import StorageSchema
 /// pooler in transaction mode can be used.
 ///
 /// Every call throws ``StoreError``, or `CancellationError` if the task was cancelled while it waited for a connection.
-public final class PostgresStore: SQLStore, RoleStore {
-    public static let migrations = SchemaMigrations.postgres
+package final class PostgresStore: SQLStore, RoleStore {
+    package static let migrations = SchemaMigrations.postgres
 
-    public let memory = StoreMemory()
+    package let memory = StoreMemory()
     let settings: PostgresSettings
     let database: SharedDatabaseState
     let search: ServerSearch
@@ -20,7 +20,7 @@ public final class PostgresStore: SQLStore, RoleStore {
     /// Opens no connection yet.
     ///
     /// - Parameter url: A libpq connection URI.
-    public init(
+    package init(
         url: String,
         settings: PostgresSettings = PostgresSettings()
     ) throws(PostgresURLError) {
@@ -39,10 +39,10 @@ public final class PostgresStore: SQLStore, RoleStore {
         }
     }
 
-    public var bodies: any BlockBodies<PostgresConnection> { PostgresBodies(store: self) }
+    package var bodies: any BlockBodies<PostgresConnection> { PostgresBodies(store: self) }
 
     /// During an outage of the database, this fails at once.
-    public func transaction<Value: Sendable>(
+    package func transaction<Value: Sendable>(
         _ scope: RowScope,
         readOnly: Bool,
         _ work: @escaping @Sendable (PostgresConnection) throws -> Value
@@ -55,7 +55,7 @@ public final class PostgresStore: SQLStore, RoleStore {
         )
     }
 
-    public func close() async {
+    package func close() async {
         database.close()
         await pool.close()
     }

@@ -1,5 +1,5 @@
 /// Where a server stands among the copies of its database; a process never goes from a newer one to an older one.
-public struct ServerPosition: Sendable, Equatable, LosslessStringConvertible {
+package struct ServerPosition: Sendable, Equatable, LosslessStringConvertible {
     /// Equal for a database, its standbys and its base backups; has no spaces.
     var origin: String
     /// When an operator last declared a restored state authoritative, in milliseconds; 0 if none has.
@@ -14,14 +14,14 @@ public struct ServerPosition: Sendable, Equatable, LosslessStringConvertible {
     }
 
     /// Reads what ``description`` has written.
-    public init?(_ description: String) {
+    package init?(_ description: String) {
         let words = description.split(whereSeparator: \.isWhitespace)
         guard words.count == 3, let restoredAt = Int64(words[1]), let timeline = Int64(words[2])
         else { return nil }
         self.init(origin: String(words[0]), restoredAt: restoredAt, timeline: timeline)
     }
 
-    public var description: String { "\(origin) \(restoredAt) \(timeline)" }
+    package var description: String { "\(origin) \(restoredAt) \(timeline)" }
 
     /// Whether the other server has replaced this one; false for servers of different origin.
     func isOlder(than other: ServerPosition) -> Bool {
