@@ -1,27 +1,27 @@
 /// How the embedded store uses its file.
-public struct EmbeddedSettings: Sendable {
+package struct EmbeddedSettings: Sendable {
     /// The longest wait for another process that has locked the file.
-    public var busyTimeout: Duration = .seconds(10)
+    package var busyTimeout: Duration = .seconds(10)
     /// The maximum number of reads that run at the same time, at least 1.
     ///
     /// Writes run one after the other.
-    public var readerCount = 4
+    package var readerCount = 4
     /// How old the catalog in memory may be if another process changes the file.
     ///
     /// Changes of this process are seen at once.
     ///
     /// Must be 0 if another process keeps samples in memory until it flushes them.
-    public var foreignChangesWithin: Duration = .zero
+    package var foreignChangesWithin: Duration = .zero
     /// Whether this process is a long-running writer of blocks, such as a server or a compaction.
     ///
     /// A file has one main writer at a time; to open it as another one throws ``StoreInUse``. Only the main writer copies
     /// the write-ahead log into the file, so others should read, or change a few rows.
-    public var isMainWriter = false
+    package var isMainWriter = false
 
-    public init() {}
+    package init() {}
 
     /// The settings for the only process that stores samples in a file.
-    public static var alone: EmbeddedSettings {
+    package static var alone: EmbeddedSettings {
         var settings = EmbeddedSettings()
         settings.isMainWriter = true
         // Only commands change the file then, and only a few rows.
@@ -31,8 +31,8 @@ public struct EmbeddedSettings: Sendable {
 }
 
 /// Another process is the main writer of a store's file.
-public struct StoreInUse: Error, CustomStringConvertible {
-    public let path: String
+package struct StoreInUse: Error, CustomStringConvertible {
+    package let path: String
 
-    public var description: String { "another process is writing to the store at \(path)" }
+    package var description: String { "another process is writing to the store at \(path)" }
 }

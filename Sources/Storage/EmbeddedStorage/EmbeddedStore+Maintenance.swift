@@ -8,7 +8,7 @@ extension EmbeddedStore {
     /// Removes old leases, and shrinks the file while more than a tenth of it is unused.
     ///
     /// A file made before migration 3 cannot shrink; new data takes its unused pages.
-    public func maintain() async throws {
+    package func maintain() async throws {
         try await removeOldLeases()
         while try await giveBackPages() {}
     }

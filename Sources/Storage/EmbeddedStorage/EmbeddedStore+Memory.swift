@@ -1,10 +1,10 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 import StorageSchema
 
 /// The reads that every query makes, served from memory while the file is unchanged.
 extension EmbeddedStore {
-    public func blocks(
+    package func blocks(
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [BlockRecord] {
@@ -16,7 +16,7 @@ extension EmbeddedStore {
         }
     }
 
-    public func latestDeletions(
+    package func latestDeletions(
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion] {
@@ -25,7 +25,7 @@ extension EmbeddedStore {
         }
     }
 
-    public func tenantsWithDeletions() async throws -> [TenantID] {
+    package func tenantsWithDeletions() async throws -> [TenantID] {
         try await latestDeletions().filter { $0.value.contains { $0.phase != .done } }.keys.sorted()
     }
 

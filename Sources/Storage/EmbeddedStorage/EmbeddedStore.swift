@@ -1,17 +1,17 @@
 import ClusterInterface
 import LocalFiles
-public import SchemaMigrations
-public import StorageSchema
+package import SchemaMigrations
+package import StorageSchema
 internal import Synchronization
 
 /// The store in one SQLite file, for a single machine.
 ///
 /// Every call throws ``StoreError``, or `CancellationError` if the task was cancelled before the call began its work. A
 /// write has reached the disk when its call returns: the write-ahead log is synced with each commit.
-public final class EmbeddedStore: SQLStore, RoleStore {
-    public static let migrations = SchemaMigrations.sqlite
+package final class EmbeddedStore: SQLStore, RoleStore {
+    package static let migrations = SchemaMigrations.sqlite
 
-    public let memory = StoreMemory()
+    package let memory = StoreMemory()
     let catalog: CatalogReader
     /// One connection, so that writes run one after the other.
     private let writer: BlockingPool<SQLiteConnection>
@@ -22,7 +22,7 @@ public final class EmbeddedStore: SQLStore, RoleStore {
     /// Opens the file; creates it and its folder if needed.
     ///
     /// - Throws: ``StoreError``, and ``StoreInUse`` if the settings ask for the main writer and there is one.
-    public init(path: String, settings: EmbeddedSettings = EmbeddedSettings()) throws {
+    package init(path: String, settings: EmbeddedSettings = EmbeddedSettings()) throws {
         try Self.requireNoRestore(of: path)
         if settings.isMainWriter { try UnwritableStore.check(path) }
         lock = try Self.prepareFolder(of: path, settings)
@@ -38,9 +38,9 @@ public final class EmbeddedStore: SQLStore, RoleStore {
         memory.fileIdentity.withLock { $0 = identity }
     }
 
-    public var bodies: any BlockBodies<SQLiteConnection> { SQLiteBodies(store: self) }
+    package var bodies: any BlockBodies<SQLiteConnection> { SQLiteBodies(store: self) }
 
-    public func transaction<Value: Sendable>(
+    package func transaction<Value: Sendable>(
         _: RowScope,
         readOnly: Bool,
         _ work: @escaping @Sendable (SQLiteConnection) throws -> Value
@@ -52,7 +52,7 @@ public final class EmbeddedStore: SQLStore, RoleStore {
     }
 
     /// Closes the file after the calls that were made before; later ones fail.
-    public func close() async {
+    package func close() async {
         // Readers first: they would keep the write-ahead log from being copied completely.
         await readers.close(finishesWaiting: true)
         await catalog.close()

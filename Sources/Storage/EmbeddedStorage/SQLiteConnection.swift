@@ -1,12 +1,12 @@
 import CSQLite
 import ClusterInterface
-public import StorageSchema
+package import StorageSchema
 import Telemetry
 
 /// A connection to the store's file, which is closed with the object.
 ///
 /// Only one thread uses it at a time.
-public final class SQLiteConnection {
+package final class SQLiteConnection {
     private let handle: OpaquePointer
     private let isReadOnly: Bool
     /// Prepared statements by their text.
@@ -79,10 +79,10 @@ public final class SQLiteConnection {
 }
 
 extension SQLiteConnection: SQLConnection {
-    public var dialect: SQLDialect { .sqlite }
+    package var dialect: SQLDialect { .sqlite }
 
     @discardableResult
-    public func query<Value>(
+    package func query<Value>(
         _ statement: SQLStatement,
         _ read: (any SQLRow) throws -> Value
     ) throws -> [Value] {
@@ -92,12 +92,12 @@ extension SQLiteConnection: SQLConnection {
     }
 
     @discardableResult
-    public func execute(_ statement: SQLStatement) throws -> Int {
+    package func execute(_ statement: SQLStatement) throws -> Int {
         try run(statement) { _ in }
         return Int(sqlite3_changes(handle))
     }
 
-    public func run(_ script: String) throws {
+    package func run(_ script: String) throws {
         guard sqlite3_exec(handle, script, nil, nil, nil) == SQLITE_OK else {
             throw StoreError(handle)
         }
