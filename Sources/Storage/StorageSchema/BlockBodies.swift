@@ -1,12 +1,12 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 /// Where the bytes of blocks are kept; the catalog in the database says which blocks exist.
 ///
 /// The catalog must never list a block without bytes. So a change is given the catalog's transaction as a closure, and
 /// decides when it runs. Bytes in the same database are written by a step inside the transaction. Bytes elsewhere are
 /// written before it and deleted after it, and their step does nothing.
-public protocol BlockBodies<Connection>: Sendable {
+package protocol BlockBodies<Connection>: Sendable {
     associatedtype Connection: SQLConnection
 
     /// Stores the bytes of a block.
@@ -30,10 +30,10 @@ public protocol BlockBodies<Connection>: Sendable {
 }
 
 /// Names the bytes of a block.
-public struct StoredBody: Sendable {
-    public let tenant: TenantID
-    public let id: BlockID
+package struct StoredBody: Sendable {
+    package let tenant: TenantID
+    package let id: BlockID
     /// The time of the block's first sample, in milliseconds.
-    public let start: Int64
-    public let size: Int
+    package let start: Int64
+    package let size: Int
 }

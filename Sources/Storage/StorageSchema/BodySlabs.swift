@@ -1,29 +1,29 @@
-public import ClusterInterface
+package import ClusterInterface
 
 /// Divides a block's body into slabs, one per row, and ranges of it into slices of slabs.
 ///
 /// Slab n starts at byte `n * slabSize`. All but the last slab are full.
-public struct BodySlabs: Sendable, Equatable {
+package struct BodySlabs: Sendable, Equatable {
     /// Bytes of the body.
-    public let size: Int
+    package let size: Int
     /// Bytes of a full slab.
-    public let slabSize: Int
+    package let slabSize: Int
 
-    public init(size: Int, slabSize: Int) {
+    package init(size: Int, slabSize: Int) {
         precondition(size >= 0 && slabSize > 0, "a body of \(size) bytes in slabs of \(slabSize)")
         self.size = size
         self.slabSize = slabSize
     }
 
     /// The bytes of each slab, in order; none for an empty body.
-    public var slabs: [Range<Int>] {
+    package var slabs: [Range<Int>] {
         stride(from: 0, to: size, by: slabSize).map { $0..<min($0 + slabSize, size) }
     }
 
     /// The slices that make up the ranges, in the order of the ranges.
     ///
     /// - Throws: ``StoreError/missing(_:)`` for a range outside of the body.
-    public func slices(of ranges: [Range<Int>]) throws(StoreError) -> [SlabSlice] {
+    package func slices(of ranges: [Range<Int>]) throws(StoreError) -> [SlabSlice] {
         var slices: [SlabSlice] = []
         slices.reserveCapacity(ranges.count)
         for (index, range) in ranges.enumerated() {
@@ -46,12 +46,12 @@ public struct BodySlabs: Sendable, Equatable {
 }
 
 /// A byte range of one slab.
-public struct SlabSlice: Sendable, Equatable {
+package struct SlabSlice: Sendable, Equatable {
     /// The index of the range that the slice belongs to.
-    public var rangeIndex: Int
-    public var slab: Int
+    package var rangeIndex: Int
+    package var slab: Int
     /// The offset in the slab, in bytes.
-    public var offset: Int
+    package var offset: Int
     /// The length in bytes, never 0.
-    public var length: Int
+    package var length: Int
 }

@@ -1,20 +1,20 @@
 /// A database server, as the role of this process sees it.
-public struct DatabaseServer: Sendable, Equatable {
-    public var role: String
+package struct DatabaseServer: Sendable, Equatable {
+    package var role: String
     /// Whether row-level security does not apply to the role, as for a superuser.
-    public var bypassesRowSecurity: Bool
+    package var bypassesRowSecurity: Bool
     /// Whether the role owns the tables and may create others, which migrations need.
-    public var canMigrate: Bool
+    package var canMigrate: Bool
     /// Whether the owner of the tables may create the weekly partitions of `block_pages`.
-    public var canCreatePartitions: Bool
+    package var canCreatePartitions: Bool
     /// Tables that the role may not even read, as new ones after an upgrade.
-    public var forbiddenTables: [String]
+    package var forbiddenTables: [String]
     /// Sessions of all clients, in all databases.
-    public var connectionCount: Int
+    package var connectionCount: Int
     /// Largest number of sessions of roles that are not superusers.
-    public var connectionLimit: Int
+    package var connectionLimit: Int
 
-    public init(
+    package init(
         role: String,
         bypassesRowSecurity: Bool = false,
         canMigrate: Bool = true,
@@ -35,7 +35,7 @@ public struct DatabaseServer: Sendable, Equatable {
 
 extension SQLStore {
     /// The server of the database, whatever its schema; nil for SQLite, which has none.
-    public func server() async throws -> DatabaseServer? {
+    package func server() async throws -> DatabaseServer? {
         try await transaction(.cluster, readOnly: true) { connection in
             guard connection.dialect == .postgres else { return nil }
             return try connection.query(

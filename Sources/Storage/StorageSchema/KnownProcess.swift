@@ -1,27 +1,27 @@
 internal import ClusterInterface
-public import MetricsModel
+package import MetricsModel
 
 /// A distributor or a querier that has shown recently that it runs.
-public struct KnownProcess: Sendable, Hashable {
-    public enum Role: String, Sendable, CaseIterable {
+package struct KnownProcess: Sendable, Hashable {
+    package enum Role: String, Sendable, CaseIterable {
         case distributor
         case querier
 
         /// The name prefix of the leases by which processes of this role show that they are running.
-        public var leasePrefix: String { KnownProcess.leasePrefix + rawValue + "/" }
+        package var leasePrefix: String { KnownProcess.leasePrefix + rawValue + "/" }
     }
 
     /// The tenant of these leases; they concern all tenants, but every lease has one.
-    public static let leaseTenant = TenantID.anonymous
+    package static let leaseTenant = TenantID.anonymous
     static let leasePrefix = "processes/"
 
-    public var role: Role
+    package var role: Role
     /// `HOST:PORT` of its HTTP server; a process of an earlier version may have a wildcard as its host.
-    public var address: String
+    package var address: String
     /// `http` or `https`; nil for a process of an earlier version.
-    public var scheme: String?
+    package var scheme: String?
 
-    public init(_ role: Role, address: String, scheme: String?) {
+    package init(_ role: Role, address: String, scheme: String?) {
         self.role = role
         self.address = address
         self.scheme = scheme
@@ -36,7 +36,7 @@ extension SQLStore {
     /// its lease ends, also beside its successor at the same address.
     ///
     /// - Parameter heartbeatTimeout: Distributors without a heartbeat for longer are omitted.
-    public func knownProcesses(heartbeatTimeout: Duration) async throws -> [KnownProcess] {
+    package func knownProcesses(heartbeatTimeout: Duration) async throws -> [KnownProcess] {
         try await read(.allTenants) { connection in
             func holders(_ prefix: String) throws -> [String] {
                 try Self.holders(prefix, connection)
@@ -60,7 +60,7 @@ extension SQLStore {
     }
 
     /// The holders of the leases of processes whose names begin with a prefix.
-    public func leaseHolders(_ prefix: String) async throws -> [String] {
+    package func leaseHolders(_ prefix: String) async throws -> [String] {
         try await read(.tenant(KnownProcess.leaseTenant)) { try Self.holders(prefix, $0) }
     }
 

@@ -1,4 +1,4 @@
-public import ClusterInterface
+package import ClusterInterface
 
 extension MetricsColumn {
     /// Reads the text that ``json(_:)`` wrote; a database may have changed its spaces and order.
@@ -7,7 +7,7 @@ extension MetricsColumn {
     /// library is used.
     ///
     /// - Throws: ``StoreError/corrupt(_:)`` with the offset of the error.
-    public static func metrics(_ json: String) throws(StoreError) -> [MetricSummary] {
+    package static func metrics(_ json: String) throws(StoreError) -> [MetricSummary] {
         var reader = Reader(text: Array(json.utf8))
         var metrics: [MetricSummary] = []
         try reader.take("{")

@@ -1,15 +1,15 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import MetricsModel
 
 /// The text of the catalog's `metrics` column: `{"metric name": [series, samples], …}`.
 ///
 /// PostgreSQL's JSON cannot hold NUL, but metric names can. So before JSON's own escapes, a backslash in a name is
 /// written twice, and NUL as a backslash and 0.
-public enum MetricsColumn {
+package enum MetricsColumn {
     /// Names are sorted by their bytes.
     ///
     /// Counts of equal names are added.
-    public static func json(_ metrics: [MetricSummary]) -> String {
+    package static func json(_ metrics: [MetricSummary]) -> String {
         let sorted = metrics.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
         var text = "{"
         var index = 0

@@ -1,25 +1,25 @@
-public import ClusterInterface
-public import SchemaMigrations
+package import ClusterInterface
+package import SchemaMigrations
 
 /// A migration that was applied to a database.
-public struct AppliedMigration: Sendable, Equatable {
-    public var version: Int
-    public var checksum: String
+package struct AppliedMigration: Sendable, Equatable {
+    package var version: Int
+    package var checksum: String
 
-    public init(version: Int, checksum: String) {
+    package init(version: Int, checksum: String) {
         self.version = version
         self.checksum = checksum
     }
 }
 
 /// The migrations that a database still needs.
-public struct MigrationPlan: Sendable, Equatable {
+package struct MigrationPlan: Sendable, Equatable {
     /// The migrations to apply, in order; empty if the schema is current.
-    public var pending: [Migration]
+    package var pending: [Migration]
 
     /// - Throws: ``StoreError/schemaMismatch(found:needed:)`` if the database is newer, and
     ///   ``StoreError/corrupt(_:)`` if a migration is missing between others or had a different text.
-    public init(applied: [AppliedMigration], shipped: [Migration]) throws(StoreError) {
+    package init(applied: [AppliedMigration], shipped: [Migration]) throws(StoreError) {
         for (index, record) in applied.sorted(by: { $0.version < $1.version }).enumerated() {
             guard record.version == index + 1 else {
                 throw .corrupt("schema_migrations lacks version \(index + 1)")
@@ -42,7 +42,7 @@ public struct MigrationPlan: Sendable, Equatable {
     ///
     /// - Throws: The errors of ``init(applied:shipped:)``, and ``StoreError/schemaMismatch(found:needed:)`` if
     ///   migrations are missing.
-    public static func requireCurrent(
+    package static func requireCurrent(
         applied: [AppliedMigration],
         shipped: [Migration]
     ) throws(StoreError) {

@@ -1,11 +1,11 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import MetricsModel
 
 extension NewBlock {
     /// Throws if the record does not fit the body.
     ///
     /// - Throws: ``StoreError/corrupt(_:)``.
-    public func requireSoundness() throws(StoreError) {
+    package func requireSoundness() throws(StoreError) {
         guard record.size == body.count || record.objectKey != nil, !record.range.isEmpty else {
             throw .corrupt(
                 "block \(record.id) with \(body.count) bytes, \(record.size) expected, "

@@ -1,8 +1,8 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 /// A transaction in one of the databases.
-public protocol SQLConnection {
+package protocol SQLConnection {
     var dialect: SQLDialect { get }
 
     /// Runs one statement and reads each row of its result.
@@ -27,7 +27,7 @@ public protocol SQLConnection {
 /// Columns count from 0.
 ///
 /// All methods throw ``StoreError/corrupt(_:)`` if the value has another type.
-public protocol SQLRow {
+package protocol SQLRow {
     /// nil for null.
     func optionalInteger(_ column: Int) throws -> Int64?
     func text(_ column: Int) throws -> String
@@ -37,23 +37,23 @@ public protocol SQLRow {
 }
 
 extension SQLRow {
-    public func integer(_ column: Int) throws -> Int64 {
+    package func integer(_ column: Int) throws -> Int64 {
         guard let value = try optionalInteger(column) else {
             throw StoreError.corrupt("column \(column) is null")
         }
         return value
     }
 
-    public func count(_ column: Int) throws -> Int { Int(try integer(column)) }
+    package func count(_ column: Int) throws -> Int { Int(try integer(column)) }
 
     /// Reads an age in milliseconds, at least 0 even if a clock was set back.
-    public func age(_ column: Int) throws -> Int64 { max(0, try integer(column)) }
+    package func age(_ column: Int) throws -> Int64 { max(0, try integer(column)) }
 
-    public func range(_ start: Int, _ end: Int) throws -> TimeRange {
+    package func range(_ start: Int, _ end: Int) throws -> TimeRange {
         TimeRange(start: try integer(start), end: try integer(end))
     }
 
-    public func tenant(_ column: Int) throws -> TenantID {
+    package func tenant(_ column: Int) throws -> TenantID {
         let name = try text(column)
         guard let tenant = try? TenantID(name) else {
             throw StoreError.corrupt("\"\(name)\" is not a valid tenant")

@@ -4,7 +4,7 @@
 /// database's clock, so other clocks need not be right.
 extension SQLStatement {
     /// The current time, as it is stored.
-    public static let now = either(postgres: "clock_timestamp()", sqlite: sqliteNow)
+    package static let now = either(postgres: "clock_timestamp()", sqlite: sqliteNow)
 
     /// The current time in milliseconds since the Unix epoch.
     static let nowMilliseconds = either(
@@ -18,21 +18,21 @@ extension SQLStatement {
     private static let perMillisecond = either(postgres: " * interval '1 millisecond'", sqlite: "")
 
     /// The time this many milliseconds ago, as it is stored; null for nil.
-    public static func ago(milliseconds: Int64?) -> SQLStatement {
+    package static func ago(milliseconds: Int64?) -> SQLStatement {
         "\(now) - \(milliseconds)\(perMillisecond)"
     }
 
-    public static func ago(_ duration: Duration) -> SQLStatement {
+    package static func ago(_ duration: Duration) -> SQLStatement {
         ago(milliseconds: milliseconds(duration))
     }
 
     /// The time after a duration, as it is stored.
-    public static func fromNow(_ duration: Duration) -> SQLStatement {
+    package static func fromNow(_ duration: Duration) -> SQLStatement {
         "\(now) + \(milliseconds(duration))\(perMillisecond)"
     }
 
     /// How long ago the time in a column was, to be read with ``SQLRow/age(_:)``.
-    public static func age(of column: String) -> SQLStatement {
+    package static func age(of column: String) -> SQLStatement {
         either(
             postgres: "(extract(epoch from clock_timestamp() - \(column)) * 1000)::bigint",
             sqlite: "\(sqliteNow) - \(column)"
@@ -40,20 +40,20 @@ extension SQLStatement {
     }
 
     /// The time in a column as milliseconds since the Unix epoch.
-    public static func milliseconds(of column: String) -> SQLStatement {
+    package static func milliseconds(of column: String) -> SQLStatement {
         either(postgres: "(extract(epoch from \(column)) * 1000)::bigint", sqlite: column)
     }
 
     /// The function that returns its greatest argument.
-    public static let greatest = either(postgres: "greatest", sqlite: "max")
+    package static let greatest = either(postgres: "greatest", sqlite: "max")
 
     /// Locks the selected rows until the transaction ends.
     ///
     /// SQLite needs no lock, because it has only one writer at a time.
-    public static let forUpdate = either(postgres: "for update", sqlite: "")
+    package static let forUpdate = either(postgres: "for update", sqlite: "")
 
     /// Locks the selected rows, and skips those that another transaction has locked.
-    public static let forUpdateSkipLocked = either(postgres: "for update skip locked", sqlite: "")
+    package static let forUpdateSkipLocked = either(postgres: "for update skip locked", sqlite: "")
 
     /// Returns a row if the table exists.
     static func find(table: String) -> SQLStatement {
@@ -69,7 +69,7 @@ extension SQLStatement {
 }
 
 /// A number that only grows, even if the rows that have it are deleted.
-public enum SQLCounter: String, CaseIterable, Sendable {
+package enum SQLCounter: String, CaseIterable, Sendable {
     case leaseEpochs = "lease_epochs"
     case electionVersions = "ha_election_versions"
     case overridesVersions = "tenant_overrides_versions"
@@ -82,7 +82,7 @@ extension SQLConnection {
     ///
     /// PostgreSQL has a sequence with the counter's name. SQLite has a table with one row, or derives the number from
     /// the table that uses it.
-    public func next(_ counter: SQLCounter) throws -> SQLStatement {
+    package func next(_ counter: SQLCounter) throws -> SQLStatement {
         if dialect == .postgres {
             // Leases and elections are frequent, so they rely on the sequences being raised when a term begins.
             if counter != .leaseEpochs, counter != .electionVersions { try raiseSequences() }
@@ -111,7 +111,7 @@ extension SQLConnection {
     /// Waits for the lock of this name and keeps it until the transaction ends.
     ///
     /// SQLite needs no lock, because it has only one writer at a time.
-    public func lock(_ name: String) throws {
+    package func lock(_ name: String) throws {
         guard dialect == .postgres else { return }
         try execute("select pg_advisory_xact_lock(hashtextextended(\(name), 0))")
     }

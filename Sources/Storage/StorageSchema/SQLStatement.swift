@@ -1,5 +1,5 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 /// An SQL statement with its values, for both PostgreSQL and SQLite.
 ///
@@ -8,7 +8,7 @@ public import MetricsModel
 /// "select epoch from leases where name = \(name) \(.forUpdate)"
 /// ```
 /// `SQLStatement+Dialects.swift` has everything that the two databases write differently.
-public struct SQLStatement: ExpressibleByStringInterpolation, Sendable {
+package struct SQLStatement: ExpressibleByStringInterpolation, Sendable {
     enum Part: Sendable {
         case text(String)
         case value(SQLValue)
@@ -17,21 +17,21 @@ public struct SQLStatement: ExpressibleByStringInterpolation, Sendable {
 
     var parts: [Part]
 
-    public init(stringLiteral text: String) { parts = [.text(text)] }
+    package init(stringLiteral text: String) { parts = [.text(text)] }
 
-    public init(stringInterpolation interpolation: StringInterpolation) {
+    package init(stringInterpolation interpolation: StringInterpolation) {
         parts = interpolation.parts
     }
 
     /// A piece of SQL that differs between the databases.
-    public static func either(postgres: String, sqlite: String) -> SQLStatement {
+    package static func either(postgres: String, sqlite: String) -> SQLStatement {
         var statement: SQLStatement = ""
         statement.parts = [.either(postgres: postgres, sqlite: sqlite)]
         return statement
     }
 
     /// Elements separated by commas, for `in (…)`.
-    public static func list(_ values: [SQLStatement]) -> SQLStatement {
+    package static func list(_ values: [SQLStatement]) -> SQLStatement {
         var list: SQLStatement = ""
         for (index, value) in values.enumerated() {
             if index > 0 { list.parts.append(.text(", ")) }
@@ -41,7 +41,7 @@ public struct SQLStatement: ExpressibleByStringInterpolation, Sendable {
     }
 
     /// The text for one of the databases, and the values of its parameters in order.
-    public func written(for dialect: SQLDialect) -> (text: String, values: [SQLValue]) {
+    package func written(for dialect: SQLDialect) -> (text: String, values: [SQLValue]) {
         var text = ""
         var values: [SQLValue] = []
         for part in parts {
@@ -57,45 +57,45 @@ public struct SQLStatement: ExpressibleByStringInterpolation, Sendable {
         return (text, values)
     }
 
-    public struct StringInterpolation: StringInterpolationProtocol {
+    package struct StringInterpolation: StringInterpolationProtocol {
         var parts: [Part] = []
 
-        public init(literalCapacity: Int, interpolationCount: Int) {
+        package init(literalCapacity: Int, interpolationCount: Int) {
             parts.reserveCapacity(2 * interpolationCount + 1)
         }
 
-        public mutating func appendLiteral(_ text: String) {
+        package mutating func appendLiteral(_ text: String) {
             if !text.isEmpty { parts.append(.text(text)) }
         }
 
-        public mutating func appendInterpolation(_ part: SQLStatement) { parts += part.parts }
+        package mutating func appendInterpolation(_ part: SQLStatement) { parts += part.parts }
 
-        public mutating func appendInterpolation(_ value: SQLValue) { parts.append(.value(value)) }
+        package mutating func appendInterpolation(_ value: SQLValue) { parts.append(.value(value)) }
 
-        public mutating func appendInterpolation(_ text: String) {
+        package mutating func appendInterpolation(_ text: String) {
             parts.append(.value(.text(text)))
         }
 
-        public mutating func appendInterpolation(_ number: Int64?) {
+        package mutating func appendInterpolation(_ number: Int64?) {
             parts.append(.value(.integer(number)))
         }
 
-        public mutating func appendInterpolation(_ number: Int) {
+        package mutating func appendInterpolation(_ number: Int) {
             parts.append(.value(.integer(Int64(number))))
         }
 
-        public mutating func appendInterpolation(_ tenant: TenantID) {
+        package mutating func appendInterpolation(_ tenant: TenantID) {
             parts.append(.value(.text(tenant.name)))
         }
 
-        public mutating func appendInterpolation(_ id: BlockID) { parts.append(.value(.id(id))) }
+        package mutating func appendInterpolation(_ id: BlockID) { parts.append(.value(.id(id))) }
     }
 }
 
 /// A value of a statement.
 ///
 /// Each database has its own type for it.
-public enum SQLValue: Sendable {
+package enum SQLValue: Sendable {
     /// `bigint`, `integer`.
     case integer(Int64?)
     case text(String)
@@ -112,7 +112,7 @@ public enum SQLValue: Sendable {
 }
 
 /// The database that a statement is written for.
-public enum SQLDialect: Sendable {
+package enum SQLDialect: Sendable {
     case postgres
     case sqlite
 }

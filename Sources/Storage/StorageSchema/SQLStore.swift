@@ -1,6 +1,6 @@
-public import ClusterInterface
-public import MetricsModel
-public import SchemaMigrations
+package import ClusterInterface
+package import MetricsModel
+package import SchemaMigrations
 package import Synchronization
 
 /// A store in an SQL database.
@@ -10,7 +10,7 @@ package import Synchronization
 /// memory.
 ///
 /// Every call throws ``StoreError``.
-public protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, DistributorStore, LeaseStore,
+package protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, DistributorStore, LeaseStore,
     DeletionStore, HATrackerStore, OverridesStore, AccessTokenStore, RuleStore, DataLossStore
 {
     associatedtype Connection: SQLConnection
@@ -40,7 +40,7 @@ public protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, Distributor
 /// The rows that a transaction may see and change.
 ///
 /// PostgreSQL enforces it by row-level security.
-public enum RowScope: Sendable {
+package enum RowScope: Sendable {
     case tenant(TenantID)
     case allTenants
     /// Tables that belong to no tenant.
@@ -48,7 +48,7 @@ public enum RowScope: Sendable {
 }
 
 /// The state that a process caches about its database.
-public final class StoreMemory: Sendable {
+package final class StoreMemory: Sendable {
     /// Whether the schema is known to be current.
     let isSchemaCurrent = Atomic(false)
     /// Whether this process migrates an old schema.
@@ -60,7 +60,7 @@ public final class StoreMemory: Sendable {
     /// The identity of a database that is a file; a server tells its own.
     package let fileIdentity = Mutex<DatabaseIdentity?>(nil)
 
-    public init() {}
+    package init() {}
 }
 
 extension SQLStore {
@@ -73,7 +73,7 @@ extension SQLStore {
     }
 
     /// Reads from a single state of the database; throws unless its schema is current.
-    public func read<Value: Sendable>(
+    package func read<Value: Sendable>(
         _ scope: RowScope,
         _ work: @escaping @Sendable (Connection) throws -> Value
     ) async throws -> Value {
@@ -84,7 +84,7 @@ extension SQLStore {
     }
 
     /// Reads and writes in one transaction; throws unless the schema is current.
-    public func write<Value: Sendable>(
+    package func write<Value: Sendable>(
         _ scope: RowScope,
         _ work: @escaping @Sendable (Connection) throws -> Value
     ) async throws -> Value {

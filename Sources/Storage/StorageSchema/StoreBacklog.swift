@@ -1,17 +1,17 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 /// Work that a running compactor would have done long ago.
-public struct StoreBacklog: Sendable, Equatable {
+package struct StoreBacklog: Sendable, Equatable {
     /// A deletion request that is still not processed.
-    public struct Deletion: Sendable, Equatable {
-        public var tenant: TenantID
-        public var number: Int64
-        public var phase: SeriesDeletion.Phase
+    package struct Deletion: Sendable, Equatable {
+        package var tenant: TenantID
+        package var number: Int64
+        package var phase: SeriesDeletion.Phase
         /// Milliseconds since the request.
-        public var age: Int64
+        package var age: Int64
 
-        public init(tenant: TenantID, number: Int64, phase: SeriesDeletion.Phase, age: Int64) {
+        package init(tenant: TenantID, number: Int64, phase: SeriesDeletion.Phase, age: Int64) {
             self.tenant = tenant
             self.number = number
             self.phase = phase
@@ -20,17 +20,17 @@ public struct StoreBacklog: Sendable, Equatable {
     }
 
     /// The number of days with unmerged blocks, counted separately for each tenant.
-    public var unmergedDays = 0
+    package var unmergedDays = 0
     /// The first of these days, since 1970-01-01; nil if there is none.
-    public var firstUnmergedDay: Int64?
+    package var firstUnmergedDay: Int64?
     /// Replaced and expired blocks that are still stored.
-    public var unremovedBlocks = 0
+    package var unremovedBlocks = 0
     /// The oldest ones first.
-    public var deletions: [Deletion] = []
+    package var deletions: [Deletion] = []
     /// The processes that are compacting at the moment.
-    public var compactors: [String] = []
+    package var compactors: [String] = []
 
-    public init() {}
+    package init() {}
 }
 
 extension SQLStore {
@@ -40,7 +40,7 @@ extension SQLStore {
     private static var deletionPatience: Duration { .seconds(3600) }
     private static var maximumDeletions: Int { 100 }
 
-    public func backlog() async throws -> StoreBacklog {
+    package func backlog() async throws -> StoreBacklog {
         try await read(.allTenants) { connection in
             var backlog = StoreBacklog()
             // Days with a merged block are omitted, because late samples may wait longer.

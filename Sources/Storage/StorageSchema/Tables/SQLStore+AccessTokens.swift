@@ -1,8 +1,8 @@
-public import ClusterInterface
+package import ClusterInterface
 import MetricsModel
 
 extension SQLStore {
-    public func accessTokens(changedSince version: Int64?) async throws -> AccessTokenList? {
+    package func accessTokens(changedSince version: Int64?) async throws -> AccessTokenList? {
         try await read(.cluster) { connection in
             // The version is read before the tokens, so that a change between the two statements is read again, not missed.
             let current = try connection.query("select version from access_token_changes") {
@@ -20,7 +20,7 @@ extension SQLStore {
         }
     }
 
-    public func create(_ token: AccessTokenDefinition, lifetime: Duration?) async throws {
+    package func create(_ token: AccessTokenDefinition, lifetime: Duration?) async throws {
         let expiresAt: SQLStatement = lifetime.map { SQLStatement.fromNow($0) } ?? "null"
         let isForAll: Int64 = token.tenants == nil ? 1 : 0
         try await write(.cluster) { connection in
@@ -37,14 +37,14 @@ extension SQLStore {
         }
     }
 
-    public func revokeAccessToken(_ id: String) async throws -> Bool {
+    package func revokeAccessToken(_ id: String) async throws -> Bool {
         try await write(.cluster) { connection in
             try Self.noteChange(connection)
             return try connection.execute("delete from access_tokens where id = \(id)") > 0
         }
     }
 
-    public func noteUses(ofAccessTokens uses: [String: Duration]) async throws {
+    package func noteUses(ofAccessTokens uses: [String: Duration]) async throws {
         try await write(.cluster) { connection in
             // Update in sorted order, so that processes that update the same tokens cannot deadlock.
             for (id, age) in uses.sorted(by: { $0.key < $1.key }) {

@@ -1,10 +1,10 @@
-public import ClusterInterface
+package import ClusterInterface
 import MetricsModel
 import Synchronization
 
 extension SQLStore {
     @discardableResult
-    public func publish(_ block: NewBlock) async throws -> Bool {
+    package func publish(_ block: NewBlock) async throws -> Bool {
         try block.requireSoundness()
         return try await putBody(of: block) { insertBody in
             try await write(.tenant(block.record.tenant)) { connection in
@@ -34,11 +34,11 @@ extension SQLStore {
     }
 
     /// Reads one block as background work; merges, imports and commands use this, but queries do not.
-    public func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
+    package func read(_ block: BlockRecord, ranges: [Range<Int>]) async throws -> [[UInt8]] {
         try await reader.read([BlockRead(block, ranges: ranges)], isBackground: true)[0]
     }
 
-    public func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
+    package func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
         try await reader.read(wanted, isBackground: false)
     }
 

@@ -1,8 +1,8 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 extension SQLStore {
-    public func blocks(
+    package func blocks(
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [BlockRecord] {
@@ -12,7 +12,7 @@ extension SQLStore {
         }
     }
 
-    public static func liveBlocks(
+    package static func liveBlocks(
         of tenant: TenantID,
         overlapping range: TimeRange,
         _ connection: Connection
@@ -27,7 +27,7 @@ extension SQLStore {
         ) { try BlockRecord($0, of: tenant) }
     }
 
-    public func blocks(
+    package func blocks(
         of tenant: TenantID,
         overlapping range: TimeRange,
         notSeen deletion: Int64,
@@ -45,7 +45,7 @@ extension SQLStore {
         }
     }
 
-    public func liveBlocks(
+    package func liveBlocks(
         belowLevel level: Int,
         after last: BlockRecord?,
         limit: Int
@@ -64,7 +64,7 @@ extension SQLStore {
         }
     }
 
-    public func tenantsWithBlocks(after last: TenantID?, limit: Int) async throws -> [TenantID] {
+    package func tenantsWithBlocks(after last: TenantID?, limit: Int) async throws -> [TenantID] {
         try await read(.allTenants) { connection in
             // Jumps from tenant to tenant in the index, however many blocks each has.
             try connection.query(
@@ -83,7 +83,7 @@ extension SQLStore {
         }
     }
 
-    public func metrics(
+    package func metrics(
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [BlockMetrics] {

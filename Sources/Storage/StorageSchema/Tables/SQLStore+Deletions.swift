@@ -1,8 +1,8 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 extension SQLStore {
-    public func order(
+    package func order(
         _ selectors: [String],
         of tenant: TenantID,
         in range: TimeRange
@@ -25,14 +25,14 @@ extension SQLStore {
         }
     }
 
-    public func deletionsInForce(
+    package func deletionsInForce(
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion] {
         try await latestDeletions(of: tenant, overlapping: range).filter { $0.phase != .done }
     }
 
-    public func latestDeletions(
+    package func latestDeletions(
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion] {
@@ -49,7 +49,7 @@ extension SQLStore {
         )
     }
 
-    public func deletions(
+    package func deletions(
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion] {
@@ -62,7 +62,7 @@ extension SQLStore {
         )
     }
 
-    public func deletions(of tenant: TenantID, limit: Int) async throws -> [SeriesDeletion] {
+    package func deletions(of tenant: TenantID, limit: Int) async throws -> [SeriesDeletion] {
         try await deletions(
             of: tenant,
             "where tenant_id = \(tenant) order by number desc limit \(limit)"
@@ -82,7 +82,7 @@ extension SQLStore {
     }
 
     /// The deletions of all tenants that are not processed, and each tenant's newest one that is, by number.
-    public static func latestDeletions(_ connection: Connection) throws -> [SeriesDeletion] {
+    package static func latestDeletions(_ connection: Connection) throws -> [SeriesDeletion] {
         try connection.query(
             """
             select \(SeriesDeletion.columns), tenant_id from deletions
@@ -93,7 +93,7 @@ extension SQLStore {
         ) { try SeriesDeletion($0, of: try $0.tenant(8)) }
     }
 
-    public func tenantsWithDeletions() async throws -> [TenantID] {
+    package func tenantsWithDeletions() async throws -> [TenantID] {
         try await read(.allTenants) { connection in
             try connection.query(
                 "select distinct tenant_id from deletions where phase <> 'done' order by tenant_id"
@@ -102,7 +102,7 @@ extension SQLStore {
     }
 
     @discardableResult
-    public func advance(
+    package func advance(
         _ deletion: SeriesDeletion,
         to phase: SeriesDeletion.Phase
     ) async throws -> Bool {
@@ -137,7 +137,7 @@ extension SQLStore {
         }
     }
 
-    public func rewrite(
+    package func rewrite(
         _ parent: BlockRecord,
         as children: [BlockRecord],
         seen: Int64,
@@ -180,7 +180,7 @@ extension SQLStore {
         guard !live.isEmpty else { throw StoreError.notLive(block.id) }
     }
 
-    public func rowCounts(of tenant: TenantID) async throws -> [String: Int] {
+    package func rowCounts(of tenant: TenantID) async throws -> [String: Int] {
         try await read(.tenant(tenant)) { connection in
             var counts: [String: Int] = [:]
             for table in Self.tenantTables {

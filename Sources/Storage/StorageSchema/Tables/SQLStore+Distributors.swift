@@ -1,5 +1,5 @@
 extension SQLStore {
-    public func beat(distributor: String, timeout: Duration) async throws -> Int {
+    package func beat(distributor: String, timeout: Duration) async throws -> Int {
         try await write(.cluster) { connection in
             try connection.execute(
                 """
@@ -30,7 +30,7 @@ extension SQLStore {
     }
 
     /// The number of distributors with a heartbeat within the timeout.
-    public func distributorCount(timeout: Duration) async throws -> Int {
+    package func distributorCount(timeout: Duration) async throws -> Int {
         try await read(.cluster) { connection in
             let counts = try connection.query(
                 "select count(*) from distributors where heartbeat_at >= \(.ago(timeout))"
@@ -39,7 +39,7 @@ extension SQLStore {
         }
     }
 
-    public func forget(distributor: String) async throws {
+    package func forget(distributor: String) async throws {
         try await write(.cluster) { connection in
             _ = try connection.execute("delete from distributors where name = \(distributor)")
         }

@@ -1,7 +1,7 @@
-public import ClusterInterface
+package import ClusterInterface
 
 extension SQLStore {
-    public func haElections(changedWithin span: Duration?) async throws -> [HAElectionRow] {
+    package func haElections(changedWithin span: Duration?) async throws -> [HAElectionRow] {
         try await read(.allTenants) { connection in
             let condition: SQLStatement = span.map { "where changed_at >= \(.ago($0))" } ?? ""
             return try connection.query(
@@ -14,7 +14,7 @@ extension SQLStore {
         }
     }
 
-    public func compareAndSet(_ change: HAElectionChange) async throws -> HAElectionAnswer {
+    package func compareAndSet(_ change: HAElectionChange) async throws -> HAElectionAnswer {
         try await write(.tenant(change.tenant)) { connection in
             if let row = try Self.write(change, connection) {
                 return HAElectionAnswer(isWritten: true, row: row)
@@ -30,7 +30,7 @@ extension SQLStore {
         }
     }
 
-    public func removeHAElections(silentFor time: Duration) async throws -> Int {
+    package func removeHAElections(silentFor time: Duration) async throws -> Int {
         try await write(.allTenants) { connection in
             try connection.execute("delete from ha_elections where received_at < \(.ago(time))")
         }

@@ -1,8 +1,8 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 extension SQLStore {
-    public func acquireLease(
+    package func acquireLease(
         _ name: String,
         of tenant: TenantID,
         holder: String,
@@ -25,7 +25,7 @@ extension SQLStore {
         }
     }
 
-    public func renewLease(_ lease: Lease, lasting: Duration) async throws {
+    package func renewLease(_ lease: Lease, lasting: Duration) async throws {
         try await write(.tenant(lease.tenant)) { connection in
             let changed = try connection.execute(
                 """
@@ -37,7 +37,7 @@ extension SQLStore {
         }
     }
 
-    public func releaseLease(_ lease: Lease) async throws {
+    package func releaseLease(_ lease: Lease) async throws {
         try await write(.tenant(lease.tenant)) { connection in
             _ = try connection.execute(
                 """
@@ -60,7 +60,7 @@ extension SQLStore {
     }
 
     /// Deletes leases that ended more than a day ago.
-    public func removeOldLeases() async throws {
+    package func removeOldLeases() async throws {
         try await write(.allTenants) { connection in
             _ = try connection.execute(
                 "delete from leases where expires_at < \(.ago(.seconds(86_400)))"

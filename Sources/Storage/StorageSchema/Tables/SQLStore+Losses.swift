@@ -1,8 +1,8 @@
-public import ClusterInterface
+package import ClusterInterface
 import MetricsModel
 
 extension SQLStore {
-    public func record(_ loss: DataLoss) async throws {
+    package func record(_ loss: DataLoss) async throws {
         try await write(.cluster) { try Self.record(loss, $0) }
     }
 
@@ -46,24 +46,24 @@ extension SQLStore {
         }
     }
 
-    public func unacknowledgedLosses() async throws -> [DataLoss] {
+    package func unacknowledgedLosses() async throws -> [DataLoss] {
         try await losses(where: "acknowledged_at is null")
     }
 
     /// The random name that the database got with its schema; a standby and a backup have the same.
-    public func clusterID() async throws -> String {
+    package func clusterID() async throws -> String {
         try await read(.cluster) { connection in
             try connection.query("select id from cluster") { try $0.text(0) }.first ?? "none"
         }
     }
 
     /// All losses, acknowledged ones included, by number.
-    public func allLosses() async throws -> [DataLoss] { try await losses(where: "true") }
+    package func allLosses() async throws -> [DataLoss] { try await losses(where: "true") }
 
     /// Ends the reports of a loss; the call may be repeated.
     ///
     /// - Returns: Whether there is a loss with this number.
-    public func acknowledge(loss number: Int64) async throws -> Bool {
+    package func acknowledge(loss number: Int64) async throws -> Bool {
         try await write(.cluster) { connection in
             try connection.execute(
                 """

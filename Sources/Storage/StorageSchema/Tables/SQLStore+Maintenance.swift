@@ -1,8 +1,8 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 extension SQLStore {
-    public func stage(_ block: NewBlock, under lease: Lease) async throws {
+    package func stage(_ block: NewBlock, under lease: Lease) async throws {
         try block.requireSoundness()
         try await putBody(of: block) { insertBody in
             try await write(.tenant(block.record.tenant)) { connection in
@@ -29,7 +29,7 @@ extension SQLStore {
         return false
     }
 
-    public func replace(
+    package func replace(
         _ parents: [BlockRecord],
         with children: [BlockRecord],
         under lease: Lease,
@@ -83,7 +83,7 @@ extension SQLStore {
         for block in blocks where !found.contains(block.id) { throw StoreError.notLive(block.id) }
     }
 
-    public func retireBlocks(
+    package func retireBlocks(
         endingBy time: Int64,
         under lease: Lease,
         grace: Duration
@@ -99,7 +99,8 @@ extension SQLStore {
         }
     }
 
-    public func removeRetiredBlocks(of tenant: TenantID, limit: Int) async throws -> RemovedBlocks {
+    package func removeRetiredBlocks(of tenant: TenantID, limit: Int) async throws -> RemovedBlocks
+    {
         let condition: SQLStatement = """
             tenant_id = \(tenant) and state = 'retired' and remove_after < \(.now)
             """

@@ -12,26 +12,26 @@ extension SQLStore {
     /// Applies the missing migrations, each in its own transaction.
     ///
     /// Several processes may call this at the same time: one migrates, the others wait.
-    public func migrate() async throws {
+    package func migrate() async throws {
         while try await transaction(.cluster, readOnly: false, Self.applyNextMigration) {}
         memory.isSchemaCurrent.store(true, ordering: .relaxed)
     }
 
     /// The newest migration that was applied; 0 for an empty database.
-    public func schemaVersion() async throws -> Int {
+    package func schemaVersion() async throws -> Int {
         let applied = try await transaction(.cluster, readOnly: true, Self.appliedMigrations)
         return applied.map(\.version).max() ?? 0
     }
 
     /// Throws unless the database answers and its schema is current.
-    public func check() async throws {
+    package func check() async throws {
         try await transaction(.cluster, readOnly: true) { [self] in try verifySchema($0) }
     }
 
     /// Throws unless the schema is current.
     ///
     /// After the first success it is not checked again.
-    public func requireSchema(_ connection: Connection) throws {
+    package func requireSchema(_ connection: Connection) throws {
         guard !memory.isSchemaCurrent.load(ordering: .relaxed) else { return }
         do {
             try verifySchema(connection)

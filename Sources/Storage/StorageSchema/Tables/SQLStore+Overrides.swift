@@ -1,8 +1,8 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 extension SQLStore {
-    public func tenantOverrides(
+    package func tenantOverrides(
         changedAfter version: Int64,
         limit: Int
     ) async throws -> [TenantOverridesRow] {
@@ -20,7 +20,7 @@ extension SQLStore {
         }
     }
 
-    public func tenantOverrides(
+    package func tenantOverrides(
         of tenant: TenantID,
         through version: Int64?,
         limit: Int
@@ -37,7 +37,7 @@ extension SQLStore {
         }
     }
 
-    public func write(_ change: TenantOverridesChange) async throws -> TenantOverridesRow? {
+    package func write(_ change: TenantOverridesChange) async throws -> TenantOverridesRow? {
         try await write(.tenant(change.tenant)) { connection in
             // Changes of all tenants are committed one after the other. Otherwise a process that has read a version could miss a
             // lower one that is committed later.

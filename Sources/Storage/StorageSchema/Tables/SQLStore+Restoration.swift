@@ -3,7 +3,7 @@ extension SQLStore {
     ///
     /// New leases, deletions, elections and limits get numbers that no process knows yet, and HA replicas are elected
     /// again. An SQLite file needs nothing: no process outlives its replacement.
-    public func skipKnownNumbers() async throws {
+    package func skipKnownNumbers() async throws {
         try await write(.allTenants) { connection in
             guard connection.dialect == .postgres else { return }
             try connection.raiseSequences()

@@ -1,9 +1,9 @@
 import ClusterInterface
-public import HashRing
+package import HashRing
 import Synchronization
 
 extension SQLStore {
-    public func register(_ member: RingMember) async throws -> RingMember {
+    package func register(_ member: RingMember) async throws -> RingMember {
         try await write(.allTenants) { connection in
             let deletionsSeen = try Self.unsettledDeparture(of: member, connection)
             let epochs = try connection.query(
@@ -51,7 +51,7 @@ extension SQLStore {
     /// Writes tokens only if the row does not have them yet.
     ///
     /// PostgreSQL stores long values apart from their row, so the update is then small.
-    public func heartbeat(_ member: RingMember) async throws {
+    package func heartbeat(_ member: RingMember) async throws {
         let areTokensStored = memory.knownTokens.withLock { $0.isStored(member) }
         try await write(.cluster) { connection in
             if areTokensStored, try Self.update(member, withTokens: false, connection) { return }
@@ -98,7 +98,7 @@ extension SQLStore {
     /// Removes the row.
     ///
     /// If it is gone already, that is not an error, so the call may be repeated.
-    public func unregister(_ member: RingMember) async throws {
+    package func unregister(_ member: RingMember) async throws {
         try await write(.allTenants) { connection in
             // No deletion up to this number is pending, for any tenant.
             let processed = try connection.query(
@@ -128,7 +128,7 @@ extension SQLStore {
     }
 
     /// The instances that have left the ring and are not back; their ages tell when they left.
-    public func departedMembers() async throws -> [RingMember] {
+    package func departedMembers() async throws -> [RingMember] {
         let departed: SQLStatement = "instance not in (select instance from ring_members)"
         return try await write(.cluster) { connection in
             // Earlier versions do not record the time. A time that is too late does no harm.
@@ -154,7 +154,7 @@ extension SQLStore {
     }
 
     /// Reads tokens only for members whose tokens this process does not know.
-    public func members() async throws -> [RingMember] {
+    package func members() async throws -> [RingMember] {
         try await read(.cluster) { [memory] connection in
             var members = try connection.query(
                 "select \(RingMember.columns) from ring_members order by instance",
@@ -167,7 +167,7 @@ extension SQLStore {
     }
 
     /// Reads the changes in one statement, so that the rows and the summary of the other members are consistent.
-    public func changes(_ request: RingChanges.Request) async throws -> RingChanges {
+    package func changes(_ request: RingChanges.Request) async throws -> RingChanges {
         let named = SQLStatement.list((request.instances + [""]).map { "\($0)" })
         return try await read(.cluster) { [memory] connection in
             let rows = try connection.query(

@@ -1,8 +1,8 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 extension SQLStore {
-    public func ruleGroups(
+    package func ruleGroups(
         changedAfter version: Int64,
         limit: Int
     ) async throws -> [RuleGroupRow] {
@@ -18,7 +18,7 @@ extension SQLStore {
         }
     }
 
-    public func ruleGroups(of tenant: TenantID) async throws -> [RuleGroupRow] {
+    package func ruleGroups(of tenant: TenantID) async throws -> [RuleGroupRow] {
         try await read(.tenant(tenant)) { connection in
             try connection.query(
                 """
@@ -31,7 +31,7 @@ extension SQLStore {
         }
     }
 
-    public func ruleGroupHistory(
+    package func ruleGroupHistory(
         _ group: RuleGroupKey,
         limit: Int
     ) async throws -> [RuleGroupRow] {
@@ -49,7 +49,7 @@ extension SQLStore {
     }
 
     @discardableResult
-    public func writeRuleGroups(
+    package func writeRuleGroups(
         _ documents: [RuleGroupKey: String],
         of tenant: TenantID,
         author: String,
@@ -89,12 +89,12 @@ extension SQLStore {
         ) { Int(try $0.integer(0)) }.first ?? 0
     }
 
-    public func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow] {
+    package func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow] {
         let condition: SQLStatement = tenant.map { "where tenant_id = \($0)" } ?? ""
         return try await ruleStates(in: tenant.map(RowScope.tenant) ?? .allTenants, condition)
     }
 
-    public func ruleStates(totalSize: Int) async throws -> [RuleStateRow] {
+    package func ruleStates(totalSize: Int) async throws -> [RuleStateRow] {
         try await ruleStates(
             in: .allTenants,
             """
@@ -126,7 +126,7 @@ extension SQLStore {
         }
     }
 
-    public func write(_ state: RuleStateRow, under lease: Lease?) async throws {
+    package func write(_ state: RuleStateRow, under lease: Lease?) async throws {
         try await write(Self.scope(of: state.key, lease)) { connection in
             if let lease { try Self.require(lease, connection) }
             _ = try connection.execute(
@@ -141,7 +141,7 @@ extension SQLStore {
         }
     }
 
-    public func removeRuleState(of group: RuleGroupKey, under lease: Lease?) async throws {
+    package func removeRuleState(of group: RuleGroupKey, under lease: Lease?) async throws {
         try await write(Self.scope(of: group, lease)) { connection in
             if let lease { try Self.require(lease, connection) }
             _ = try connection.execute(
@@ -159,7 +159,7 @@ extension SQLStore {
         lease == nil ? .tenant(group.tenant) : .allTenants
     }
 
-    public func renewRuleLeases(_ leases: [Lease], lasting: Duration) async throws -> [Lease] {
+    package func renewRuleLeases(_ leases: [Lease], lasting: Duration) async throws -> [Lease] {
         let tenant = RuleLeases.tenant
         let epochs = SQLStatement.list(leases.map { lease in "\(lease.epoch)" })
         return try await write(.tenant(tenant)) { connection in

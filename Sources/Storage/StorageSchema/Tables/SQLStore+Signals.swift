@@ -1,7 +1,7 @@
 /// The operational signals of the database; no schema is needed.
 extension SQLStore {
     /// The time by the database's clock, in milliseconds since the Unix epoch.
-    public func wallClock() async throws -> Int64 {
+    package func wallClock() async throws -> Int64 {
         try await transaction(.cluster, readOnly: true) { connection in
             let times = try connection.query("select \(.nowMilliseconds)") { try $0.integer(0) }
             return times[0]

@@ -4,14 +4,14 @@ import MetricsModel
 /// The state that the log of a single `engram` reports.
 ///
 /// Times are milliseconds since the Unix epoch.
-public struct SingleLog: Sendable, Equatable {
-    public var id: String
+package struct SingleLog: Sendable, Equatable {
+    package var id: String
     /// See `RingMember.logStamp`.
-    public var stamp: Int64
+    package var stamp: Int64
     /// The time before which all accepted samples are in blocks; 0 if that is not known.
-    public var storedThrough: Int64
+    package var storedThrough: Int64
 
-    public init(id: String, stamp: Int64 = 0, storedThrough: Int64 = 0) {
+    package init(id: String, stamp: Int64 = 0, storedThrough: Int64 = 0) {
         self.id = id
         self.stamp = stamp
         self.storedThrough = storedThrough
@@ -28,7 +28,7 @@ extension SQLStore {
     /// - Parameters:
     ///   - isDamaged: Whether the replay has skipped parts of the log.
     ///   - start: When this process began to take samples.
-    public func begin(_ log: SingleLog, isDamaged: Bool, at start: Int64) async throws {
+    package func begin(_ log: SingleLog, isDamaged: Bool, at start: Int64) async throws {
         try await write(.cluster) { connection in
             let last = try connection.query(
                 """
@@ -61,7 +61,7 @@ extension SQLStore {
     }
 
     /// - Parameter closedAt: When the process took its last sample; nil if it still runs.
-    public func note(_ log: SingleLog, closedAt: Int64?) async throws {
+    package func note(_ log: SingleLog, closedAt: Int64?) async throws {
         try await write(.cluster) { connection in
             _ = try connection.execute(
                 """

@@ -4,14 +4,14 @@ import Telemetry
 /// Runs blocking calls on a few threads, each with its own worker, such as a connection.
 ///
 /// Swift's own threads, one per core, must never wait for a database.
-public final class BlockingPool<Worker>: Sendable {
+package final class BlockingPool<Worker>: Sendable {
     private let queue = WorkQueue<Worker>()
     private let threads: BlockingThreads
 
     /// Starts a thread for each worker.
     ///
     /// - Parameter afterEach: Called on the thread after each call, also if the call has failed.
-    public init(
+    package init(
         _ workers: sending [Worker],
         afterEach: @escaping @Sendable (Worker, WorkQueue<Worker>) -> Void = { _, _ in }
     ) {
@@ -32,7 +32,7 @@ public final class BlockingPool<Worker>: Sendable {
     ///   - prepare: Called on the thread before `work`. The call still counts as waiting.
     /// - Throws: The errors of all of them, `CancellationError`, and ``StoreError/unavailable(_:)`` if the pool is closed
     ///   or too many calls wait.
-    public func run<Value: Sendable>(
+    package func run<Value: Sendable>(
         within limit: (@Sendable () async throws -> Void)? = nil,
         preparing prepare: @escaping @Sendable (Worker) throws -> Void = { _ in },
         _ work: @escaping @Sendable (Worker) throws -> Value
@@ -50,7 +50,7 @@ public final class BlockingPool<Worker>: Sendable {
     /// Ends the threads after their current work.
     ///
     /// - Parameter finishesWaiting: Whether calls that wait are still done; otherwise they fail.
-    public func close(finishesWaiting: Bool = false) async {
+    package func close(finishesWaiting: Bool = false) async {
         queue.close(threadCount: threads.count, finishesWaiting: finishesWaiting)
         await threads.waitUntilEnded()
     }

@@ -6,7 +6,7 @@ import Synchronization
 ///
 /// A slot is reserved before the work is submitted, so that a timeout or a cancelled task can release it before or
 /// after submission.
-public final class WorkQueue<Worker>: Sendable {
+package final class WorkQueue<Worker>: Sendable {
     /// A piece of work.
     ///
     /// Either `run` or `fail` is called, once.
@@ -77,7 +77,7 @@ public final class WorkQueue<Worker>: Sendable {
     }
 
     /// Fails all work that has not begun yet.
-    public func giveUpAll(_ error: any Error) {
+    package func giveUpAll(_ error: any Error) {
         let jobs = state.withLock { state in
             Array(state.places.keys).compactMap { Self.giveUp($0, error, &state) }
         }
@@ -99,7 +99,7 @@ public final class WorkQueue<Worker>: Sendable {
     }
 
     /// Waits for some time; returns false as soon as the queue is closed.
-    public func pause(_ duration: Duration) -> Bool {
+    package func pause(_ duration: Duration) -> Bool {
         let end = DispatchTime.now() + .milliseconds(Int(duration / .milliseconds(1)))
         guard closing.wait(timeout: end) == .success else { return true }
         // Other threads may wait as well.
