@@ -1,7 +1,7 @@
-public import MetricsModel
+package import MetricsModel
 
 /// Why a request is refused; the description contains no secrets.
-public enum AccessRefusal: Error, Equatable, CustomStringConvertible {
+package enum AccessRefusal: Error, Equatable, CustomStringConvertible {
     /// The request has no credentials.
     case missing
     /// The credentials are not an access token that is in force.
@@ -30,7 +30,7 @@ public enum AccessRefusal: Error, Equatable, CustomStringConvertible {
     case notReady
 
     /// The kinds of refusals that metrics count.
-    public enum Reason: String, CaseIterable, Sendable {
+    package enum Reason: String, CaseIterable, Sendable {
         case missing
         case invalid
         case expired
@@ -39,7 +39,7 @@ public enum AccessRefusal: Error, Equatable, CustomStringConvertible {
         case notReady = "not_ready"
     }
 
-    public var reason: Reason {
+    package var reason: Reason {
         switch self {
         case .missing, .unknownProxy, .sidecarWithTLS: .missing
         case .invalid, .webToken, .noIdentity, .foreignIdentity: .invalid
@@ -50,7 +50,7 @@ public enum AccessRefusal: Error, Equatable, CustomStringConvertible {
         }
     }
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .missing:
             "an access token is required, as bearer token or as password of basic authentication"

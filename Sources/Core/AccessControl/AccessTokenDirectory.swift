@@ -1,5 +1,5 @@
 /// Knows the access tokens that are in force.
-public protocol AccessTokenDirectory: Sendable {
+package protocol AccessTokenDirectory: Sendable {
     func caller(presenting token: String) throws(AccessRefusal) -> Caller
 
     /// Counts and logs a refused request.

@@ -1,16 +1,16 @@
 internal import MetricsModel
 
 /// An access token as it is stored, without its secret.
-public struct AccessToken: Sendable {
-    public var id: String
+package struct AccessToken: Sendable {
+    package var id: String
     /// ``PresentedToken/hash`` of the token.
-    public var hash: String
+    package var hash: String
     /// The expiry time in milliseconds since the Unix epoch; nil if it is valid for ever.
-    public var expiresAt: Int64?
+    package var expiresAt: Int64?
     /// The caller that the token identifies.
-    public var caller: Caller
+    package var caller: Caller
 
-    public init(id: String, hash: String, expiresAt: Int64?, caller: Caller) {
+    package init(id: String, hash: String, expiresAt: Int64?, caller: Caller) {
         self.id = id
         self.hash = hash
         self.expiresAt = expiresAt
@@ -19,20 +19,20 @@ public struct AccessToken: Sendable {
 }
 
 /// All access tokens that are not revoked.
-public struct AccessTokens: Sendable {
+package struct AccessTokens: Sendable {
     private let tokens: [ByteString: AccessToken]
 
     /// A dummy hash for unknown token IDs, so that rejecting them takes as long as rejecting a wrong secret.
     private static let noHash = String(repeating: "-", count: 64)
 
-    public init(_ tokens: [AccessToken]) {
+    package init(_ tokens: [AccessToken]) {
         self.tokens = Dictionary(tokens.map { (ByteString($0.id), $0) }) { first, _ in first }
     }
 
     /// Identifies the caller that presents a token.
     ///
     /// - Parameter now: Milliseconds since the Unix epoch.
-    public func caller(presenting text: String, at now: Int64) throws(AccessRefusal) -> Caller {
+    package func caller(presenting text: String, at now: Int64) throws(AccessRefusal) -> Caller {
         guard let presented = PresentedToken(text) else { throw .invalid }
         let token = tokens[bytesOf: presented.id]
         guard presented.matches(token?.hash ?? Self.noHash), let token else { throw .invalid }

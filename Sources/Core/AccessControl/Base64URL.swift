@@ -1,9 +1,9 @@
 internal import MetricsModel
 
 /// Base64 with the characters of URLs and without padding (RFC 4648, section 5), as JSON Web Tokens use it.
-public enum Base64URL {
+package enum Base64URL {
     /// - Returns: nil if the text is not exactly what an encoder writes.
-    public static func decode(_ text: some Collection<UInt8>) -> [UInt8]? {
+    package static func decode(_ text: some Collection<UInt8>) -> [UInt8]? {
         guard text.count % 4 != 1, let decoded = Base64.decode(text, alphabet: .url),
             decoded.leftover == 0
         else { return nil }

@@ -1,9 +1,9 @@
-public import MetricsModel
+package import MetricsModel
 
 /// The client behind a request, and what it may do.
-public struct Caller: Sendable, Equatable {
+package struct Caller: Sendable, Equatable {
     /// The tenants whose data a caller may use.
-    public enum Tenants: Sendable, Equatable {
+    package enum Tenants: Sendable, Equatable {
         case all
         /// The listed tenants; never empty.
         case only([TenantID])
@@ -20,13 +20,13 @@ public struct Caller: Sendable, Equatable {
     }
 
     /// Names the caller in logs; not a secret.
-    public var name: String
-    public var tenants: Tenants
-    public var scopes: Set<Scope>
+    package var name: String
+    package var tenants: Tenants
+    package var scopes: Set<Scope>
     /// Reads return only series that match all of these.
-    public var visible: [LabelMatcher]
+    package var visible: [LabelMatcher]
 
-    public init(
+    package init(
         name: String,
         tenants: Tenants,
         scopes: Set<Scope>,
@@ -43,7 +43,7 @@ public struct Caller: Sendable, Equatable {
         if case .only(let own) = tenants { own } else { nil }
     }
 
-    public func require(_ scope: Scope) throws(AccessRefusal) {
+    package func require(_ scope: Scope) throws(AccessRefusal) {
         guard scopes.contains(scope) else { throw .missingScope(scope) }
     }
 
@@ -52,7 +52,7 @@ public struct Caller: Sendable, Equatable {
     /// - Parameters:
     ///   - named: The tenants that the request names. If there are none, the request is for all tenants of the caller.
     ///   - isSingle: Whether the request must be for one tenant.
-    public func tenants(
+    package func tenants(
         named: [TenantID],
         isSingle: Bool
     ) throws(AccessRefusal) -> [TenantID] {

@@ -1,15 +1,15 @@
 internal import Glibc
 
 /// A range of addresses such as `10.0.0.0/8` or `fd00::/8`, or a single one.
-public struct IPNetwork: Sendable, Equatable, CustomStringConvertible {
-    public let description: String
+package struct IPNetwork: Sendable, Equatable, CustomStringConvertible {
+    package let description: String
     /// 4 or 16 bytes.
     private let address: [UInt8]
     /// The prefix length in bits.
     private let length: Int
 
     /// - Returns: nil if the text is not a network; host names are not.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
         guard let first = parts.first, let address = Self.bytes(String(first)) else { return nil }
         self.address = address
@@ -20,7 +20,7 @@ public struct IPNetwork: Sendable, Equatable, CustomStringConvertible {
         description = text
     }
 
-    public func contains(_ host: String) -> Bool {
+    package func contains(_ host: String) -> Bool {
         Self.bytes(host).map { hasSameBits(as: $0, count: length) } ?? false
     }
 

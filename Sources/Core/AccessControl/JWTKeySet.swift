@@ -2,16 +2,16 @@ internal import JSONCoding
 internal import MetricsModel
 
 /// The public keys of the issuer of JSON Web Tokens (RFC 7517, section 5).
-public struct JWTKeySet: Sendable {
+package struct JWTKeySet: Sendable {
     /// Why some bytes are not a key set.
-    public enum Failure: Error, Equatable, CustomStringConvertible {
+    package enum Failure: Error, Equatable, CustomStringConvertible {
         case notJSON(offset: Int)
         /// There is no list `keys`.
         case noKeys
         /// None of the keys is a public key for signatures by a known algorithm.
         case noUsableKey(count: Int)
 
-        public var description: String {
+        package var description: String {
             switch self {
             case .notJSON(let offset): "the key set is not valid JSON at byte \(offset)"
             case .noKeys: "the key set has no list \"keys\""
@@ -25,10 +25,10 @@ public struct JWTKeySet: Sendable {
     private let keys: [VerificationKey]
 
     /// Largest size of a key set, bytes.
-    public static let maximumSize = 1 << 20
+    package static let maximumSize = 1 << 20
 
     /// Reads a key set; keys for other purposes and of unknown kinds are ignored.
-    public init(_ bytes: [UInt8]) throws(Failure) {
+    package init(_ bytes: [UInt8]) throws(Failure) {
         let json: JSON
         do throws(JSONReader.Failure) {
             json = try JSONReader.read(bytes)
@@ -41,7 +41,7 @@ public struct JWTKeySet: Sendable {
     }
 
     /// The number of usable keys.
-    public var count: Int { keys.count }
+    package var count: Int { keys.count }
 
     /// The key of a token.
     ///

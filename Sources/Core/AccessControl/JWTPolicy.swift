@@ -2,36 +2,36 @@ internal import JSONCoding
 internal import MetricsModel
 
 /// The rules for accepting JSON Web Tokens and for mapping their claims to permissions.
-public struct JWTPolicy: Sendable, Equatable {
+package struct JWTPolicy: Sendable, Equatable {
     /// The required `iss`, or ``wildcard``; while it is empty, every token is refused.
-    public var issuer = ""
+    package var issuer = ""
     /// `aud` must have one of these, unless one is ``wildcard``; while there are none, every token is refused.
-    public var audiences: [String] = []
+    package var audiences: [String] = []
     /// The claim that lists the tenants; like all claim names here, it is a dot-separated path.
-    public var tenantClaim = "tenants"
+    package var tenantClaim = "tenants"
     /// The claims that list scopes; a token gets the union of their scopes.
-    public var scopeClaims = ["scope"]
+    package var scopeClaims = ["scope"]
     /// The text before and after the name of a scope in those claims.
-    public var scopePrefix = ""
-    public var scopeSuffix = ""
+    package var scopePrefix = ""
+    package var scopeSuffix = ""
     /// The name of the claim with selectors; empty if no token has selectors.
-    public var selectorClaim = ""
+    package var selectorClaim = ""
     /// The scopes of tokens without any of ``scopeClaims``.
-    public var defaultScopes: [Scope] = []
+    package var defaultScopes: [Scope] = []
 
     /// Stands for any issuer, or any audience.
-    public static let wildcard = "*"
+    package static let wildcard = "*"
     /// How far the clock of an issuer may be from ours, milliseconds.
     static let leeway: Int64 = 30_000
     /// The maximum size in bytes of `sub`, which appears in logs.
     private static let maximumSubjectSize = 255
 
-    public init() {}
+    package init() {}
 
     /// Why every token is refused; nil if issuer and audience are set.
     ///
     /// One key may sign for several issuers and services, so a signature alone proves too little (RFC 8725, 3.8 and 3.9).
-    public var missingSettings: JWTRefusal? {
+    package var missingSettings: JWTRefusal? {
         let keys =
             (issuer.isEmpty ? ["auth.jwtIssuer"] : [])
             + (audiences.isEmpty ? ["auth.jwtAudience"] : [])

@@ -1,5 +1,5 @@
 /// Why a JSON Web Token is not valid; the description never quotes the token.
-public enum JWTRefusal: Error, Equatable, CustomStringConvertible {
+package enum JWTRefusal: Error, Equatable, CustomStringConvertible {
     case tooLong
     /// The part is not Base64, not JSON or not an object.
     case malformed(Part)
@@ -20,13 +20,13 @@ public enum JWTRefusal: Error, Equatable, CustomStringConvertible {
     case claim(String)
 
     /// The parts of a token, between dots.
-    public enum Part: String, Sendable {
+    package enum Part: String, Sendable {
         case header
         case claims
         case signature
     }
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .tooLong: "it has more than \(JSONWebToken.maximumSize) bytes"
         case .malformed(let part): "its \(part.rawValue) cannot be read"

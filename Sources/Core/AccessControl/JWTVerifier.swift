@@ -1,11 +1,11 @@
 internal import JSONCoding
-public import MetricsModel
+package import MetricsModel
 internal import Synchronization
 
 /// Verifies a JSON Web Token and identifies its caller.
 ///
 /// It remembers callers until their tokens expire, so that most requests need no check of a signature.
-public final class JWTVerifier: Sendable {
+package final class JWTVerifier: Sendable {
     private struct State {
         /// The key set; nil until the first one is known.
         var keys: JWTKeySet?
@@ -22,7 +22,7 @@ public final class JWTVerifier: Sendable {
     /// - Parameters:
     ///   - selector: Parses a selector.
     ///   - onUnknownKey: Called when a token needs a key that the key set does not have: it may be outdated.
-    public init(
+    package init(
         _ policy: JWTPolicy,
         selector: @escaping @Sendable (String) throws -> [LabelMatcher],
         onUnknownKey: @escaping @Sendable () -> Void = {}
@@ -33,7 +33,7 @@ public final class JWTVerifier: Sendable {
     }
 
     /// Puts a key set in force; tokens by keys that are not in it are refused from now on.
-    public func replace(_ keys: JWTKeySet) {
+    package func replace(_ keys: JWTKeySet) {
         state.withLock { state in
             state.keys = keys
             state.generation += 1
@@ -43,7 +43,7 @@ public final class JWTVerifier: Sendable {
 
     /// - Parameter now: Milliseconds since the Unix epoch.
     /// - Returns: nil if the text does not have the form of a JSON Web Token.
-    public func caller(presenting text: String, at now: Int64) throws(AccessRefusal) -> Caller? {
+    package func caller(presenting text: String, at now: Int64) throws(AccessRefusal) -> Caller? {
         guard JSONWebToken.isLike(text) else { return nil }
         let digest = Digest(text)
         let (keys, generation, known) = state.withLock {

@@ -1,17 +1,17 @@
 /// Finds out which workload of a service mesh sends a request.
-public struct MeshAccess: Sendable, Equatable {
+package struct MeshAccess: Sendable, Equatable {
     /// The networks of trusted proxies.
-    public var proxies: [IPNetwork] = []
+    package var proxies: [IPNetwork] = []
     /// The access rules; the first rule that matches an identity applies.
-    public var rules: [MeshRule] = []
+    package var rules: [MeshRule] = []
 
     /// The source addresses of sidecars: loopback, and the address that Istio uses for IPv6.
     private static let sidecars = ["127.0.0.0/8", "::1", "::6"].compactMap(IPNetwork.init)
 
-    public init() {}
+    package init() {}
 
     /// Whether some of the proxies are sidecars, which are not trusted on connections with TLS.
-    public var hasSidecars: Bool {
+    package var hasSidecars: Bool {
         proxies.contains { proxy in Self.sidecars.contains(where: proxy.overlaps) }
     }
 
@@ -19,7 +19,7 @@ public struct MeshAccess: Sendable, Equatable {
     ///   - header: The value of `x-forwarded-client-cert`.
     ///   - peer: The address that the request comes from.
     ///   - hasTLS: Whether the connection has TLS. A sidecar passes that on unread, so the header is the client's own.
-    public func caller(
+    package func caller(
         forwarded header: String,
         by peer: String,
         hasTLS: Bool

@@ -5,8 +5,8 @@ internal import MetricsModel
 /// A rule consists of an identity, tenants separated by `|`, and scopes. The identity may end with the wildcard
 /// `/*`. If one of its segments is `{tenant}`, the tenants must be `{tenant}` too, and that segment names the
 /// tenant.
-public struct MeshRule: Sendable, Equatable, CustomStringConvertible {
-    public let description: String
+package struct MeshRule: Sendable, Equatable, CustomStringConvertible {
+    package let description: String
     /// The slash-separated segments of the identity.
     private let parts: [ByteString]
     /// The tenants that the rule grants; nil if the identity names the tenant.
@@ -17,11 +17,11 @@ public struct MeshRule: Sendable, Equatable, CustomStringConvertible {
     private static let scheme = "spiffe://"
 
     /// Why a text is not a rule.
-    public struct Failure: Error, CustomStringConvertible {
-        public let description: String
+    package struct Failure: Error, CustomStringConvertible {
+        package let description: String
     }
 
-    public init(_ text: String) throws(Failure) {
+    package init(_ text: String) throws(Failure) {
         let words = text.split(separator: " ").map(String.init)
         guard words.count >= 3 else {
             throw Failure(description: "expected an identity, a tenant and scopes")

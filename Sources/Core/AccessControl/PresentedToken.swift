@@ -4,11 +4,11 @@ internal import CCrypto
 ///
 /// The ID has 16 hexadecimal digits and the secret has 48. With so many random bits, nobody can find a secret by trying
 /// hashes, so a fast hash is enough.
-public struct PresentedToken: Sendable {
+package struct PresentedToken: Sendable {
     /// Names the token in lists and logs; not a secret.
-    public let id: String
+    package let id: String
     /// The whole token, a secret.
-    public let text: String
+    package let text: String
 
     private static let prefix = "engram_"
     private static let idSize = 16
@@ -17,14 +17,14 @@ public struct PresentedToken: Sendable {
     /// Makes a new token.
     ///
     /// - Parameter generator: Must be cryptographically secure.
-    public init(using generator: inout some RandomNumberGenerator) {
+    package init(using generator: inout some RandomNumberGenerator) {
         let words = (0..<4).map { _ in String(hexadecimal: generator.next()) }
         id = words[0]
         text = Self.prefix + words[0] + "_" + words[1...].joined()
     }
 
     /// Reads a token; nil if the text does not have the form of one.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         let parts = text.utf8.split(separator: UInt8(ascii: "_"), omittingEmptySubsequences: false)
         guard text.hasPrefix(Self.prefix), parts.count == 3, parts[1].count == Self.idSize,
             parts[2].count == Self.secretSize, parts.dropFirst().joined().allSatisfy(Self.isDigit)
@@ -34,7 +34,7 @@ public struct PresentedToken: Sendable {
     }
 
     /// The SHA-256 of the text, as 64 hexadecimal digits.
-    public var hash: String { Digest(text).hexadecimal }
+    package var hash: String { Digest(text).hexadecimal }
 
     /// Whether a stored hash is the one of this token; takes the same time for every hash.
     func matches(_ stored: String) -> Bool {

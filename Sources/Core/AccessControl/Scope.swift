@@ -1,5 +1,5 @@
 /// A kind of request that a caller may send.
-public enum Scope: String, Sendable, CaseIterable {
+package enum Scope: String, Sendable, CaseIterable {
     /// Sends samples.
     case write
     /// Queries samples, and shows limits and refused series.
