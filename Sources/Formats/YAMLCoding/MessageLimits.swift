@@ -1,16 +1,16 @@
 /// Limits on the error messages for one file or request body.
 ///
 /// Aliases repeat mistakes too, and a name in a message can be as long as the file.
-public enum MessageLimits {
+package enum MessageLimits {
     /// The maximum number of mistakes that are listed; further ones are only counted.
-    public static let maximumCount = 100
+    package static let maximumCount = 100
     /// The maximum size in bytes of a name or a value that a message repeats.
-    public static let maximumExcerptSize = 200
+    package static let maximumExcerptSize = 200
     /// The maximum size in bytes of the reason in a message.
-    public static let maximumReasonSize = 1000
+    package static let maximumReasonSize = 1000
 
     /// A text, or its start and "…" if it has more than `maximumSize` bytes.
-    public static func excerpt(_ text: String, maximumSize: Int = maximumExcerptSize) -> String {
+    package static func excerpt(_ text: String, maximumSize: Int = maximumExcerptSize) -> String {
         let bytes = text.utf8
         guard bytes.count > maximumSize else { return text }
         var end = bytes.index(bytes.startIndex, offsetBy: maximumSize)

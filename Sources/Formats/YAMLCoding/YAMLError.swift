@@ -1,8 +1,8 @@
 /// Why a text is not read as YAML, and where.
 ///
 /// It never repeats a value of the text, which may be a password.
-public struct YAMLError: Error, Sendable, Equatable, CustomStringConvertible {
-    public enum Cause: Sendable, Equatable {
+package struct YAMLError: Error, Sendable, Equatable, CustomStringConvertible {
+    package enum Cause: Sendable, Equatable {
         /// The text is not YAML; the reason is in the words of libyaml.
         case syntax(String, isIndentedWithTab: Bool = false)
         case aliasWithoutAnchor
@@ -17,16 +17,16 @@ public struct YAMLError: Error, Sendable, Equatable, CustomStringConvertible {
         case tooMuchRepeated(limit: Int)
     }
 
-    public var cause: Cause
-    public var position: YAMLPosition
+    package var cause: Cause
+    package var position: YAMLPosition
 
-    public init(_ cause: Cause, at position: YAMLPosition) {
+    package init(_ cause: Cause, at position: YAMLPosition) {
         self.cause = cause
         self.position = position
     }
 
     /// The cause in words.
-    public var reason: String {
+    package var reason: String {
         switch cause {
         case .syntax(let reason, let isIndentedWithTab):
             reason + (isIndentedWithTab ? "; indent with spaces, not with tabs" : "")
@@ -44,5 +44,7 @@ public struct YAMLError: Error, Sendable, Equatable, CustomStringConvertible {
         }
     }
 
-    public var description: String { "line \(position.line), column \(position.column): \(reason)" }
+    package var description: String {
+        "line \(position.line), column \(position.column): \(reason)"
+    }
 }

@@ -3,23 +3,23 @@
 /// An alias takes a few bytes and stands for all that its anchor has, so ten short lines can stand for billions of
 /// values. The reader adds up what each alias stands for, without copying it. Code that walks a document that was read
 /// within these limits needs no limits of its own for that.
-public struct YAMLLimits: Sendable {
+package struct YAMLLimits: Sendable {
     /// The maximum nesting depth of lists and mappings, including nesting through aliases.
-    public static let maximumDepth = 100
+    package static let maximumDepth = 100
 
     /// The maximum number of keys, scalars, lists and mappings; one that is repeated by an alias or a merge key
     /// counts each time.
-    public var maximumNodeCount: Int
+    package var maximumNodeCount: Int
     /// The maximum size in bytes of keys and scalars that aliases repeat.
-    public var maximumRepeatedSize: Int
+    package var maximumRepeatedSize: Int
 
     /// The limits for files, unless their kind has other limits.
-    public static let standard = YAMLLimits(
+    package static let standard = YAMLLimits(
         maximumNodeCount: 1_000_000,
         maximumRepeatedSize: 64 << 20
     )
 
-    public init(maximumNodeCount: Int, maximumRepeatedSize: Int) {
+    package init(maximumNodeCount: Int, maximumRepeatedSize: Int) {
         self.maximumNodeCount = maximumNodeCount
         self.maximumRepeatedSize = maximumRepeatedSize
     }

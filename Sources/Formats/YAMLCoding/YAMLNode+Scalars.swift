@@ -1,13 +1,13 @@
 /// Scalars as Go's YAML reads them into fields of each type.
 extension YAMLNode {
     /// Whether this is `null`, `~` or nothing, without quotes.
-    public var isNull: Bool {
+    package var isNull: Bool {
         guard case .scalar(let text, .plain) = content else { return false }
         return Self.isSpellingOfNull(text)
     }
 
     /// Whether a text would be null without its quotes.
-    public static func isSpellingOfNull(_ text: String) -> Bool {
+    package static func isSpellingOfNull(_ text: String) -> Bool {
         switch text {
         case "", "~", "null", "Null", "NULL": true
         default: false
@@ -15,13 +15,13 @@ extension YAMLNode {
     }
 
     /// A scalar as it is written, and the empty text for null; nil for lists and mappings.
-    public var text: String? {
+    package var text: String? {
         guard case .scalar(let text, _) = content else { return nil }
         return isNull ? "" : text
     }
 
     /// `true`, `yes`, `y` and `on`, or their opposites, in any letter case; nil for other values.
-    public var boolean: Bool? {
+    package var boolean: Bool? {
         switch text?.lowercased() {
         case "true", "yes", "y", "on": true
         case "false", "no", "n", "off": false
@@ -32,7 +32,7 @@ extension YAMLNode {
     /// A whole number such as `1_500_000`, `-0x1F`, `0o17` or `0b11`; nil for other values, and if it is too large.
     ///
     /// Unlike in Go, a leading zero does not make it octal: `010` is ten, as in YAML 1.2.
-    public var integer: Int? {
+    package var integer: Int? {
         guard let numeral else { return nil }
         let sign = numeral.prefix { $0 == "-" || $0 == "+" }
         let rest = numeral.dropFirst(sign.count)
@@ -49,7 +49,7 @@ extension YAMLNode {
     }
 
     /// Any number, also `1_000.5`, `1e6`, `.inf` and `.nan`; nil for other values.
-    public var number: Double? {
+    package var number: Double? {
         if let integer { return Double(integer) }
         guard let numeral else { return nil }
         switch numeral.lowercased() {

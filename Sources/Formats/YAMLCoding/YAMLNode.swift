@@ -1,11 +1,11 @@
-public import MetricsModel
+package import MetricsModel
 
 /// A value of a YAML document, with its aliases and merge keys resolved.
 ///
 /// A scalar has no type of its own. As in Go, the field that gets it decides: `no` is false for a flag, and the text
 /// "no" for a label.
-public struct YAMLNode: Sendable {
-    public enum Content: Sendable {
+package struct YAMLNode: Sendable {
+    package enum Content: Sendable {
         case scalar(String, Style)
         case sequence([YAMLNode])
         /// No two entries have the same key. Entries that merge keys bring in come last.
@@ -13,7 +13,7 @@ public struct YAMLNode: Sendable {
     }
 
     /// How a scalar is written.
-    public enum Style: Sendable {
+    package enum Style: Sendable {
         /// A scalar without quotes; only such a scalar can be null or a merge key.
         case plain
         case quoted
@@ -22,58 +22,58 @@ public struct YAMLNode: Sendable {
     }
 
     /// A key of a mapping with its value.
-    public struct Entry: Sendable {
-        public var key: ByteString
-        public var value: YAMLNode
+    package struct Entry: Sendable {
+        package var key: ByteString
+        package var value: YAMLNode
         /// Where the key is.
-        public var position: YAMLPosition
+        package var position: YAMLPosition
         /// Whether a merge key (`<<: *small`) has brought it in.
-        public var isMerged = false
+        package var isMerged = false
 
-        public init(_ key: String, _ value: YAMLNode, at position: YAMLPosition = .unknown) {
+        package init(_ key: String, _ value: YAMLNode, at position: YAMLPosition = .unknown) {
             self.key = ByteString(key)
             self.value = value
             self.position = position
         }
 
         /// The key as text.
-        public var name: String { key.string }
+        package var name: String { key.string }
     }
 
-    public var content: Content
+    package var content: Content
     /// Where the value starts; for an alias, where its anchor is.
-    public var position: YAMLPosition
+    package var position: YAMLPosition
 
-    public init(_ content: Content, at position: YAMLPosition = .unknown) {
+    package init(_ content: Content, at position: YAMLPosition = .unknown) {
         self.content = content
         self.position = position
     }
 
     /// The elements of a list; nil for other values.
-    public var sequence: [YAMLNode]? {
+    package var sequence: [YAMLNode]? {
         if case .sequence(let elements) = content { elements } else { nil }
     }
 
     /// The entries of a mapping; nil for other values.
-    public var mapping: [Entry]? {
+    package var mapping: [Entry]? {
         if case .mapping(let entries) = content { entries } else { nil }
     }
 
     /// The value of a key of a mapping; takes linear time.
-    public subscript(key: ByteString) -> YAMLNode? { mapping?.first { $0.key == key }?.value }
+    package subscript(key: ByteString) -> YAMLNode? { mapping?.first { $0.key == key }?.value }
 }
 
 /// A position in a text.
-public struct YAMLPosition: Sendable, Equatable {
+package struct YAMLPosition: Sendable, Equatable {
     /// Starts at 1.
-    public var line: Int
+    package var line: Int
     /// Starts at 1, and counts Unicode scalars.
-    public var column: Int
+    package var column: Int
 
     /// The position of values that were not read from a text.
-    public static let unknown = YAMLPosition(line: 0, column: 0)
+    package static let unknown = YAMLPosition(line: 0, column: 0)
 
-    public init(line: Int, column: Int) {
+    package init(line: Int, column: Int) {
         self.line = line
         self.column = column
     }

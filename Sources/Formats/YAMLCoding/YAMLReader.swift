@@ -3,7 +3,7 @@ internal import MetricsModel
 /// Reads YAML; every file and every body goes through it.
 ///
 /// Time and memory are linear in the size of the text and in ``YAMLLimits/maximumNodeCount``.
-public struct YAMLReader {
+package struct YAMLReader {
     /// A value with its nesting depth.
     private typealias Measured = (node: YAMLNode, height: Int)
 
@@ -27,7 +27,7 @@ public struct YAMLReader {
     /// Reads a text with one document; empty documents may follow it.
     ///
     /// - Returns: nil if the document is empty or null.
-    public static func document(
+    package static func document(
         in text: String,
         limits: YAMLLimits = .standard
     ) throws(YAMLError) -> YAMLNode? {
@@ -38,7 +38,7 @@ public struct YAMLReader {
     }
 
     /// Reads all documents of a text, except those that are empty or null; the limits are for all together.
-    public static func documents(
+    package static func documents(
         in text: String,
         limits: YAMLLimits = .standard
     ) throws(YAMLError) -> [YAMLNode] {

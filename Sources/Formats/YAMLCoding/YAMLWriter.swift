@@ -2,7 +2,7 @@ internal import CYaml
 internal import MetricsModel
 
 /// Writes a document in block style, without aliases, and without breaking long lines.
-public final class YAMLWriter {
+package final class YAMLWriter {
     // libyaml keeps a pointer to it, so it must not move.
     private let emitter = UnsafeMutablePointer<yaml_emitter_t>.allocate(capacity: 1)
     private var bytes: [UInt8] = []
@@ -10,7 +10,7 @@ public final class YAMLWriter {
     /// A text that ``YAMLReader`` reads as the same values.
     ///
     /// A scalar gets quotes if its style cannot hold it; a key gets them unless it is a usual name.
-    public static func text(of root: YAMLNode) -> String {
+    package static func text(of root: YAMLNode) -> String {
         let writer = YAMLWriter()
         writer.emit { yaml_stream_start_event_initialize($0, YAML_UTF8_ENCODING) }
         writer.emit { yaml_document_start_event_initialize($0, nil, nil, nil, 1) }
