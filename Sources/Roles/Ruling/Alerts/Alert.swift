@@ -1,10 +1,10 @@
-public import MetricsModel
+package import MetricsModel
 
 /// An alert: one element in the result of an alerting rule.
 ///
 /// Times are milliseconds since the Unix epoch.
-public struct Alert: Sendable, Equatable, Codable {
-    public enum State: String, Sendable, Codable {
+package struct Alert: Sendable, Equatable, Codable {
+    package enum State: String, Sendable, Codable {
         case pending
         case firing
         /// Resolved; remembered for a while, so that the resolution can be sent again.
@@ -12,19 +12,19 @@ public struct Alert: Sendable, Equatable, Codable {
     }
 
     /// The labels that identify the alert within its rule, including `alertname`.
-    public var labels: Labels
-    public var annotations: TextMap
+    package var labels: Labels
+    package var annotations: TextMap
     /// The value of the element; 0 for a histogram.
-    public var value: Double
-    public var state: State
+    package var value: Double
+    package var state: State
     /// Since when the condition holds.
-    public var activeAt: Int64
-    public var firedAt: Int64?
+    package var activeAt: Int64
+    package var firedAt: Int64?
     /// Since when the condition no longer holds, while `keep_firing_for` keeps the alert firing.
-    public var keepFiringSince: Int64?
-    public var resolvedAt: Int64?
+    package var keepFiringSince: Int64?
+    package var resolvedAt: Int64?
     /// When it was last handed over to be sent.
-    public var sentAt: Int64?
+    package var sentAt: Int64?
     /// The receipts of the webhooks that were configured while the alert fired; nil until it fires.
     var receipts: [WebhookReceipt]?
     /// Whether several tenants had rules when it began to fire; its labels stay the same until it ends.

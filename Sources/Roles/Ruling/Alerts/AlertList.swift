@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 
 /// The alerts of one rule: pending, firing, and lately resolved ones.
-public struct AlertList: Sendable, Equatable, Codable {
+package struct AlertList: Sendable, Equatable, Codable {
     /// How long resolved alerts are remembered, in milliseconds.
     static let resolvedRetention: Int64 = 15 * 60_000
 
@@ -10,15 +10,15 @@ public struct AlertList: Sendable, Equatable, Codable {
     static let maximumUndelivered = 1000
 
     /// Sorted by labels.
-    public private(set) var alerts: [Alert] = []
+    package private(set) var alerts: [Alert] = []
 
     /// Alerts that left ``alerts`` before a webhook received their resolution, oldest first; nil if there are none.
     private(set) var undelivered: [Alert]?
 
-    public init() {}
+    package init() {}
 
     /// Pending and firing alerts.
-    public var active: [Alert] { alerts.filter { $0.state != .inactive } }
+    package var active: [Alert] { alerts.filter { $0.state != .inactive } }
 
     /// The excess size of the alerts' texts; see ``LargeTexts``.
     var excess: Int { Self.excess(of: alerts) }

@@ -3,15 +3,15 @@ internal import MetricsModel
 /// An alert as it is sent.
 ///
 /// Times are milliseconds since the Unix epoch.
-public struct AlertNotification: Sendable, Equatable {
-    public var labels: TextMap
-    public var annotations: TextMap
-    public var isResolved: Bool
-    public var startsAt: Int64
+package struct AlertNotification: Sendable, Equatable {
+    package var labels: TextMap
+    package var annotations: TextMap
+    package var isResolved: Bool
+    package var startsAt: Int64
     /// For a firing alert, when it ends if it is not sent again.
-    public var endsAt: Int64
+    package var endsAt: Int64
     /// The page of the rule's expression.
-    public var generatorURL: String
+    package var generatorURL: String
     /// Whether the alert was never handed over before.
     var isNew: Bool
     /// The delivery receipts of webhooks, as far as the ruler knows them.
@@ -26,7 +26,7 @@ public struct AlertNotification: Sendable, Equatable {
     }
 
     /// Identifies the alert by its labels, with the hash that Alertmanager has in its messages: FNV-1a in 16 digits.
-    public var fingerprint: String {
+    package var fingerprint: String {
         var hash: UInt64 = 0xCBF2_9ce4_8422_2325
         for (name, value) in labels.pairs {
             for byte in Array(name.utf8) + [0xFF] + Array(value.utf8) + [0xFF] {

@@ -1,16 +1,16 @@
 internal import MetricsModel
 
 /// Texts of alerts in answers of the API.
-public enum AlertText {
+package enum AlertText {
     /// RFC 3339 with milliseconds: `2026-12-18T22:12:24.969Z`.
     ///
     /// - Parameter time: Milliseconds since the Unix epoch; nil is the year 1, which stands for never.
-    public static func time(_ time: Int64?) -> String {
+    package static func time(_ time: Int64?) -> String {
         time.map { TimeLayout.text($0, "2006-01-02T15:04:05.000Z") } ?? "0001-01-01T00:00:00Z"
     }
 
     /// The shortest digits with an exponent: `3.5e+01`, `NaN`.
-    public static func value(_ value: Double) -> String {
+    package static func value(_ value: Double) -> String {
         guard value.isFinite else { return FloatText.general(value) }
         // The description has the fewest digits that read back as the same value.
         var digits = value.magnitude.description.prefix { $0 != "e" }.filter { $0 != "." }

@@ -1,9 +1,9 @@
-public import MetricsModel
+package import MetricsModel
 
 /// Texts by name, such as the annotations of an alert.
 ///
 /// Unlike in a dictionary of strings, names and texts are compared by their bytes. Unlike in `Labels`, texts may be empty.
-public struct TextMap: Sendable, Hashable {
+package struct TextMap: Sendable, Hashable {
     private struct Entry: Hashable {
         let name: ByteString
         let text: ByteString
@@ -15,7 +15,7 @@ public struct TextMap: Sendable, Hashable {
     let size: Int
 
     /// Creates a map from pairs; if a name occurs twice, the last pair wins.
-    public init(_ pairs: some Sequence<(String, String)>) {
+    package init(_ pairs: some Sequence<(String, String)>) {
         var entries = pairs.map { Entry(name: ByteString($0), text: ByteString($1)) }
         if zip(entries, entries.dropFirst()).contains(where: { $0.name >= $1.name }) {
             let last = Dictionary(entries.map { ($0.name, $0) }) { _, last in last }
@@ -25,17 +25,17 @@ public struct TextMap: Sendable, Hashable {
         size = entries.reduce(0) { $0 + $1.name.string.utf8.count + $1.text.string.utf8.count }
     }
 
-    public init(_ labels: Labels) { self.init(labels.pairs.map { ($0.name, $0.value) }) }
+    package init(_ labels: Labels) { self.init(labels.pairs.map { ($0.name, $0.value) }) }
 
-    public var count: Int { entries.count }
+    package var count: Int { entries.count }
 
-    public var isEmpty: Bool { entries.isEmpty }
+    package var isEmpty: Bool { entries.isEmpty }
 
     /// Sorted by name.
-    public var pairs: [(String, String)] { entries.map { ($0.name.string, $0.text.string) } }
+    package var pairs: [(String, String)] { entries.map { ($0.name.string, $0.text.string) } }
 
     /// The entries whose name and text are not empty.
-    public var labels: Labels {
+    package var labels: Labels {
         var key: [UInt8] = []
         for var (name, text) in pairs where !name.isEmpty && !text.isEmpty {
             name.withUTF8 { name in
@@ -45,7 +45,7 @@ public struct TextMap: Sendable, Hashable {
         return Labels(unchecked: key)
     }
 
-    public subscript(name: String) -> String? {
+    package subscript(name: String) -> String? {
         let name = ByteString(name)
         var (low, high) = (0, entries.count)
         while low < high {
@@ -56,19 +56,19 @@ public struct TextMap: Sendable, Hashable {
     }
 
     /// The entries that another map has too, with the same text.
-    public func intersection(_ other: TextMap) -> TextMap {
+    package func intersection(_ other: TextMap) -> TextMap {
         TextMap(pairs.filter { other[$0].map(ByteString.init(_:)) == ByteString($1) })
     }
 }
 
 extension TextMap: ExpressibleByDictionaryLiteral {
-    public init(dictionaryLiteral elements: (String, String)...) { self.init(elements) }
+    package init(dictionaryLiteral elements: (String, String)...) { self.init(elements) }
 }
 
 /// A map is stored as an object. Coders merge keys that only look alike, so a map with such names is stored as a list
 /// of pairs.
 extension TextMap: Codable {
-    public init(from decoder: any Decoder) throws {
+    package init(from decoder: any Decoder) throws {
         let container = try decoder.singleValueContainer()
         if let object = try? container.decode([String: String].self) {
             self.init(object.map { ($0.key, $0.value) })
@@ -87,7 +87,7 @@ extension TextMap: Codable {
         )
     }
 
-    public func encode(to encoder: any Encoder) throws {
+    package func encode(to encoder: any Encoder) throws {
         var container = encoder.singleValueContainer()
         let object = Dictionary(pairs) { first, _ in first }
         if object.count == count {

@@ -1,21 +1,21 @@
-public import MetricsModel
+package import MetricsModel
 internal import Scheduling
 
 /// What the ruler knows about one evaluation of a group; the defaults give an evaluation as in Prometheus.
-public struct EvaluationOptions: Sendable {
+package struct EvaluationOptions: Sendable {
     /// Whether a later evaluation follows at once; firing alerts are then not sent yet.
-    public var isMadeUp = false
+    package var isMadeUp = false
     /// Whether the results may be stored already, by an evaluation that was interrupted.
-    public var mayBeRepeated = false
+    package var mayBeRepeated = false
     /// Whether a rule that cannot read or write now fails alone, instead of postponing its group.
-    public var skipsUnavailable = false
+    package var skipsUnavailable = false
     /// The timestamp of the newest sample that clients have sent for the tenant; nil if that is not known.
-    public var newestSent: Int64?
+    package var newestSent: Int64?
     /// Whether the recording of a metric may have stopped, during an outage or just after it; nil at other times.
-    public var mayLackRecording: (@Sendable (ByteString) -> Bool)?
-    public var hasSeveralTenants = false
+    package var mayLackRecording: (@Sendable (ByteString) -> Bool)?
+    package var hasSeveralTenants = false
     /// The claim that is charged for the alerts and series of the group; nil if they have no limit.
     var memory: MemoryClaim?
 
-    public init() {}
+    package init() {}
 }

@@ -1,15 +1,15 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 internal import PromQL
 package import Scheduling
 internal import Telemetry
 internal import Traffic
 
 /// Evaluates rule groups: queries, writes the results, and says which alerts are to be sent.
-public struct GroupEvaluator: Sendable {
+package struct GroupEvaluator: Sendable {
     let evaluator: any ExpressionEvaluator
-    public var writer: any SampleWriter
-    public let settings: RulingSettings
+    package var writer: any SampleWriter
+    package let settings: RulingSettings
     let limits: LimitsTable
     /// Seconds since the Unix epoch.
     let clock: @Sendable () -> Double
@@ -18,7 +18,7 @@ public struct GroupEvaluator: Sendable {
     /// Where a ruler evaluates the groups of a tenant; nil for the default executor.
     package var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
 
-    public init(
+    package init(
         evaluator: any ExpressionEvaluator,
         writer: any SampleWriter,
         settings: RulingSettings,
@@ -40,7 +40,7 @@ public struct GroupEvaluator: Sendable {
     /// - Returns: The alerts to be sent.
     /// - Throws: ``EvaluationPostponed`` if the cluster does not answer. The state is then that of the last evaluation, and
     ///   this one has to be repeated; what it has written already does no harm.
-    public func evaluate(
+    package func evaluate(
         _ group: RuleGroup,
         of tenant: TenantID,
         _ state: inout GroupState,
@@ -174,10 +174,10 @@ public struct GroupEvaluator: Sendable {
 }
 
 /// The cluster did not answer during an evaluation.
-public struct EvaluationPostponed: Error, CustomStringConvertible {
-    public var description: String
+package struct EvaluationPostponed: Error, CustomStringConvertible {
+    package var description: String
 
-    public init(_ cause: any Error) { description = "\(cause)" }
+    package init(_ cause: any Error) { description = "\(cause)" }
 }
 
 extension SampledSeries {

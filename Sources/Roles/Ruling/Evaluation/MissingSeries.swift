@@ -13,7 +13,7 @@ struct MissingSeries: Sendable, Equatable, Codable {
 
 extension RuleState {
     /// Since when the query has found no series; nil if that is less than a day.
-    public var noSeriesSince: Int64? {
+    package var noSeriesSince: Int64? {
         missingSeries.flatMap { $0.isLong ? $0.since : nil }
     }
 
@@ -32,7 +32,7 @@ extension RuleState {
 
 extension GroupState {
     /// The rules whose queries have found no series for a day, each once.
-    public mutating func takeRulesWithoutSeries() -> [String] {
+    package mutating func takeRulesWithoutSeries() -> [String] {
         var names: [String] = []
         for index in rules.indices where rules[index].noSeriesSince != nil {
             guard rules[index].missingSeries?.isReported == false else { continue }

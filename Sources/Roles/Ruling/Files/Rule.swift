@@ -1,42 +1,42 @@
-public import MetricsModel
+package import MetricsModel
 package import Traffic
 
 /// A recording or alerting rule.
-public struct Rule: Sendable {
-    public enum Kind: String, Sendable, Codable {
+package struct Rule: Sendable {
+    package enum Kind: String, Sendable, Codable {
         case recording
         case alerting
     }
 
     /// A label or an annotation.
-    public struct Field: Sendable {
-        public var name: String
-        public var text: String
+    package struct Field: Sendable {
+        package var name: String
+        package var text: String
         /// nil for labels of recording rules, which are plain text.
-        public var template: Template?
+        package var template: Template?
 
-        public init(name: String, text: String, template: Template? = nil) {
+        package init(name: String, text: String, template: Template? = nil) {
             self.name = name
             self.text = text
             self.template = template
         }
     }
 
-    public var kind: Kind
+    package var kind: Kind
     /// The name of the alert, or of the series that is written.
-    public var name: String
+    package var name: String
     /// The expression in its canonical form.
-    public var expression: String
+    package var expression: String
     /// How long an alert is pending before it fires (`for`), in milliseconds.
-    public var pendingTime: Int64
+    package var pendingTime: Int64
     /// How long an alert goes on firing after its condition has ended (`keep_firing_for`), in milliseconds.
-    public var keepFiringTime: Int64
+    package var keepFiringTime: Int64
     /// With those of the group, sorted by name.
-    public var labels: [Field]
+    package var labels: [Field]
     /// Sorted by name.
-    public var annotations: [Field]
+    package var annotations: [Field]
 
-    public init(
+    package init(
         kind: Kind,
         name: String,
         expression: String,
@@ -55,7 +55,7 @@ public struct Rule: Sendable {
     }
 
     /// The labels that a recording rule writes an element of its result with.
-    public func recordedLabels(of element: Labels) -> Labels {
+    package func recordedLabels(of element: Labels) -> Labels {
         var labels = LabelsBuilder(element)
         labels.set(Labels.metricName, name)
         // A result is no delta: the next evaluation may have the same growth again.
@@ -66,22 +66,22 @@ public struct Rule: Sendable {
 }
 
 /// Rules that are evaluated together, one after the other.
-public struct RuleGroup: Sendable {
+package struct RuleGroup: Sendable {
     /// Unique within its namespace.
-    public var name: String
+    package var name: String
     /// Milliseconds; nil for the default of the tenant.
-    public var interval: Int64?
+    package var interval: Int64?
     /// How much older than the evaluation time the queried data is, in milliseconds; nil for the default of the tenant.
-    public var queryOffset: Int64?
+    package var queryOffset: Int64?
     /// The most series of a recording rule, and alerts of an alerting rule; 0 for no limit.
-    public var limit: Int
+    package var limit: Int
     /// The tenants whose data the rules read; empty for that of the group's own tenant.
-    public var sourceTenants: [TenantID] = []
-    public var rules: [Rule]
+    package var sourceTenants: [TenantID] = []
+    package var rules: [Rule]
     /// The objective from which the rules were made; nil for an ordinary group.
     package var objective: Objective?
 
-    public init(
+    package init(
         name: String,
         interval: Int64? = nil,
         queryOffset: Int64? = nil,

@@ -1,29 +1,29 @@
-public import PromQL
+package import PromQL
 package import YAMLCoding
 
 /// A file with groups of rules.
 ///
 /// Each of its YAML documents is a rule file of Prometheus, one of `mimirtool` with a `namespace`, a `PrometheusRule` of
 /// Kubernetes, a file of Sloth or Pyrra, or a list of such resources.
-public struct RuleFile: Sendable {
+package struct RuleFile: Sendable {
     /// The groups of one document or resource.
-    public struct Part: Sendable {
+    package struct Part: Sendable {
         /// nil if only the name of the file can give one.
-        public var namespace: String?
-        public var documents: [RuleGroupDocument]
+        package var namespace: String?
+        package var documents: [RuleGroupDocument]
     }
 
-    public var parts: [Part]
+    package var parts: [Part]
     /// What the file has that is ignored.
-    public var warnings: [RuleProblem]
+    package var warnings: [RuleProblem]
 
-    public var groups: [RuleGroup] { parts.flatMap(\.documents).map(\.group) }
+    package var groups: [RuleGroup] { parts.flatMap(\.documents).map(\.group) }
 
     /// Reads and checks a file; an empty one has no groups.
     ///
     /// - Parameter features: The language of the expressions.
     /// - Throws: ``RuleFileError`` with everything that is wrong.
-    public init(
+    package init(
         yaml: String,
         features: LanguageFeatures = .standard
     ) throws(RuleFileError) {
@@ -40,29 +40,29 @@ public struct RuleFile: Sendable {
 }
 
 /// Why a rule file is refused.
-public struct RuleFileError: Error, Sendable, CustomStringConvertible {
+package struct RuleFileError: Error, Sendable, CustomStringConvertible {
     /// In the order of the file; if there are too many, the last one says how many are not listed.
-    public var problems: [RuleProblem]
+    package var problems: [RuleProblem]
 
-    public init(problems: [RuleProblem]) {
+    package init(problems: [RuleProblem]) {
         self.problems = problems
     }
 
     /// One line for each problem.
-    public var description: String { problems.map(\.description).joined(separator: "\n") }
+    package var description: String { problems.map(\.description).joined(separator: "\n") }
 }
 
 /// One thing that is wrong in a rule file.
-public struct RuleProblem: Sendable, Equatable, CustomStringConvertible {
+package struct RuleProblem: Sendable, Equatable, CustomStringConvertible {
     /// From 1; 0 if unknown.
-    public var line: Int
+    package var line: Int
     /// From 1; 0 if unknown.
-    public var column: Int
+    package var column: Int
     /// The group and the rule, for example `group "node", rule 1, "InstanceDown"`; empty if it is neither.
-    public var place: String
-    public var reason: String
+    package var place: String
+    package var reason: String
 
-    public init(line: Int = 0, column: Int = 0, place: String = "", reason: String) {
+    package init(line: Int = 0, column: Int = 0, place: String = "", reason: String) {
         self.line = line
         self.column = column
         self.place = place
@@ -70,7 +70,7 @@ public struct RuleProblem: Sendable, Equatable, CustomStringConvertible {
     }
 
     /// `5:11: group "node", rule 1, "InstanceDown": could not parse expression: …`.
-    public var description: String {
+    package var description: String {
         (line > 0 ? "\(line):\(column): " : "") + (place.isEmpty ? "" : place + ": ") + reason
     }
 }

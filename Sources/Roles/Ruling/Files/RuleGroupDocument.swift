@@ -1,11 +1,11 @@
-public import MetricsModel
-public import PromQL
+package import MetricsModel
+package import PromQL
 internal import YAMLCoding
 
 /// One rule group as the configuration API takes, stores and returns it.
 ///
 /// Expressions, labels and annotations stay as they were written, byte for byte.
-public struct RuleGroupDocument: Sendable {
+package struct RuleGroupDocument: Sendable {
     /// Aliases may add as much to a group as the largest body of the API has.
     private static let limits = YAMLLimits(
         maximumNodeCount: 1_000_000,
@@ -17,13 +17,13 @@ public struct RuleGroupDocument: Sendable {
         maximumRepeatedSize: 0
     )
 
-    public let group: RuleGroup
+    package let group: RuleGroup
     /// What the group has that is ignored; those of a file are in ``RuleFile/warnings``.
-    public private(set) var warnings: [RuleProblem] = []
+    package private(set) var warnings: [RuleProblem] = []
     private let source: YAMLNode
 
     /// The group as YAML: with the fields in a fixed order, and without empty ones.
-    public var yaml: String { YAMLWriter.text(of: normalized) }
+    package var yaml: String { YAMLWriter.text(of: normalized) }
 
     private var normalized: YAMLNode {
         guard group.objective == nil else { return ObjectiveForm.normalized(source) }
@@ -34,7 +34,7 @@ public struct RuleGroupDocument: Sendable {
     ///
     /// - Parameter yaml: One document with the fields of a group, without a list around it.
     /// - Throws: ``RuleFileError`` with everything that is wrong.
-    public init(
+    package init(
         yaml: String,
         features: LanguageFeatures = .standard
     ) throws(RuleFileError) {
@@ -90,7 +90,7 @@ public struct RuleGroupDocument: Sendable {
     }
 
     /// Reads what ``yaml(_:hasGroupLabels:)`` writes.
-    public static func namespaces(
+    package static func namespaces(
         _ yaml: String
     ) throws(RuleFileError) -> [ByteString: [RuleGroupDocument]] {
         var result: [ByteString: [RuleGroupDocument]] = [:]
@@ -107,7 +107,7 @@ public struct RuleGroupDocument: Sendable {
     /// - Parameters:
     ///   - documents: Stored groups by namespace.
     ///   - hasGroupLabels: If false, the labels of a group are shown as labels of each of its rules.
-    public static func yaml(
+    package static func yaml(
         _ documents: [(namespace: String, groups: [String])],
         hasGroupLabels: Bool = true
     ) throws -> String {
@@ -119,14 +119,14 @@ public struct RuleGroupDocument: Sendable {
     }
 
     /// A stored group whose labels have moved to its rules.
-    public static func withoutGroupLabels(_ document: String) throws -> String {
+    package static func withoutGroupLabels(_ document: String) throws -> String {
         YAMLWriter.text(of: try node(of: document, hasGroupLabels: false))
     }
 
     /// A rule file with groups.
     ///
     /// - Parameter namespace: nil for a file that Prometheus can read too.
-    public static func file(_ groups: [RuleGroupDocument], namespace: String?) -> String {
+    package static func file(_ groups: [RuleGroupDocument], namespace: String?) -> String {
         let name = namespace.map { [YAMLNode.Entry("namespace", YAMLNode(.scalar($0, .quoted)))] }
         let lists = [("groups", false), ("objectives", true)].compactMap { key, isObjective in
             let nodes = groups.filter { ($0.group.objective != nil) == isObjective }.map(

@@ -3,12 +3,12 @@ internal import CHashing
 /// The times at which a group is evaluated: multiples of its interval, and an offset that spreads the groups.
 ///
 /// Times are milliseconds since the Unix epoch.
-public struct EvaluationSchedule: Sendable, Equatable {
-    public let interval: Int64
+package struct EvaluationSchedule: Sendable, Equatable {
+    package let interval: Int64
     /// Depends only on the names, so it stays the same in every process.
-    public let offset: Int64
+    package let offset: Int64
 
-    public init(interval: Int64, namespace: String, group: String) {
+    package init(interval: Int64, namespace: String, group: String) {
         precondition(interval > 0, "\(interval)")
         self.interval = interval
         var bytes = Array(namespace.utf8)
@@ -18,7 +18,7 @@ public struct EvaluationSchedule: Sendable, Equatable {
     }
 
     /// The last evaluation time up to now.
-    public func latest(at now: Int64) -> Int64 {
+    package func latest(at now: Int64) -> Int64 {
         let past = now - offset
         return past - (past % interval + interval) % interval + offset
     }
@@ -28,7 +28,7 @@ public struct EvaluationSchedule: Sendable, Equatable {
     /// - Parameters:
     ///   - last: The last evaluation, perhaps of a schedule with another interval.
     ///   - oldest: Missed evaluations before this time are skipped.
-    public func due(
+    package func due(
         after last: Int64,
         at now: Int64,
         since oldest: Int64

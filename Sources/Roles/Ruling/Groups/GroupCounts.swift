@@ -1,9 +1,9 @@
 /// How the groups of one worker are doing.
-public struct GroupCounts: Sendable, Equatable {
-    public var groups = 0
+package struct GroupCounts: Sendable, Equatable {
+    package var groups = 0
     /// Groups that wait because the cluster did not answer.
-    public var waiting = 0
-    public var setAside = 0
+    package var waiting = 0
+    package var setAside = 0
     /// Rules whose last evaluation failed or was postponed, except those of groups that are not evaluated any more.
-    public var failingRules = 0
+    package var failingRules = 0
 }

@@ -1,12 +1,12 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 /// The rule groups of all tenants, and the schedule of the groups that this worker evaluates.
 ///
 /// Times are milliseconds since the Unix epoch.
-public struct GroupQueue: Sendable {
+package struct GroupQueue: Sendable {
     /// The wait after the cluster did not answer.
-    public static let retryInterval: Int64 = 5000
+    package static let retryInterval: Int64 = 5000
     /// How far the clock of the worker before may have been ahead.
     ///
     /// Its evaluations are not repeated; the next ones wait until they are due by the clock of this worker.
@@ -30,9 +30,9 @@ public struct GroupQueue: Sendable {
     var running: Set<RuleGroupKey> = []
     private var probation = Probation()
 
-    public init(settings: RulingSettings) { self.settings = settings }
+    package init(settings: RulingSettings) { self.settings = settings }
 
-    public var counts: GroupCounts {
+    package var counts: GroupCounts {
         entries.values.reduce(into: GroupCounts()) { counts, entry in
             counts.groups += 1
             if entry.state.isSetAside { counts.setAside += 1 }
@@ -43,16 +43,16 @@ public struct GroupQueue: Sendable {
     }
 
     /// Whether there is nothing to evaluate or to end for any worker.
-    public var isEmpty: Bool { groups.isEmpty && removed.isEmpty }
+    package var isEmpty: Bool { groups.isEmpty && removed.isEmpty }
 
-    public func isInForce(_ key: RuleGroupKey) -> Bool { groups[key] != nil }
+    package func isInForce(_ key: RuleGroupKey) -> Bool { groups[key] != nil }
 
     // MARK: Groups and partitions
 
     /// Replaces all groups.
     ///
     /// - Parameter storedAt: When groups were written to the store; those of files are missing.
-    public mutating func replaceGroups(
+    package mutating func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
         storedAt: [RuleGroupKey: Int64] = [:],
         at now: Int64
@@ -89,7 +89,7 @@ public struct GroupQueue: Sendable {
     /// Gives up all partitions that are not among these.
     ///
     /// - Returns: The new partitions, which have to be passed to ``begin(_:with:at:)``.
-    public mutating func keep(_ current: Set<HeldPartition>) -> Set<HeldPartition> {
+    package mutating func keep(_ current: Set<HeldPartition>) -> Set<HeldPartition> {
         partitions = partitions.filter { current.contains($0.value) }
         entries = entries.filter { partitions[$0.value.partition.number] == $0.value.partition }
         removed = removed.filter { partitions[$0.value.partition.number] == $0.value.partition }
@@ -101,7 +101,7 @@ public struct GroupQueue: Sendable {
     /// - Parameter states: The stored states of the groups, from whichever worker evaluated them.
     /// - Returns: The groups that are set aside, with their states.
     @discardableResult
-    public mutating func begin(
+    package mutating func begin(
         _ new: Set<HeldPartition>,
         with states: [RuleGroupKey: GroupState],
         at now: Int64
@@ -170,7 +170,7 @@ public struct GroupQueue: Sendable {
     }
 
     /// The groups of a tenant that this worker evaluates.
-    public func evaluatedGroups(of tenant: TenantID) -> [RuleGroupKey: EvaluatedGroup] {
+    package func evaluatedGroups(of tenant: TenantID) -> [RuleGroupKey: EvaluatedGroup] {
         entries.filter { $0.key.tenant == tenant }.reduce(into: [:]) { groups, element in
             groups[element.key] = EvaluatedGroup(
                 namespace: element.key.namespace,
@@ -182,14 +182,14 @@ public struct GroupQueue: Sendable {
     }
 
     /// Tenants whose groups wait for ``takeOverAlerts(of:from:)``.
-    public var tenantsWithNewAlerts: [TenantID] {
+    package var tenantsWithNewAlerts: [TenantID] {
         Set(entries.filter(\.value.awaitsAlerts).map(\.key.tenant)).sorted()
     }
 
     /// Lets alerting rules that have moved to another group, or whose group was renamed, keep their alerts.
     ///
     /// - Parameter states: The states of all groups of the tenant, including removed groups.
-    public mutating func takeOverAlerts(
+    package mutating func takeOverAlerts(
         of tenant: TenantID,
         from states: [RuleGroupKey: GroupState]
     ) {
@@ -214,7 +214,7 @@ public struct GroupQueue: Sendable {
     ///     than one. A tenant without a running evaluation does not wait for others, up to four times as
     ///     many.
     ///   - mayBegin: Whether this worker may evaluate a partition now.
-    public mutating func takeDue(
+    package mutating func takeDue(
         at now: Int64,
         atMost count: Int,
         if mayBegin: (HeldPartition) -> Bool
@@ -286,7 +286,7 @@ public struct GroupQueue: Sendable {
     }
 
     /// Records the state after an evaluation.
-    public mutating func evaluated(_ due: DueGroup, _ state: GroupState, at now: Int64) {
+    package mutating func evaluated(_ due: DueGroup, _ state: GroupState, at now: Int64) {
         guard var entry = entries[due.key], entry.partition == due.partition else { return }
         // The group may have changed meanwhile.
         entry.isProven = state.standing?.version == entry.version && !state.isStopped
@@ -303,7 +303,7 @@ public struct GroupQueue: Sendable {
     ///
     /// - Parameter hasIngesters: Whether the ingesters have answered, so that single rules may be the cause.
     /// - Returns: What is shown until then; nil if this worker does not evaluate the group any more.
-    public mutating func postpone(
+    package mutating func postpone(
         _ due: DueGroup,
         because reason: String,
         hasIngesters: Bool,
@@ -315,14 +315,14 @@ public struct GroupQueue: Sendable {
     }
 
     /// The evaluation of a group has ended, with or without a result.
-    public mutating func end(_ key: RuleGroupKey) {
+    package mutating func end(_ key: RuleGroupKey) {
         running.remove(key)
         probation.end(key)
         entries[key]?.applyReceipts()
     }
 
     /// Whether no group of the partition is being evaluated, and the store has the states of all.
-    public func isIdle(_ partition: HeldPartition) -> Bool {
+    package func isIdle(_ partition: HeldPartition) -> Bool {
         !running.contains { $0.partition == partition.number }
             && !entries.values.contains { $0.isUnsaved && $0.partition == partition }
     }
@@ -330,7 +330,7 @@ public struct GroupQueue: Sendable {
     // MARK: Groups that are gone
 
     /// Takes the groups that have been gone for two intervals.
-    public mutating func takeRemoved(
+    package mutating func takeRemoved(
         at now: Int64,
         if mayBegin: (HeldPartition) -> Bool
     ) -> [RemovedGroup] {
@@ -340,7 +340,7 @@ public struct GroupQueue: Sendable {
     }
 
     /// Lets a group that was taken wait, since the cluster did not answer.
-    public mutating func postpone(_ group: RemovedGroup, at now: Int64) {
+    package mutating func postpone(_ group: RemovedGroup, at now: Int64) {
         guard groups[group.key] == nil, partitions[group.partition.number] == group.partition else {
             return
         }

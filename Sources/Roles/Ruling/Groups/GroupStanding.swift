@@ -16,13 +16,13 @@ struct GroupStanding: Sendable, Equatable, Codable {
 
 extension GroupState {
     /// The number of consecutive crashes after which a group is suspended.
-    public static let maximumDeathCount = 2
+    package static let maximumDeathCount = 2
 
     /// Whether the group is not evaluated any more because processes died during its evaluations.
-    public var isSetAside: Bool { deathCount >= Self.maximumDeathCount }
+    package var isSetAside: Bool { deathCount >= Self.maximumDeathCount }
 
     /// Since when the group is as it is now, in milliseconds since the Unix epoch; nil if that is not known.
-    public var unchangedSince: Int64? { standing?.since }
+    package var unchangedSince: Int64? { standing?.since }
 
     var deathCount: Int { standing?.deathCount ?? 0 }
 
@@ -37,18 +37,18 @@ extension GroupState {
     /// Marks the state before it is stored, so that the next process learns of it if this one dies.
     ///
     /// - Parameter process: Differs for each start of a process.
-    public mutating func beginEvaluation(by process: String) { standing?.evaluator = process }
+    package mutating func beginEvaluation(by process: String) { standing?.evaluator = process }
 
     /// The process has survived an evaluation.
     ///
     /// - Parameter isComplete: Whether all rules were evaluated, with or without errors.
-    public mutating func endEvaluation(isComplete: Bool) {
+    package mutating func endEvaluation(isComplete: Bool) {
         standing?.evaluator = nil
         if isComplete { standing?.deathCount = 0 }
     }
 
     /// Counts a death if another process has left the state in the middle of an evaluation.
-    public mutating func resume(in process: String) {
+    package mutating func resume(in process: String) {
         if let evaluator = standing?.evaluator, evaluator != process { standing?.deathCount += 1 }
         standing?.evaluator = nil
         guard isSetAside else { return }
@@ -59,7 +59,7 @@ extension GroupState {
     }
 
     /// Forgets all alerts and series, so that nothing is written any more, not even staleness markers.
-    public mutating func stopForDeletedTenant(_ group: RuleGroup) {
+    package mutating func stopForDeletedTenant(_ group: RuleGroup) {
         (rules, abandoned, departed) = (group.rules.map(RuleState.init), [], [])
         standing?.evaluator = nil
         standing?.deathCount = 0

@@ -1,26 +1,26 @@
-public import MetricsModel
+package import MetricsModel
 internal import Traffic
 
 /// A rule with alerts that has left its group.
-public struct DepartedRule: Sendable, Equatable, Codable {
+package struct DepartedRule: Sendable, Equatable, Codable {
     var state: RuleState
     /// The last evaluation in its group.
     var lastSlot: Int64
 }
 
 /// What the evaluation of a group remembers.
-public struct GroupState: Sendable, Equatable, Codable {
+package struct GroupState: Sendable, Equatable, Codable {
     /// The evaluation time of the last evaluation, or the one before the group came, in milliseconds since the Unix epoch.
-    public internal(set) var lastSlot: Int64?
+    package internal(set) var lastSlot: Int64?
     /// The clock when the last evaluation began.
-    public internal(set) var evaluatedAt: Int64?
-    public internal(set) var evaluationSeconds = 0.0
+    package internal(set) var evaluatedAt: Int64?
+    package internal(set) var evaluationSeconds = 0.0
     /// Evaluations that were late by an interval or more, since the group is there.
-    public internal(set) var madeUpCount = 0
+    package internal(set) var madeUpCount = 0
     /// Evaluation times that nobody could make up for.
-    public internal(set) var missedCount = 0
+    package internal(set) var missedCount = 0
     /// One for each rule, in the order of the group.
-    public internal(set) var rules: [RuleState] = []
+    package internal(set) var rules: [RuleState] = []
     /// Series of rules that are gone; the next evaluation ends them.
     var abandoned: [Labels] = []
     /// Remembered for some minutes, for the group that the rules are in now.
@@ -30,7 +30,7 @@ public struct GroupState: Sendable, Equatable, Codable {
     /// nil until a client has sent a sample for the tenant.
     var arrival: SampleArrival?
     /// Why alerts of the tenant do not reach a receiver; nil if they do, or if the group has none.
-    public internal(set) var deliveryError: String?
+    package internal(set) var deliveryError: String?
     /// The older counts of the group's objective; they are not stored, but counted again.
     var past: ObjectivePast?
 
@@ -39,13 +39,13 @@ public struct GroupState: Sendable, Equatable, Codable {
             departed, standing, arrival, deliveryError
     }
 
-    public init() {}
+    package init() {}
 
     /// Takes over the state of each rule of the group, and gives the others a new one.
     ///
     /// A rule is recognised by its name and labels, so everything else can change, the order too. Among rules with
     /// the same name and labels, those with the same expression and `for` find their states first.
-    public mutating func adapt(to group: RuleGroup) {
+    package mutating func adapt(to group: RuleGroup) {
         var old = rules
         let fresh = group.rules.map(RuleState.init)
         func take(_ isMatch: (RuleState) -> Bool) -> RuleState? {
@@ -67,14 +67,14 @@ public struct GroupState: Sendable, Equatable, Codable {
     /// The rules with alerts that have left the group.
     ///
     /// - Parameter group: As it is now; nil if it is gone.
-    public func departures(from group: RuleGroup?) -> [DepartedRule] {
+    package func departures(from group: RuleGroup?) -> [DepartedRule] {
         var state = self
         state.adapt(to: group ?? RuleGroup(name: "", rules: []))
         return state.departed
     }
 
     /// Lets rules that are new in the group go on with the alerts that they had in other groups.
-    public mutating func takeOver(_ departed: [DepartedRule]) {
+    package mutating func takeOver(_ departed: [DepartedRule]) {
         var departed = departed.sorted { $0.lastSlot > $1.lastSlot }
         for (index, rule) in rules.enumerated() where rule.mayHaveEarlierAlerts {
             let places = departed.indices.filter { departed[$0].state.isSameRule(as: rule) }
@@ -84,10 +84,10 @@ public struct GroupState: Sendable, Equatable, Codable {
     }
 
     /// All series that the last evaluations wrote.
-    public var series: [Labels] { rules.flatMap(\.written) + abandoned }
+    package var series: [Labels] { rules.flatMap(\.written) + abandoned }
 
     /// Shows why the evaluation has to wait.
-    public mutating func postpone(because reason: String) {
+    package mutating func postpone(because reason: String) {
         for index in rules.indices {
             rules[index].health = .failed
             rules[index].lastError = reason

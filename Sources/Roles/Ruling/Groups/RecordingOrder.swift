@@ -1,12 +1,12 @@
 internal import MetricsModel
 
 /// The order in which recording rules can be backfilled: each after the rules whose results it reads.
-public struct RecordingOrder: Sendable {
+package struct RecordingOrder: Sendable {
     /// Rules that read their own results, directly or through each other.
-    public struct Cycle: Error, CustomStringConvertible {
-        public var names: [String]
+    package struct Cycle: Error, CustomStringConvertible {
+        package var names: [String]
 
-        public var description: String {
+        package var description: String {
             "the past of \(names.joined(separator: ", ")) cannot be computed, because "
                 + (names.count == 1
                     ? "the rule reads its own results" : "the rules read each other")
@@ -14,11 +14,11 @@ public struct RecordingOrder: Sendable {
     }
 
     /// Positions of the rules.
-    public let positions: [Int]
+    package let positions: [Int]
 
     /// - Parameter rules: The rules in file order, which is kept among rules that do not read each other.
     /// - Throws: ``Cycle``.
-    public init(_ rules: [Rule]) throws(Cycle) {
+    package init(_ rules: [Rule]) throws(Cycle) {
         let needed = rules.map { rule in
             let selectors = rule.selectors
             return rules.indices.filter { other in

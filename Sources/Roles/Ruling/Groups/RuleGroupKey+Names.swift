@@ -1,9 +1,9 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 extension RuleGroupKey {
     /// Namespace and name, which order the groups of a tenant.
-    public var names: (ByteString, ByteString) { (ByteString(namespace), ByteString(name)) }
+    package var names: (ByteString, ByteString) { (ByteString(namespace), ByteString(name)) }
 }
 
 extension RuleGroupKey {

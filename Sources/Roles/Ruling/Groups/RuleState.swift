@@ -1,8 +1,8 @@
 internal import MetricsModel
 
 /// The state that a rule keeps between evaluations.
-public struct RuleState: Sendable, Equatable, Codable {
-    public enum Health: String, Sendable, Codable {
+package struct RuleState: Sendable, Equatable, Codable {
+    package enum Health: String, Sendable, Codable {
         case unknown
         case good = "ok"
         case failed = "err"
@@ -15,19 +15,19 @@ public struct RuleState: Sendable, Equatable, Codable {
     /// Tells rules with the same name and labels apart; nil in the states of earlier releases.
     var digest: String?
 
-    public internal(set) var health = Health.unknown
+    package internal(set) var health = Health.unknown
     /// Empty unless the last evaluation failed.
-    public internal(set) var lastError = ""
+    package internal(set) var lastError = ""
     /// Why the last result may mislead, although the evaluation has succeeded.
     package internal(set) var warning: String?
     /// The clock when the last evaluation began, in milliseconds since the Unix epoch; nil before the first one.
-    public internal(set) var evaluatedAt: Int64?
-    public internal(set) var evaluationSeconds = 0.0
+    package internal(set) var evaluatedAt: Int64?
+    package internal(set) var evaluationSeconds = 0.0
     /// The number of samples that the last evaluation read.
-    public internal(set) var samplesRead = 0
+    package internal(set) var samplesRead = 0
     /// The number of failed evaluations since the rule was created.
-    public internal(set) var failureCount = 0
-    public internal(set) var alerts = AlertList()
+    package internal(set) var failureCount = 0
+    package internal(set) var alerts = AlertList()
     /// nil if the last evaluation found series, or none were needed.
     var missingSeries: MissingSeries?
     /// Whether the last evaluation had no result, so that nothing is known about the alerts.

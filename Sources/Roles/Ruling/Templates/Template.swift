@@ -1,12 +1,12 @@
-public import MetricsModel
-public import PromQL
+package import MetricsModel
+package import PromQL
 
 /// The text of a label or an annotation, with the actions that fill it in.
 ///
 /// A template is a pure function: it does not run queries, but asks for their results.
-public struct Template: Sendable {
+package struct Template: Sendable {
     /// The result of an expansion.
-    public enum Outcome: Sendable, Equatable {
+    package enum Outcome: Sendable, Equatable {
         case text(String)
         case failed(String)
         /// The template has to be expanded again, with the answer to this query.
@@ -16,19 +16,19 @@ public struct Template: Sendable {
     /// The maximum number of bytes of a message; it may quote any text of the template.
     static let maximumMessageSize = 1024
 
-    public let source: String
+    package let source: String
     let nodes: [TemplateNode]
     /// The parts that `define` has named.
     let named: [ByteString: [TemplateNode]]
 
-    public init(_ text: String) throws(TemplateError) {
+    package init(_ text: String) throws(TemplateError) {
         var parser = TemplateParser(text)
         source = text
         nodes = try parser.parse()
         named = parser.named
     }
 
-    public func expand(_ context: TemplateContext) -> Outcome {
+    package func expand(_ context: TemplateContext) -> Outcome {
         do {
             return try expand(context, within: TemplateBudget())
         } catch {
@@ -58,46 +58,46 @@ public struct Template: Sendable {
 }
 
 /// What a template can refer to.
-public struct TemplateContext: Sendable {
+package struct TemplateContext: Sendable {
     /// An answer to a query of a template.
-    public enum Answer: Sendable {
+    package enum Answer: Sendable {
         case elements(Elements)
         case failed(String)
     }
 
     /// The result of a query, which all expansions share.
-    public struct Elements: Sendable {
+    package struct Elements: Sendable {
         let all: [Element]
         /// As ``TemplateValue/size``.
         let size: Int
 
-        public init(_ elements: [Element]) {
+        package init(_ elements: [Element]) {
             all = elements
             size = elements.reduce(2) { $0 + TemplateValue.sample($1).size }
         }
     }
 
-    public struct Element: Sendable {
-        public var labels: TextMap
-        public var value: SampleValue
+    package struct Element: Sendable {
+        package var labels: TextMap
+        package var value: SampleValue
 
-        public init(labels: TextMap, value: SampleValue) {
+        package init(labels: TextMap, value: SampleValue) {
             self.labels = labels
             self.value = value
         }
     }
 
     /// The labels of the sample, with its metric name.
-    public var labels: TextMap
-    public var value: SampleValue
-    public var externalLabels: TextMap
-    public var externalURL: String
+    package var labels: TextMap
+    package var value: SampleValue
+    package var externalLabels: TextMap
+    package var externalURL: String
     /// The evaluation time in milliseconds since the Unix epoch.
-    public var time: Int64
+    package var time: Int64
     /// The answers so far, by query.
-    public var answers: [ByteString: Answer] = [:]
+    package var answers: [ByteString: Answer] = [:]
 
-    public init(
+    package init(
         labels: TextMap,
         value: SampleValue,
         externalLabels: TextMap = [:],

@@ -1,10 +1,10 @@
 /// Why a template cannot be parsed.
-public struct TemplateError: Error, Equatable, CustomStringConvertible {
+package struct TemplateError: Error, Equatable, CustomStringConvertible {
     /// The line number, starting at 1.
-    public var line: Int
-    public var reason: String
+    package var line: Int
+    package var reason: String
 
-    public var description: String { "line \(line): \(reason)" }
+    package var description: String { "line \(line): \(reason)" }
 }
 
 /// Why the expansion of a template ends early.

@@ -1,21 +1,21 @@
 internal import CHashing
-public import ClusterInterface
+package import ClusterInterface
 internal import MetricsModel
 
 /// A part of all rule groups that one process evaluates.
-public struct HeldPartition: Sendable, Hashable {
+package struct HeldPartition: Sendable, Hashable {
     /// From 0 to ``count`` - 1.
-    public let number: Int
+    package let number: Int
     /// The right to evaluate its groups; nil if there is only one process.
-    public let lease: Lease?
+    package let lease: Lease?
 
     /// The number of partitions, far more than there are processes, so that each gets about the same share.
-    public static let count = 64
+    package static let count = 64
 
     /// All partitions, for the only process.
-    public static let all = Set((0..<count).map { HeldPartition(number: $0, lease: nil) })
+    package static let all = Set((0..<count).map { HeldPartition(number: $0, lease: nil) })
 
-    public init(number: Int, lease: Lease?) {
+    package init(number: Int, lease: Lease?) {
         self.number = number
         self.lease = lease
     }
@@ -23,7 +23,7 @@ public struct HeldPartition: Sendable, Hashable {
 
 extension RuleGroupKey {
     /// The number of the partition that the group belongs to; the same in every process and version.
-    public var partition: Int {
+    package var partition: Int {
         let bytes = Array([tenant.name, namespace, name].joined(separator: "\0").utf8)
         return Int(engram_xxh3_64(bytes, bytes.count) % UInt64(HeldPartition.count))
     }

@@ -1,4 +1,4 @@
-public import ClusterInterface
+package import ClusterInterface
 
 /// Decides which partitions of the rule groups a worker evaluates.
 ///
@@ -10,8 +10,8 @@ public import ClusterInterface
 /// being cut off alone. Then two workers evaluate the same groups, which is better than none.
 ///
 /// Times are milliseconds of a monotonic clock.
-public struct WorkerShare: Sendable {
-    public enum Effect: Sendable, Equatable {
+package struct WorkerShare: Sendable {
+    package enum Effect: Sendable, Equatable {
         /// Acquire the lease with this name.
         case acquire(String)
         /// Release the partition once none of its groups is being evaluated.
@@ -27,9 +27,9 @@ public struct WorkerShare: Sendable {
     }
 
     /// How long after its last renewal a lease is free.
-    public static let leaseDuration: Int64 = 20_000
+    package static let leaseDuration: Int64 = 20_000
     /// The time between two renewals.
-    public static let renewalInterval: Int64 = 5000
+    package static let renewalInterval: Int64 = 5000
     /// A worker writes nothing in the last moments of a lease, so that what is under way arrives before its end.
     static let margin: Int64 = 5000
 
@@ -51,24 +51,24 @@ public struct WorkerShare: Sendable {
     private var acquiresFrom = Int64.min
 
     /// - Parameter worker: Identifies this process among all workers.
-    public init(worker: String) { presence = Self.workers + worker }
+    package init(worker: String) { presence = Self.workers + worker }
 
     /// All leases of the worker, which are to be renewed.
-    public var leases: [Lease] { holdings.values.map(\.lease).sorted { $0.name < $1.name } }
+    package var leases: [Lease] { holdings.values.map(\.lease).sorted { $0.name < $1.name } }
 
     /// The partitions of the worker, also if it could not renew their leases in time: as long as no other worker has
     /// acquired them, it can go on with them.
-    public var partitions: Set<HeldPartition> {
+    package var partitions: Set<HeldPartition> {
         Set(holdings.values.compactMap { Self.partition(of: $0.lease) })
     }
 
     /// Whether an evaluation of a group in the partition may begin.
-    public func mayBegin(_ partition: HeldPartition, at now: Int64) -> Bool {
+    package func mayBegin(_ partition: HeldPartition, at now: Int64) -> Bool {
         holding(of: partition).map { !$0.isLeaving && now < $0.end } ?? false
     }
 
     /// Whether an evaluation that has begun may write.
-    public func mayWrite(_ partition: HeldPartition, at now: Int64) -> Bool {
+    package func mayWrite(_ partition: HeldPartition, at now: Int64) -> Bool {
         holding(of: partition).map { now < $0.end } ?? false
     }
 
@@ -78,7 +78,7 @@ public struct WorkerShare: Sendable {
     ///   - all: The leases of all workers.
     ///   - asked: When the store was asked.
     ///   - borrowed: The partitions that it has evaluated without a lease; it acquires them at once, to store their states.
-    public mutating func renewed(_ all: [Lease], asked: Int64, borrowed: [Int] = []) -> [Effect] {
+    package mutating func renewed(_ all: [Lease], asked: Int64, borrowed: [Int] = []) -> [Effect] {
         // After an outage all leases have ended. Their workers have newer states than the store, and get time to renew.
         if asked - (renewedAt ?? asked) > 2 * Self.renewalInterval {
             acquiresFrom = Self.end(asked)
@@ -108,7 +108,7 @@ public struct WorkerShare: Sendable {
     }
 
     /// The store has not answered a renewal.
-    public mutating func failed(at now: Int64) {
+    package mutating func failed(at now: Int64) {
         failureCount += 1
         // One failure may come from a pause of this process, during which others have taken over.
         guard failureCount > 1 else { return }
@@ -119,15 +119,15 @@ public struct WorkerShare: Sendable {
     }
 
     /// The worker has no need to renew anything now.
-    public mutating func rest(at now: Int64) { (renewedAt, failureCount) = (now, 0) }
+    package mutating func rest(at now: Int64) { (renewedAt, failureCount) = (now, 0) }
 
     /// Takes a lease that was free.
-    public mutating func acquired(_ lease: Lease, asked: Int64) {
+    package mutating func acquired(_ lease: Lease, asked: Int64) {
         holdings[lease.name] = Holding(lease: lease, end: Self.end(asked))
     }
 
     /// The worker has released a partition, or has learned that another one has it.
-    public mutating func lost(_ partition: HeldPartition) {
+    package mutating func lost(_ partition: HeldPartition) {
         guard holding(of: partition) != nil else { return }
         holdings[Self.name(partition.number)] = nil
     }
@@ -135,7 +135,7 @@ public struct WorkerShare: Sendable {
     /// Gives up everything.
     ///
     /// - Returns: The leases that are to be released.
-    public mutating func stop() -> [Lease] {
+    package mutating func stop() -> [Lease] {
         defer { holdings = [:] }
         return leases
     }
