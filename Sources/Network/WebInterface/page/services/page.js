@@ -136,8 +136,12 @@ export function servicesPage() {
     const distance = parseDuration(state.time.before) ?? 0;
     const back = distance >= times.end - start ? distance : 0;
     const party = state.isMap ? undefined : state.party;
+    const reading = readReport(times, state.source, party, options);
+    const earlier = back > 0
+      ? earlierReader({ start: start - back, end: times.end - back }, state, options)
+      : undefined;
     awaits((async () => {
-      const report = await readReport(times, state.source, party, options);
+      const report = await reading;
       if (current !== own) return;
       fill(kinds, report?.kinds.map(({ id, title }) => h("option", { value: id }, title)));
       kinds.hidden = (report?.kinds.length ?? 0) < 2;
@@ -145,16 +149,14 @@ export function servicesPage() {
       kinds.value = report.kind;
       /** @type {ReturnType<View["earlier"]> | undefined} */
       let past;
-      const earlier = async () => {
-        const moved = { start: start - back, end: times.end - back };
-        const warnings = new Set();
-        const before = back > 0 ? await readReport(moved, report.kind, party, { ...options, warnings }) : undefined;
-        for (const text of warnings) {
-          if (!options.warnings.has(text)) options.warnings.add(`For the earlier range: ${text}`);
-        }
-        return before?.kind === report.kind ? before : undefined;
+      current.view = {
+        report,
+        span: times,
+        ...options,
+        awaits,
+        back,
+        earlier: () => past ??= Promise.resolve(earlier?.(report.kind)),
       };
-      current.view = { report, span: times, ...options, awaits, back, earlier: () => past ??= earlier() };
       paint();
     })());
   }
@@ -204,6 +206,30 @@ async function readReport(span, kind, party, { signal, warnings }) {
   const answer = await ask(api + "services", { ...span, kind, ...names }, { signal });
   for (const warning of answer.warnings ?? []) warnings.add(warning);
   return answer.data.kind ? answer.data : undefined;
+}
+
+/**
+ * Reads the report to compare with. Tables always need it, so for them the request starts at once.
+ * @param {View["span"]} span
+ * @param {State} state
+ * @param {Pick<View, "signal" | "warnings">} options
+ * @returns {(kind: string) => ReturnType<View["earlier"]>}
+ */
+function earlierReader(span, { source, party, isMap }, { signal, warnings }) {
+  const own = { signal, warnings: new Set() };
+  const started = isMap ? undefined : readReport(span, source, party, own);
+  // The table reports a failure when it asks for the result.
+  started?.catch(() => {});
+  return async (kind) => {
+    let report = await started;
+    // The server may have chosen other metrics for the earlier range.
+    if (!started || (report && report.kind !== kind && source !== kind)) {
+      own.warnings.clear();
+      report = await readReport(span, kind, isMap ? undefined : party, own);
+    }
+    for (const text of own.warnings) if (!warnings.has(text)) warnings.add(`For the earlier range: ${text}`);
+    return report?.kind === kind ? report : undefined;
+  };
 }
 
 /**
