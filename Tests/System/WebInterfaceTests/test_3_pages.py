@@ -8,7 +8,7 @@ import pytest
 from everybody import assert_is_for_everybody
 from test_2_explore import TOTAL, drawn
 
-PAGES = ["explore", "metrics", "cardinality", "alerts", "tenants", "cluster", "queries"]
+PAGES = ["explore", "metrics", "cardinality", "alerts", "objectives", "tenants", "cluster", "queries"]
 
 # What tells that a page has its data.
 READY = {
@@ -16,6 +16,7 @@ READY = {
     "metrics": "tbody a",
     "cardinality": "tbody tr",
     "alerts": ".empty:not(:empty)",
+    "objectives": ".objectives pre",
     "tenants": "tbody tr",
     "cluster": "tbody tr",
     "queries": "main section *",

@@ -29,6 +29,7 @@ const pages = {
   metrics: async () => (await import("./metrics/page.js")).metricsPage(),
   cardinality: async () => (await import("./cardinality/page.js")).cardinalityPage(),
   alerts: async () => (await import("./alerts/page.js")).alertsPage(),
+  objectives: async () => (await import("./objectives/page.js")).objectivesPage(),
   tenants: async () => (await import("./tenants/page.js")).tenantsPage(),
   cluster: async () => (await import("./cluster/page.js")).clusterPage(),
   queries: async () => (await import("./queries/page.js")).queriesPage(),
