@@ -5,6 +5,7 @@ import { span } from "../explore/state.js";
 import { switches } from "../explore/switches.js";
 import { fill, h } from "../frame/elements.js";
 import { go } from "../frame/router.js";
+import { workloadBudgets } from "../objectives/workloads.js";
 import { parseDuration } from "../text/times.js";
 import { overview } from "./overview.js";
 import { clock } from "./sentence.js";
@@ -38,6 +39,7 @@ export function servicesPage() {
   });
   const message = h("p.message", { role: "alert", hidden: true });
   const footnote = h("p.grey.footnote");
+  const budgets = workloadBudgets();
   const [all, one] = [overview(change), workloadView(change)];
   const [heading, tools, body] = [h("div.heading", { tabIndex: -1 }), h("div"), h("div.view")];
   const controls = h("div.tab-notes", {}, waiting.text, kinds, live.element, menu.element);
@@ -155,6 +157,7 @@ export function servicesPage() {
         ...options,
         awaits,
         back,
+        budgetLinks: budgets.links,
         earlier: () => past ??= Promise.resolve(earlier?.(report.kind)),
       };
       paint();
@@ -173,7 +176,10 @@ export function servicesPage() {
   return {
     title: "Services",
     element,
-    leave: () => cancel(),
+    leave() {
+      cancel();
+      budgets.forget();
+    },
     /** @param {URLSearchParams} parameters */
     show(parameters) {
       state = stateOf(parameters);

@@ -41,6 +41,7 @@
  * @property {AbortSignal} signal
  * @property {Set<string>} warnings
  * @property {(work: Promise<unknown>) => void} awaits Counts the view as loading meanwhile, and shows an error.
+ * @property {(party: Party) => HTMLElement} budgetLinks The error budgets of a workload.
  * @property {number} back Seconds to the time to compare with; 0 if there is none.
  * @property {() => Promise<Report | undefined>} earlier The report of that time.
  */

@@ -24,6 +24,8 @@ export function trafficTable(title, name, sort) {
   const [head, body] = [h("thead"), h("tbody")];
   const more = h("button", { type: "button", click: showMore });
   const element = h("div", {}, h("table.traffic", { "aria-label": title }, head, body), h("p", {}, more));
+  // The other tables show only a part of the requests that a budget counts.
+  const hasBudgets = name === "rows";
   let limit = pageSize;
   /** What was read last stays until the new answer is there, so that nothing flickers. */
   /** @type {{scope: string, report?: Report, rows?: Map<string, Row>}} */
@@ -79,10 +81,18 @@ export function trafficTable(title, name, sort) {
       const numbers = h("div", {}, link, before && before !== "–" && h("small", {}, `was ${before}`));
       return h("td", { className: `${id} ${mark?.(row) ?? ""}` }, h("div", {}, numbers, graphs[id]));
     });
+    const budgets = hasBudgets && party?.type === "workload" && view.budgetLinks(party);
     return h(
       "tr",
       {},
-      h("th.name", { scope: "row" }, h("div", { title: row.name }, name), h("small", {}, row.note), strip(row, view)),
+      h(
+        "th.name",
+        { scope: "row" },
+        h("div", { title: row.name }, name),
+        h("small", {}, row.note),
+        strip(row, view),
+        budgets,
+      ),
       cells,
     );
   }
