@@ -77,18 +77,23 @@ export async function signedIn(send, isOptional = false) {
  * Asks the server; the answer is JSON unless `isText` is set.
  * @param {string} path Relative to the root of the server.
  * @param {Parameters} [parameters] In the address, or with POST in a form.
- * @param {{method?: string, signal?: AbortSignal, isText?: boolean, json?: unknown, isOverview?: boolean,
- *   isOptional?: boolean}} [options] `json` is sent in the place of a form; see `headers` for `isOverview` and `signedIn`
- *   for `isOptional`.
+ * @param {{method?: string, signal?: AbortSignal, isText?: boolean, json?: unknown, yaml?: string, isOverview?: boolean,
+ *   isOptional?: boolean}} [options] `json` or `yaml` is sent in the place of a form; see `headers` for `isOverview`
+ *   and `signedIn` for `isOptional`.
  * @returns {Promise<any>}
  */
-export function ask(path, parameters = {}, { method = "GET", signal, isText, json, isOverview, isOptional } = {}) {
+export function ask(
+  path,
+  parameters = {},
+  { method = "GET", signal, isText, json, yaml, isOverview, isOptional } = {},
+) {
   const values = form(parameters);
-  const isForm = method !== "GET" && json === undefined;
+  const content = yaml ?? JSON.stringify(json);
+  const isForm = method !== "GET" && content === undefined;
   const url = root + path + (!isForm && values.size > 0 ? `?${values}` : "");
-  const body = isForm ? values : JSON.stringify(json);
+  const body = isForm ? values : content;
   return signedIn(async () => {
-    const type = json === undefined ? undefined : { "Content-Type": "application/json" };
+    const type = content === undefined ? undefined : { "Content-Type": yaml ? "application/yaml" : "application/json" };
     const response = await fetch(url, { method, signal, headers: { ...headers(isOverview), ...type }, body }).catch(
       (error) => {
         throw error.name === "AbortError" ? error : new Unreachable("the server cannot be reached");

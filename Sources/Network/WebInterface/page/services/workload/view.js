@@ -1,4 +1,5 @@
 import { fill, h } from "../../frame/elements.js";
+import { objectiveForm } from "../../objectives/form.js";
 import { incidentList } from "../incidents.js";
 import { sentence } from "../sentence.js";
 import { viewAddress } from "../state.js";
@@ -45,6 +46,23 @@ export function workloadView(change) {
     graphs.others,
   );
 
+  /** @type {ReturnType<typeof objectiveForm> | undefined} */
+  let form;
+  /** @type {Parameters<typeof objectiveForm> | undefined} */
+  let subject;
+  const formButton = h("button.plain", { type: "button", click: () => showForm(!form) }, "Set an objective");
+  const links = h("div.workload-tools");
+  fill(tools, links, formButton);
+
+  /** @param {boolean} isOpen */
+  function showForm(isOpen) {
+    form?.stop();
+    form?.element.remove();
+    form = isOpen && subject ? objectiveForm(...subject) : undefined;
+    if (form) element.prepend(form.element);
+    formButton.setAttribute("aria-expanded", String(isOpen));
+  }
+
   return {
     heading,
     tools,
@@ -60,8 +78,11 @@ export function workloadView(change) {
         h("p.answer", {}, sentence(report.headline, state)),
         explanation(party) && h("p.grey", {}, explanation(party)),
       );
+      if (JSON.stringify(subject) !== JSON.stringify([party, report.kind])) showForm(false);
+      subject = [party, report.kind];
+      formButton.hidden = party.type !== "workload";
       fill(
-        tools,
+        links,
         h("a", { href: viewAddress(state, {}) }, "All services"),
         report.has_callers && h("a", { href: viewAddress(state, { party, isMap: true }) }, "On the map"),
       );
