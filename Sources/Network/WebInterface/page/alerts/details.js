@@ -12,7 +12,7 @@ import { rowAddress, valueText } from "./list.js";
 import { prose } from "./prose.js";
 import { sourcesOf } from "./recordings.js";
 import { replay } from "./replay.js";
-import { timing } from "./rows.js";
+import { isOfObjective, timing } from "./rows.js";
 import { linked, runbook } from "./runbook.js";
 
 /** @typedef {import("./rows.js").Row} Row */
@@ -68,7 +68,7 @@ export function ruleDetails() {
       renew(alerts, labels ? waysOn(choice) : alertLinks(choice));
       renew(definition, definitionOf(row));
       fill(evaluation, lastEvaluation(row));
-      renew(sources, sourceList(sourcesOf(query, rows)));
+      renew(sources, isOfObjective(row) ? objectiveLink(row) : sourceList(sourcesOf(query, rows)));
       graph.show(choice, parameters);
       for (const part of ofAlerts) part.hidden = !isAlerting;
       if (!isAlerting) return [history, past].forEach((part) => part.stop());
@@ -173,6 +173,15 @@ function lastEvaluation({ group, rule }) {
     ? `evaluated ${ago(Date.now() / 1000 - time).replace("now", "just now")} in ${took}`
     : "not evaluated yet";
   return h("p.grey", {}, `Group ${group.name}, ${text}.`);
+}
+
+/**
+ * The source of a rule that an objective has generated. Its expression names only the objective's own series.
+ * @param {Row} row
+ */
+function objectiveLink({ group }) {
+  const href = addressOf("objectives", { namespace: group.file, name: group.name });
+  return h("p", {}, "The events of the objective ", h("a", { href }, group.name), ".");
 }
 
 /**

@@ -5,7 +5,7 @@ import { unitOf } from "../promql/unit.js";
 import { count, measure } from "../text/numbers.js";
 import { ruleParameters } from "./choice.js";
 import { conditionOf } from "./condition.js";
-import { matches, states, timing } from "./rows.js";
+import { isOfObjective, matches, states, timing } from "./rows.js";
 
 /** @typedef {import("./rows.js").Row} Row */
 
@@ -86,6 +86,8 @@ export function ruleList() {
 /** @param {Row} row */
 function line(row) {
   const { state, name, labels, labelText, summary, problem } = row;
+  // The recording rules of all objectives have the same names.
+  const owner = state === "recording" && isOfObjective(row) && row.group.name;
   const className = `state ${state}`;
   return h(
     "tr",
@@ -99,7 +101,7 @@ function line(row) {
         { href: rowAddress(row) },
         h("span", {}, name),
         h("span", { className }, state),
-        h("small", {}, problem || [row.rule.warning, summary, labelText].filter(Boolean).join(" · ")),
+        h("small", {}, problem || [row.rule.warning, owner, summary, labelText].filter(Boolean).join(" · ")),
       ),
     ),
     h("td.wide-only.grey", {}, labels.severity),

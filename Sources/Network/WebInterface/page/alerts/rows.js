@@ -12,7 +12,8 @@ import { urgency } from "./severity.js";
  * @property {string} labelText
  * @property {string} query
  * @property {any} rule As in Prometheus' API.
- * @property {{name: string, interval?: number, deliveryError?: string, sourceTenants?: string[]}} group
+ * @property {{name: string, file?: string, rules: any[], interval?: number, deliveryError?: string,
+ *   sourceTenants?: string[]}} group
  * @property {string} problem
  * @property {string} summary What its author says about an alert; empty for a rule without alerts.
  * @property {number} since When its condition became true, in seconds since 1970; 0 if it is not active.
@@ -93,6 +94,15 @@ function rowsOf(rule, group, place) {
  */
 export function matches({ text }, wanted) {
   return wanted.toLowerCase().split(/\s+/).every((word) => text.includes(word));
+}
+
+/**
+ * Whether an objective has generated the rule; its group then has the name of the objective.
+ * @param {Row} row
+ */
+export function isOfObjective({ group, query }) {
+  const prefix = "engram:objective:";
+  return group.rules[0].name.startsWith(prefix) && query.includes(prefix);
 }
 
 /**
