@@ -381,6 +381,30 @@ static const engram_web_file files[] = {
     {"metrics/sparkline.js", (const unsigned char[]){
 #embed "page/metrics/sparkline.js" suffix(, 0)
     }},
+    {"objectives/budget.js", (const unsigned char[]){
+#embed "page/objectives/budget.js" suffix(, 0)
+    }},
+    {"objectives/details.js", (const unsigned char[]){
+#embed "page/objectives/details.js" suffix(, 0)
+    }},
+    {"objectives/form.js", (const unsigned char[]){
+#embed "page/objectives/form.js" suffix(, 0)
+    }},
+    {"objectives/history.js", (const unsigned char[]){
+#embed "page/objectives/history.js" suffix(, 0)
+    }},
+    {"objectives/page.js", (const unsigned char[]){
+#embed "page/objectives/page.js" suffix(, 0)
+    }},
+    {"objectives/periods.js", (const unsigned char[]){
+#embed "page/objectives/periods.js" suffix(, 0)
+    }},
+    {"objectives/workloads.js", (const unsigned char[]){
+#embed "page/objectives/workloads.js" suffix(, 0)
+    }},
+    {"objectives/yaml.js", (const unsigned char[]){
+#embed "page/objectives/yaml.js" suffix(, 0)
+    }},
     {"promql/advice.js", (const unsigned char[]){
 #embed "page/promql/advice.js" suffix(, 0)
     }},
@@ -524,6 +548,9 @@ static const engram_web_file files[] = {
     }},
     {"style/frame.css", (const unsigned char[]){
 #embed "page/style/frame.css" suffix(, 0)
+    }},
+    {"style/objectives.css", (const unsigned char[]){
+#embed "page/style/objectives.css" suffix(, 0)
     }},
     {"style/pages.css", (const unsigned char[]){
 #embed "page/style/pages.css" suffix(, 0)
