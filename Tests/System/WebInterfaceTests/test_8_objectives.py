@@ -51,8 +51,8 @@ def column(page, table, title):
     return cells
 
 
-def form(open_page, server, tenant, namespace="shop", **options):
-    address = {"tenant": tenant, "workload": "cart", "namespace": namespace}
+def form(open_page, server, tenant, namespace="shop", workload="cart", **options):
+    address = {"tenant": tenant, "workload": workload, "namespace": namespace}
     page = loaded(open_page(server.base + "/ui/services", address, **options))
     page.get_by_role("button", name="Set an objective").click()
     return page
@@ -158,6 +158,12 @@ def test_the_form_shows_refusals_and_asks_before_it_replaces(server, open_page):
     assert [row["target"] for row in stored(server, "taken")] == [95]
     page.get_by_role("button", name="Replace it").click()
     page.get_by_text("97 % over 30 d").wait_for()
+
+
+def test_the_form_of_a_gateway_counts_what_it_sends(server, open_page):
+    page = form(open_page, server, "shop", workload="web")
+    expect(page.locator("form pre")).to_contain_text("caller: ")
+    expect(column(page, "Periods", "Budget left")).to_contain_text(["%"])
 
 
 def test_the_form_names_metrics_that_are_not_those_of_istio(server, open_page):

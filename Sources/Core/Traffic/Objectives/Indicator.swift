@@ -34,15 +34,24 @@ package struct Indicator: Sendable {
         }
     }
 
-    /// The requests to a workload, of which the failed ones are bad.
+    /// The requests to or from a workload, of which the failed ones are bad.
     ///
     /// - Parameter latency: If given, the requests that take more seconds are bad instead.
-    package init(workload party: Party, kind: MetricKind, latency: Double?) throws {
-        let workload = WorkloadIndicator(party: party, kind: kind, latency: latency)
+    package init(workload party: Party, isCaller: Bool, kind: MetricKind, latency: Double?) throws {
+        let workload = WorkloadIndicator(
+            party: party,
+            isCaller: isCaller,
+            kind: kind,
+            latency: latency
+        )
         let identity = [
             kind.id, party.cluster, party.namespace, party.name, latency.map(FloatText.api) ?? "",
         ]
-        self.init(.workload(workload), identity: identity, sources: try workload.sources())
+        self.init(
+            .workload(workload),
+            identity: identity + (isCaller ? ["caller"] : []),
+            sources: try workload.sources()
+        )
     }
 
     /// The observations of a classic or native histogram, of which those above a bound are bad.

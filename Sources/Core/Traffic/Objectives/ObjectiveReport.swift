@@ -50,7 +50,8 @@ package struct ObjectiveReport: Sendable {
         ]
         guard case .workload(let workload) = objective.indicator.source else { return json }
         return json.appending([
-            "workload": workload.party.json, "latency": workload.latency.map(JSON.number),
+            "workload": workload.party.json, "kind": workload.kind.id,
+            "latency": workload.latency.map(JSON.number),
         ])
     }
 
@@ -93,9 +94,8 @@ package struct ObjectiveReport: Sendable {
         let worst = rows.indices.min {
             rows[$0]["left"]?.number ?? 2 < rows[$1]["left"]?.number ?? 2
         }
-        if let index = rows.firstIndex(where: { $0.text(of: "budget").hasSameBytes(as: detailed) })
-            ?? worst
-        {
+        let named = rows.firstIndex { $0.text(of: "budget").hasSameBytes(as: detailed) }
+        if let index = detailed.isEmpty ? worst : named {
             let history = BudgetHistory(
                 report: self,
                 objective: objective,
@@ -147,8 +147,7 @@ extension EventCounts {
             "left_at_worst": objective.budgetLeft(after: events.atWorst).map(JSON.number)
                 ?? JSON.null,
             "covered": JSON(
-                Double(budgets[budget]?.coverage.length(within: span) ?? 0) / Double(span.length),
-                digits: 4
+                Double(budgets[budget]?.coverage.length(within: span) ?? 0) / Double(span.length)
             ),
         ]
     }

@@ -1,16 +1,20 @@
 internal import MetricsModel
 
-/// Counts the requests to a workload as the report of services does.
+/// Counts the requests to or from a workload as the report of services does.
 struct WorkloadIndicator: Sendable {
     let party: Party
+    /// Whether the requests that it sends are counted, as for a gateway.
+    let isCaller: Bool
     let kind: MetricKind
     /// Seconds; nil if failures are bad.
     let latency: Double?
 
     private var selection: TrafficSelection {
-        let names = [
-            ("workload", party.name), ("namespace", party.namespace), ("cluster", party.cluster),
-        ]
+        let labels =
+            isCaller
+            ? ["caller", "caller_namespace", "caller_cluster"]
+            : ["workload", "namespace", "cluster"]
+        let names = zip(labels, [party.name, party.namespace, party.cluster])
         return TrafficSelection(
             kind: kind,
             measure: latency == nil ? .requests : .durations,
@@ -57,13 +61,17 @@ struct WorkloadIndicator: Sendable {
     ///
     /// Istio reports these without a workload, so a total outage would otherwise cost no budget.
     private func unrouted(to hosts: [String]) throws -> TrafficSelection? {
-        guard kind.isOfIstio, latency == nil else { return nil }
+        guard kind.isOfIstio, latency == nil, !isCaller else { return nil }
         func literal(_ text: String) -> String {
             #"\Q"# + text.replacing(#"\E"#, with: #"\E\\E\Q"#) + #"\E"#
         }
         let own =
             literal(party.name + (party.namespace.isEmpty ? "" : "." + party.namespace))
             + #"(\..*)?"#
+        // Hosts have short names if the label with the full one was dropped.
+        let label =
+            hosts.contains { !$0.isEmpty } && !hosts.contains { $0.contains(".") }
+            ? "destination_service_name" : "destination_service"
         let pattern = (hosts.filter { !$0.isEmpty }.distinctByBytes().map(literal) + [own]).joined(
             separator: "|"
         )
@@ -76,9 +84,9 @@ struct WorkloadIndicator: Sendable {
             ],
             seriesMatchers: [
                 try LabelMatcher(
-                    name: "destination_service",
+                    name: label,
                     operation: .matches,
-                    value: pattern + "|"
+                    value: pattern
                 )
             ]
         )

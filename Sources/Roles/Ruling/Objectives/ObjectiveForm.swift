@@ -4,7 +4,7 @@ internal import YAMLCoding
 /// The YAML of stored objectives.
 enum ObjectiveForm {
     static let indicatorFields: [ByteString] = [
-        "workload", "kind", "latency", "total", "good", "bad", "histogram", "at_most",
+        "workload", "caller", "kind", "latency", "total", "good", "bad", "histogram", "at_most",
         "error_ratio", "by",
     ]
     static let fields: [ByteString] =

@@ -81,7 +81,7 @@ extension RuleFileReader {
     private mutating func indicator(of node: YAMLNode) -> Indicator? {
         let given = Set(ObjectiveForm.indicatorFields.filter { node.value($0) != nil })
         let grouping = elements(of: node.section("by"), "by").map { text($0, "by") }
-        var field: ByteString = "workload"
+        var field: ByteString = given.contains("caller") ? "caller" : "workload"
         func value(_ name: ByteString) -> String {
             field = name
             return text(node.section(name), name.string)
@@ -90,8 +90,8 @@ extension RuleFileReader {
             try Indicator.query(value(name), by: grouping, features: features)
         }
         do {
-            switch given.subtracting(given.contains("workload") ? ["kind", "latency"] : ["by"]) {
-            case ["workload"]: return try workload(node)
+            switch given.subtracting(given.contains(field) ? ["kind", "latency"] : ["by"]) {
+            case ["workload"], ["caller"]: return try workload(field, of: node)
             case ["total", "bad"]:
                 return try Indicator(total: query("total"), part: query("bad"), isGood: false)
             case ["total", "good"]:
@@ -108,7 +108,7 @@ extension RuleFileReader {
                 return try Indicator(histogram: value("histogram"), atMost: bound, by: grouping)
             default:
                 report(
-                    "the indicator must be one of these: workload, perhaps with latency; total with good or bad; histogram with at_most; error_ratio",
+                    "the indicator must be one of these: workload or caller, perhaps with latency; total with good or bad; histogram with at_most; error_ratio",
                     at: node
                 )
             }
@@ -118,9 +118,9 @@ extension RuleFileReader {
         return nil
     }
 
-    private mutating func workload(_ node: YAMLNode) throws -> Indicator {
+    private mutating func workload(_ field: ByteString, of node: YAMLNode) throws -> Indicator {
         let names =
-            text(node.section("workload"), "workload").split(
+            text(node.section(field), field.string).split(
                 separator: "/",
                 maxSplits: 2,
                 omittingEmptySubsequences: false
@@ -134,6 +134,7 @@ extension RuleFileReader {
         let party = Party(.workload, name: names[0], namespace: names[1], cluster: names[2])
         return try Indicator(
             workload: party,
+            isCaller: field == "caller",
             kind: kind,
             latency: node.value("latency").map { seconds($0, "latency") }
         )

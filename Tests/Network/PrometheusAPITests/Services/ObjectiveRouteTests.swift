@@ -27,6 +27,7 @@ import Traffic
                 7200, 600,
             ]
         )
+        #expect(try await node.events(of: try MeshNode.objective("caller: web")) == [7800, 1200])
     }
 
     @Test func `parameters choose objectives, a month or a preview`() async throws {

@@ -17,7 +17,7 @@ import { parseDuration, spokenDuration } from "../text/times.js";
  *   time_zone: string, workload?: import("../services/report.js").Party, latency?: number, budget?: string,
  *   burn_rate?: number | null, warnings?: string[], error?: string, history?: [number, number | null][],
  *   incidents?: (Period & {used: number | null})[], incident_count?: number, periods?: Period[],
- *   earlier_warnings?: string[]}} Budget
+ *   earlier_warnings?: string[], kind?: string}} Budget
  */
 
 /** A budget with less left than this is marked. */

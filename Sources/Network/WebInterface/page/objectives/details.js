@@ -46,13 +46,13 @@ export function budgetDetails() {
 
 /** @param {Budget} budget */
 function facts(budget) {
-  const { description, workload: party } = budget;
+  const { description, workload: party, kind: source } = budget;
   const pairs = Object.entries({
     "Budget left": leftBar(budget),
     "Target": targetText(budget),
     "Bad events": eventsText(budget),
     "Burn rate, last hour": burnText(budget),
-    "Workload": party && h("a", { href: viewAddress(services, { party }) }, party.name),
+    "Workload": party && h("a", { href: viewAddress(services, { source, party }) }, party.name),
   });
   return [
     budget.budget && h("p.mono", {}, budget.budget),
@@ -63,10 +63,10 @@ function facts(budget) {
 }
 
 /** @param {Budget} budget */
-function incidentTable({ incidents = [], incident_count: total = 0, workload: party }) {
+function incidentTable({ incidents = [], incident_count: total = 0, workload: party, kind: source }) {
   const rows = incidents.map((incident) => {
     const { start, end, used } = incident;
-    const href = party && viewAddress(services, { party, time: zoomed(services, start, end) });
+    const href = party && viewAddress(services, { source, party, time: zoomed(services, start, end) });
     const length = spokenDuration(60 * Math.ceil((end - start) / 60));
     return [href ? h("a", { href }, clock(start)) : clock(start), shareText(used ?? NaN), eventsText(incident), length];
   });

@@ -17,8 +17,9 @@ const typingPause = 300;
  * Previews and saves an objective of a workload.
  * @param {import("../services/report.js").Party} party
  * @param {string} kind The kind of its metrics.
+ * @param {boolean} isCaller Whether it only sends requests, as a gateway does.
  */
-export function objectiveForm(party, kind) {
+export function objectiveForm(party, kind, isCaller) {
   const indicator = select([["availability", "Availability"], ["latency", "Latency"]]);
   const period = select([...[30, 28, 7, 90].map((days) => [`${days}d`, `Last ${days} days`]), [
     "month",
@@ -57,7 +58,7 @@ export function objectiveForm(party, kind) {
   function yaml() {
     return yamlOf({
       name: chosenName(),
-      workload: workloadPath(party),
+      [isCaller ? "caller" : "workload"]: workloadPath(party),
       kind: kind !== "istio" && kind,
       latency: indicator.value === "latency" && latency.value,
       target: target.value,

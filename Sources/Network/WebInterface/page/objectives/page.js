@@ -42,8 +42,7 @@ export function objectivesPage() {
     try {
       const { data, warnings } = await ask(api + "objectives", state, { signal });
       budgets = data;
-      // The server gives the history to the worst budget if the requested one has no events.
-      const chosen = budgets.find((row) => row.error || (state.budget ? row.budget === state.budget : row.history));
+      const chosen = budgets.find((row) => row.error || row.history);
       if (state.name && !chosen) throw new Error(`this period has no budget ${state.budget}`);
       const part = state.name ? details.element : all;
       if (view.firstChild !== part) fill(view, part);

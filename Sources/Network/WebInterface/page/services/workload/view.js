@@ -78,8 +78,9 @@ export function workloadView(change) {
         h("p.answer", {}, sentence(report.headline, state)),
         explanation(party) && h("p.grey", {}, explanation(party)),
       );
-      if (JSON.stringify(subject) !== JSON.stringify([party, report.kind])) showForm(false);
-      subject = [party, report.kind];
+      const isCaller = report.callers.length === 0 && report.callees.length > 0;
+      if (JSON.stringify(subject) !== JSON.stringify([party, report.kind, isCaller])) showForm(false);
+      subject = [party, report.kind, isCaller];
       formButton.hidden = party.type !== "workload";
       fill(
         links,
