@@ -23,6 +23,17 @@ export function howToSend() {
     {},
     h("h2", {}, "To send your metrics, add this to prometheus.yml:"),
     h("div.code", {}, h("pre", { textContent: text }), copyButton("Copy", () => text)),
+    h(
+      "p",
+      {},
+      "OpenTelemetry can send to ",
+      h("code", {}, url.replace("api/v1/push", "otlp/v1/metrics")),
+      ", and a script can post the text format to ",
+      h("code", {}, url.replace(/push$/, "import/prometheus")),
+      ". For made-up data, run ",
+      h("code", {}, "engram demo"),
+      ".",
+    ),
     h("p.waiting", { role: "status" }, "Waiting for the first sample …"),
   );
 }
