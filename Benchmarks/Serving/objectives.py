@@ -2,8 +2,9 @@
 
     make bench NAME=objectives
 
-Each objective has four pods with three response codes, and 30 days of samples: one every 30 s for the last five days,
+Each objective has four pods with three response codes, and 31 days of samples: one every 30 s for the last five days,
 and one every five minutes before. Burn rates are evaluated every 30 s in both cases, and new samples keep arriving.
+The CPU that the server takes without any rule is subtracted.
 """
 
 import argparse
@@ -89,12 +90,14 @@ class Load:
 
     def __init__(self, engram: peers.Peer, jobs: list[str], rounds: int) -> None:
         self.engram, self.jobs, self.rounds = engram, jobs, rounds
-        self.next = int(time.time()) // 300 * 300 - 30 * DAY
-        for age in range(30, 1, -1):
+        self.next = int(time.time()) // 300 * 300 - 31 * DAY
+        for age in range(31, 1, -1):
             self.write(self.next + DAY, 300 if age > 5 else INTERVAL)
         self.write(int(time.time()) - 7200)
         settle(engram)
         self.write(int(time.time()))
+        self.idle = self.run_one_interval()
+        print(f"without rules: {self.idle:.2f} CPU s in {INTERVAL} s", flush=True)
 
     def write(self, end: int, step: int = INTERVAL) -> None:
         times, client, body = range(self.next, end, step), connect(self.engram), bytearray()
@@ -151,7 +154,7 @@ class Load:
 
     def measure(self, title: str) -> float:
         self.run_one_interval()
-        rounds = [self.run_one_interval() for _ in range(self.rounds)]
+        rounds = [self.run_one_interval() - self.idle for _ in range(self.rounds)]
         groups = json.loads(self.get("/prometheus/api/v1/rules"))["data"]["groups"]
         if any(rule["health"] == "err" or rule["evaluationsMissed"] for group in groups for rule in group["rules"]):
             raise RuntimeError("some rules fail or are left out")

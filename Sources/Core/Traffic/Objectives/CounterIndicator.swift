@@ -10,6 +10,23 @@ struct CounterIndicator: Sendable {
     /// The labels whose values get budgets of their own, sorted.
     let grouping: [String]
 
+    /// The further matchers by which ``part`` selects among the series of ``total``; nil if it has series of its own.
+    var partFilter: [LabelMatcher]? {
+        func has(_ list: [LabelMatcher], _ one: LabelMatcher) -> Bool {
+            list.contains {
+                $0.operation == one.operation && $0.name.hasSameBytes(as: one.name)
+                    && $0.value.hasSameBytes(as: one.value)
+            }
+        }
+        guard total.bound == nil, part.bound == nil,
+            total.matchers.allSatisfy({ has(part.matchers, $0) })
+        else { return nil }
+        let further = part.matchers.filter { !has(total.matchers, $0) }
+        // An instrument lacks these labels.
+        return further.contains { $0.name == "le" || Instrument.replicaLabels.contains($0.name) }
+            ? nil : further
+    }
+
     func count(in slots: Slots, from storage: any TrafficStorage) async throws -> TrafficCounts {
         var counts = TrafficCounts(slots, in: storage.memory)
         try await counts.addInParts(
@@ -51,7 +68,7 @@ struct CounterIndicator: Sendable {
         }
         let all = try await series(total) { $0 > 0 }
         // A histogram without a bucket at the bound needs its other buckets.
-        let some = try await series(part) { $0 == all.count }
+        let some = partFilter == nil ? try await series(part) { $0 == all.count } : SeriesList([])
         guard all.count + some.count > 0 else { return TrafficCounts(times.slots, in: memory) }
         return try await storage.compute { check in
             var counting = EventCounting(self, times, in: memory)

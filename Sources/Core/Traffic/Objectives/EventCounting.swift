@@ -7,7 +7,7 @@ struct EventCounting {
         let instrument: Instrument
         let target: Labels
         let life: Lifetime
-        let kind: EventKind
+        var kind: EventKind
         let bound: Double
         /// The first bucket that has all observations up to the bound.
         let part: Int
@@ -40,9 +40,14 @@ struct EventCounting {
         check: () throws -> Void
     ) throws -> TrafficCounts {
         let isGood = indicator.partKind == .good
-        let parts = try survey(part, indicator.part, as: indicator.partKind, check: check)
-        let entries =
-            try survey(total, indicator.total, as: isGood ? .tested : .all, check: check) + parts
+        let all = try survey(total, indicator.total, as: isGood ? .tested : .all, check: check)
+        var parts =
+            try indicator.partFilter.map { filter in
+                all.filter { filter.allMatch($0.instrument.labels) }
+            }
+            ?? survey(part, indicator.part, as: indicator.partKind, check: check)
+        for index in parts.indices { parts[index].kind = indicator.partKind }
+        let entries = all + parts
         births.finish()
         if isGood, indicator.part.bound != nil {
             measured = parts.reduce(into: Coverage()) { times, entry in

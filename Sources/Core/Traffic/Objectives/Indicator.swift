@@ -1,9 +1,9 @@
-internal import MetricsModel
+package import MetricsModel
 package import PromQL
 
 /// Says which events an objective counts, and which of them are bad.
 package struct Indicator: Sendable {
-    enum Source: Sendable {
+    indirect enum Source: Sendable {
         case workload(WorkloadIndicator)
         case counters(CounterIndicator)
         case queries(QueryIndicator)
@@ -128,6 +128,17 @@ package struct Indicator: Sendable {
         )
     }
 
+    /// The selectors of the stored series that it counts.
+    package var selectors: [[LabelMatcher]] { recording.sources }
+
+    /// Whether a selector has exactly the counters of all events.
+    package func isTotal(_ matchers: [LabelMatcher]) -> Bool {
+        guard case .counters(let counters) = source, counters.total.bound == nil else {
+            return false
+        }
+        return (try? CounterSelector(matchers))?.text.hasSameBytes(as: counters.total.text) == true
+    }
+
     /// Counts from the recording where it exists, and otherwise from the series as sent.
     func count(in slots: Slots, from storage: any TrafficStorage) async throws -> EventCounts {
         try TrafficCounter.check(slots.range)
@@ -164,5 +175,7 @@ package struct Indicator: Sendable {
 
 extension VectorSelector {
     /// Whether it has no offset and no `@`.
-    var isPlain: Bool { shift.offset == 0 && shift.offsetExpression == nil && shift.at == nil }
+    package var isPlain: Bool {
+        shift.offset == 0 && shift.offsetExpression == nil && shift.at == nil
+    }
 }

@@ -14,8 +14,6 @@ package struct Objective: Sendable {
     package var labels = Labels.empty
     /// The lengths in milliseconds for which the burn rate is a series.
     package var windows: Set<Int64> = [Slots.hour]
-    /// The expressions of its recordings and of its alerts with windows, which read only its newest samples.
-    package var expressions: [String] = []
 
     package static let burnRateName = "engram:objective:burn_rate"
     package static let budgetName = "engram:objective:budget_left"

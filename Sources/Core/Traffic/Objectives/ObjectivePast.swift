@@ -3,7 +3,7 @@ internal import MetricsModel
 /// The older counts that the evaluations of an objective need for up to an hour.
 ///
 /// It has only the few slots through which the starts of the windows will move, so its size does not depend on the period.
-package struct ObjectivePast: Sendable, Equatable {
+package final class ObjectivePast: Sendable, Equatable {
     /// Everything that decides which counts are needed.
     struct Plan: Equatable {
         let indicator: String
@@ -31,7 +31,7 @@ package struct ObjectivePast: Sendable, Equatable {
     let plan: Plan
     /// Whether samples existed just after its end; if they appear later, a sender has caught up or imported its past.
     let wasContinued: Bool
-    private(set) var counts: EventCounts
+    let counts: EventCounts
 
     /// The bytes that it holds.
     package var size: Int { counts.size + 8 * counts.slots.edges.count }
@@ -55,14 +55,15 @@ package struct ObjectivePast: Sendable, Equatable {
             )
         }
         (self.plan, wasContinued) = (plan, isContinued)
-        counts = try await objective.indicator.count(
+        var counts = try await objective.indicator.count(
             in: Slots(edges: edges.filter { $0 <= plan.end }.sorted()),
             from: storage
         )
         counts.memory = nil
+        self.counts = counts
     }
 
     package static func == (left: ObjectivePast, right: ObjectivePast) -> Bool {
-        left.plan == right.plan && left.wasContinued == right.wasContinued
+        left === right
     }
 }

@@ -5,9 +5,17 @@ package import PromQL
 package struct ObjectiveSample: Sendable {
     /// Each series has one sample; a window without events has no series.
     package private(set) var series: [SeriesSamples] = []
-    /// Says why the numbers may be wrong.
+    /// For each budget, its labels without ``Objective/ownLabels``, and the burn rate for each length of a window.
+    package private(set) var burnRates: [(labels: Labels, byWindow: [Int64: Double])] = []
+    /// Whether a series of all events has a sample of the last scrape.
+    package let isScraped: Bool
+    /// Says why the recent numbers may be wrong.
     package let warning: String?
     package let past: ObjectivePast
+
+    private static let ownNames = LabelNameSet([
+        Objective.ownLabels.name, Objective.ownLabels.indicator, Objective.ownLabels.window,
+    ])
 
     /// - Parameter known: The past of the previous evaluation.
     package init(
@@ -40,7 +48,8 @@ package struct ObjectiveSample: Sendable {
                 from: storage
             )
         }
-        warning = recent.doubts.union(past.counts.doubts).min()?.string
+        warning = recent.doubts.min()?.string
+        isScraped = recent.budgets.values.contains { $0.coverage.contains(time) }
         let own = Objective.ownLabels
         for budget in Set(recent.budgets.keys).union(past.counts.budgets.keys).sorted() {
             let pairs = (budget.pairs + objective.labels.pairs).map { ($0.name, $0.value) }
@@ -48,16 +57,13 @@ package struct ObjectiveSample: Sendable {
                 pairs + [(own.name, objective.name), (own.indicator, plan.indicator)]
             )
             try storage.memory.charge((objective.windows.count + 1) * (labels.key.count + 256))
-            func add(
-                _ name: String,
-                since start: Int64,
-                window: String,
-                _ value: (Events) -> Double?
-            ) {
-                let events = past.counts.events(of: budget, in: start...time).adding(
+            func events(since start: Int64) -> Events {
+                past.counts.events(of: budget, in: start...time).adding(
                     recent.events(of: budget, in: start...time)
                 )
-                guard let value = value(events) else { return }
+            }
+            func add(_ name: String, _ value: Double?, window: String = "") {
+                guard let value else { return }
                 let labels = labels.setting(Labels.metricName, to: name).setting(
                     own.window,
                     to: window
@@ -69,15 +75,17 @@ package struct ObjectiveSample: Sendable {
                     )
                 )
             }
-            add(Objective.budgetName, since: start, window: "", objective.budgetLeft)
+            add(Objective.budgetName, objective.budgetLeft(after: events(since: start)))
+            var rates: [Int64: Double] = [:]
             for length in objective.windows.sorted() {
+                rates[length] = objective.burnRate(of: events(since: time - length))
                 add(
                     Objective.burnRateName,
-                    since: time - length,
-                    window: DurationText.text(milliseconds: length),
-                    objective.burnRate
+                    rates[length],
+                    window: DurationText.text(milliseconds: length)
                 )
             }
+            burnRates.append((labels.dropping(Self.ownNames), rates))
         }
         guard Set(series.map(\.labels)).count == series.count else {
             throw TrafficError(

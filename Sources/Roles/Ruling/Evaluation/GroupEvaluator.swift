@@ -70,7 +70,7 @@ package struct GroupEvaluator: Sendable {
             $0 + LargeTexts.excess(of: $1.0, $1.1)
         }
         var size = RuleMemory.size(of: group, state)
-        let objective = group.objective.map {
+        let objective = group.objectiveRules.map {
             ObjectiveEvaluation(
                 $0,
                 of: tenant,

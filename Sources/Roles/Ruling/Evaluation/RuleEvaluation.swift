@@ -83,7 +83,16 @@ struct RuleEvaluation {
         let ended = state.written.filter { !current.contains($0) }
         do {
             var answer = SampleWriteAnswer(writtenCount: 0)
-            if !series.isEmpty { answer = try await context.writer.write(series, of: tenant) }
+            if !series.isEmpty, let objective {
+                answer = try await objective.write(
+                    series,
+                    of: rule,
+                    at: sampleTime,
+                    with: context.writer
+                )
+            } else if !series.isEmpty {
+                answer = try await context.writer.write(series, of: tenant)
+            }
             // A marker is refused if another rule continues the series, which is no failure.
             let markers = ended.map { SampledSeries(endOf: $0, at: sampleTime) }
             if !markers.isEmpty { _ = try await context.writer.write(markers, of: tenant) }

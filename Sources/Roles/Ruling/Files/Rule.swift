@@ -78,8 +78,10 @@ package struct RuleGroup: Sendable {
     /// The tenants whose data the rules read; empty for that of the group's own tenant.
     package var sourceTenants: [TenantID] = []
     package var rules: [Rule]
+    var objectiveRules: ObjectiveRules?
+
     /// The objective from which the rules were made; nil for an ordinary group.
-    package var objective: Objective?
+    package var objective: Objective? { objectiveRules?.objective }
 
     package init(
         name: String,

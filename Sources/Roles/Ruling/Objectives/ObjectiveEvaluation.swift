@@ -6,20 +6,22 @@ internal import Traffic
 
 /// Counts an objective once for an evaluation of its group, and answers the rules that read only its series.
 final class ObjectiveEvaluation: Sendable {
-    private let objective: Objective
+    private let rules: ObjectiveRules
     private let tenant: TenantID
     private let reader: (any TrafficReader)?
     private let known: ObjectivePast?
     /// A rule asks for an earlier time too if samples seem to be missing.
     private let samples = Mutex<[Int64: Result<ObjectiveSample, any Error>]>([:])
+    /// The time for which the series of both recording rules are stored.
+    private let writtenAt = Mutex<Int64?>(nil)
 
     init(
-        _ objective: Objective,
+        _ rules: ObjectiveRules,
         of tenant: TenantID,
         reader: (any TrafficReader)?,
         after known: ObjectivePast?
     ) {
-        (self.objective, self.tenant, self.reader, self.known) = (objective, tenant, reader, known)
+        (self.rules, self.tenant, self.reader, self.known) = (rules, tenant, reader, known)
     }
 
     /// The past for the next evaluation.
@@ -27,28 +29,36 @@ final class ObjectiveEvaluation: Sendable {
         samples.withLock { try? $0[time]?.get().past } ?? known
     }
 
-    /// Returns nil unless the expression was generated for the objective; all others need the limits of a querier.
-    func result(of text: String, at time: Int64) async throws -> ExpressionResult? {
-        guard objective.expressions.contains(bytesOf: text) else { return nil }
-        let expression = try Parser.parse(text, features: .standard)
-        let plan = try QueryPlan(
-            expression: expression,
-            text: text,
-            parameters: QueryParameters(time: time)
-        )
+    /// Returns nil if the expression needs a query.
+    func result(of expression: String, at time: Int64) async throws -> ExpressionResult? {
+        guard let shortcut = rules.shortcuts[bytesOf: expression] else { return nil }
         let sample = try await sample(at: time)
-        let data = plan.selectors.map { selector in
-            sample.series.filter { selector.matchers.allMatch($0.labels) }
-        }
-        guard case .vector(let elements) = try Evaluator.evaluate(plan, data: data).value else {
-            return nil
-        }
-        var result = ExpressionResult(
-            elements: elements.map { SampledSeries(labels: $0.labels, $0.value, at: time) },
-            samplesRead: sample.series.count
-        )
+        guard let elements = shortcut.elements(in: sample, at: time) else { return nil }
+        var result = ExpressionResult(elements: elements, samplesRead: sample.burnRates.count)
         result.recordingWarning = sample.warning
         return result
+    }
+
+    /// Writes the results of a rule; the budgets go with the burn rates, because a write costs more than the counting.
+    func write(
+        _ series: [SampledSeries],
+        of rule: Rule,
+        at time: Int64,
+        with writer: any SampleWriter
+    ) async throws -> SampleWriteAnswer {
+        guard rule.kind == .recording else { return try await writer.write(series, of: tenant) }
+        guard writtenAt.withLock({ $0 != time }) else {
+            return SampleWriteAnswer(writtenCount: series.count)
+        }
+        guard rule.name == Objective.burnRateName else {
+            return try await writer.write(series, of: tenant)
+        }
+        let all = try await sample(at: time).series.map {
+            SampledSeries(labels: $0.labels, samples: $0.samples)
+        }
+        let answer = try await writer.write(all, of: tenant)
+        if answer.refusedCount == 0 { writtenAt.withLock { $0 = time } }
+        return answer
     }
 
     private func sample(at time: Int64) async throws -> ObjectiveSample {
@@ -61,9 +71,9 @@ final class ObjectiveEvaluation: Sendable {
             let sample = try await reader.readTraffic(
                 of: tenant,
                 at: time,
-                for: "objective \(objective.name)"
-            ) { [objective, known] in
-                try await ObjectiveSample(of: objective, at: time, after: known, from: $0)
+                for: "objective \(rules.objective.name)"
+            ) { [rules, known] in
+                try await ObjectiveSample(of: rules.objective, at: time, after: known, from: $0)
             }
             result = .success(sample)
         } catch {

@@ -47,8 +47,11 @@ extension RuleFileReader {
         guard problemCount == before else { return RuleGroup(name: name) }
         let times = ["name", "interval", "query_offset"].map { ($0, node.value(ByteString($0))) }
         var group = group(YAMLNode(times + [("rules", node.list(rules.map(\.yaml)))], at: node))
-        objective.expressions = zip(group.rules, rules).filter(\.1.isGenerated).map(\.0.expression)
-        group.objective = objective
+        group.objectiveRules = ObjectiveRules(
+            objective,
+            rules: group.rules,
+            shortcuts: rules.map(\.shortcut)
+        )
         objectivesSize += group.memorySize
         if objectivesSize > Self.maximumInheritedSize {
             report("the objectives up to here take more than 64 MiB; divide the file", at: node)

@@ -30,6 +30,8 @@ struct BurnWindows {
 
 /// Writes the rules of an objective as YAML, which is then read as that of any group.
 extension RuleFileReader {
+    typealias ObjectiveRule = (yaml: YAMLNode, shortcut: ObjectiveRules.Shortcut?)
+
     private static let maximumAlerts = 16
     private static let maximumWindows = 16
 
@@ -37,21 +39,18 @@ extension RuleFileReader {
     mutating func rules(
         of objective: inout Objective,
         _ node: YAMLNode
-    ) -> [(yaml: YAMLNode, isGenerated: Bool)] {
-        let recordings = [Objective.burnRateName, Objective.budgetName].map {
-            YAMLNode(
-                [
-                    ("record", node.scalar($0)),
-                    ("expr", node.scalar(Self.selector($0, of: objective))),
-                ],
-                at: node
+    ) -> [ObjectiveRule] {
+        let recordings: [ObjectiveRule] = [Objective.burnRateName, Objective.budgetName].map {
+            let expression = node.scalar(Self.selector($0, of: objective))
+            return (
+                YAMLNode([("record", node.scalar($0)), ("expr", expression)], at: node), .series($0)
             )
         }
         let alerts =
             node.value("alerts").map { elements(of: $0, "alerts") }
             ?? Self.standardAlerts(of: objective, at: node)
         let rules = alerts.prefix(Self.maximumAlerts).map {
-            (alert($0, of: &objective), $0.value("expr") == nil)
+            alert($0, of: &objective)
         }
         if alerts.count > Self.maximumAlerts || objective.windows.count > Self.maximumWindows {
             report(
@@ -59,7 +58,7 @@ extension RuleFileReader {
                 at: node
             )
         }
-        return recordings.map { ($0, true) } + rules
+        return recordings + rules
     }
 
     /// The template that gives a text as it is.
@@ -95,14 +94,16 @@ extension RuleFileReader {
         }
     }
 
-    private mutating func alert(_ node: YAMLNode, of objective: inout Objective) -> YAMLNode {
+    private mutating func alert(_ node: YAMLNode, of objective: inout Objective) -> ObjectiveRule {
         var fields: YAMLNode.Pairs = entries(
             of: node,
             "an alert",
             ["alert", "windows", "expr", "for", "keep_firing_for", "labels", "annotations"]
         )
         .filter { $0.name != "windows" }.map { ($0.name, $0.value) }
-        let windows = elements(of: node.section("windows"), "windows")
+        let windows = elements(of: node.section("windows"), "windows").prefix(9).map {
+            self.windows($0, of: &objective)
+        }
         if windows.isEmpty == (node.value("expr") == nil) || windows.count > 8 {
             report("an alert needs either expr, or up to 8 pairs of windows", at: node)
         } else if !windows.isEmpty {
@@ -110,7 +111,7 @@ extension RuleFileReader {
                 (
                     "expr",
                     node.scalar(
-                        windows.map { condition($0, of: &objective) }.joined(separator: " or ")
+                        windows.map { Self.condition($0, of: objective) }.joined(separator: " or ")
                     )
                 )
             )
@@ -118,13 +119,14 @@ extension RuleFileReader {
         let common: YAMLNode.Pairs = objective.labels.pairs.map {
             ($0.name, node.scalar(Self.template(of: $0.value)))
         }
-        return YAMLNode(
-            fields + [("labels", YAMLNode(common + pairs("labels", of: node), at: node))],
-            at: node
-        )
+        fields.append(("labels", YAMLNode(common + pairs("labels", of: node), at: node)))
+        return (YAMLNode(fields, at: node), windows.isEmpty ? nil : .burning(windows))
     }
 
-    private mutating func condition(_ node: YAMLNode, of objective: inout Objective) -> String {
+    private mutating func windows(
+        _ node: YAMLNode,
+        of objective: inout Objective
+    ) -> ObjectiveRules.Shortcut.Windows {
         _ = entries(of: node, "a pair of windows", ["long", "short", "factor"])
         let factor = Double(text(node.section("factor"), "factor")) ?? 0
         if !(factor > 0 && factor.isFinite) {
@@ -139,10 +141,17 @@ extension RuleFileReader {
             length(node.section("short"), "short"), length(node.section("long"), "long"),
         ]
         objective.windows.formUnion(lengths)
+        return (lengths[0], lengths[1], factor)
+    }
+
+    private static func condition(
+        _ windows: ObjectiveRules.Shortcut.Windows,
+        of objective: Objective
+    ) -> String {
         let own = Objective.ownLabels
-        let both = lengths.map {
+        let both = [windows.short, windows.long].map {
             Self.selector(Objective.burnRateName, of: objective, window: $0)
-                + " > \(FloatText.api(factor))"
+                + " > \(FloatText.api(windows.factor))"
         }
         .joined(separator: " and ignoring (\(own.window)) ")
         return "max without (\(own.name), \(own.indicator), \(own.window)) (\(both))"

@@ -85,6 +85,15 @@ struct ObjectiveBench {
         )
         _ = try await evaluator.evaluate(group, of: .anonymous, &state, at: Self.time(minute))
         #expect(state.rules.map(\.lastError).joined() == "")
+        // The ruler takes a shortcut, which has to agree with the expression that each alert shows.
+        for (rule, own) in zip(group.rules, state.rules) where rule.kind == .alerting {
+            let plain = try await tenant.evaluate(
+                rule.expression,
+                of: .anonymous,
+                at: Self.time(minute)
+            )
+            #expect(plain.count == own.alerts.active.count, "\(rule.expression) at \(minute)")
+        }
         return Set(state.rules.flatMap(\.alerts.active).map(\.labels))
     }
 

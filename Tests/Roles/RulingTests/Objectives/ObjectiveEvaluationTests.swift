@@ -118,8 +118,8 @@ import Testing
         seed: UInt64
     ) async throws {
         var random = SeededGenerator(seed: seed)
-        let all = (0...1000).map { _ in Double(Int.random(in: 10...500, using: &random)) }
-        let bad = (0...1000).map { _ in Double(Int.random(in: 0...3, using: &random)) }
+        let all = (0...1000).map { _ in Double(Int.random(in: 12...500, using: &random)) }
+        let bad = (0...1000).map { _ in Double(Int.random(in: 0...3 * Int(seed), using: &random)) }
         let isMonthly = seed.isMultiple(of: 2)
         var bench = try Bench(
             Bench.counters + ", time_zone: Europe/Berlin, period: \(isMonthly ? "month" : "7h")",

@@ -1,0 +1,71 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+internal import Traffic
+
+/// An objective, and the expressions of its group whose results follow from its counts without a query.
+///
+/// It is a class because the ruler copies groups often.
+final class ObjectiveRules: Sendable {
+    enum Shortcut: Sendable {
+        typealias Windows = (short: Int64, long: Int64, factor: Double)
+
+        /// The series of one metric of the objective.
+        case series(String)
+        /// The budgets whose burn rate exceeds the factor in both windows of any pair.
+        case burning([Windows])
+        /// `absent` of the counters of all events.
+        case absent
+
+        /// Returns nil if the expression has to be evaluated after all.
+        func elements(in sample: ObjectiveSample, at time: Int64) -> [SampledSeries]? {
+            switch self {
+            case .series(let name):
+                sample.series.filter { $0.labels.name == name }.map {
+                    SampledSeries(labels: $0.labels, samples: $0.samples)
+                }
+            case .burning(let pairs):
+                sample.burnRates.compactMap { labels, rates in
+                    let pair = pairs.first {
+                        min(rates[$0.short] ?? 0, rates[$0.long] ?? 0) > $0.factor
+                    }
+                    return pair.flatMap { rates[$0.short] }.map {
+                        SampledSeries(labels: labels, .float($0), at: time)
+                    }
+                }
+            case .absent: sample.isScraped ? [] : nil
+            }
+        }
+    }
+
+    let objective: Objective
+    /// The keys are expressions.
+    let shortcuts: [ByteString: Shortcut]
+
+    /// - Parameter shortcuts: One for each rule, or nil if the rule was not generated.
+    init(_ objective: Objective, rules: [Rule], shortcuts: [Shortcut?]) {
+        self.objective = objective
+        self.shortcuts = zip(rules, shortcuts).reduce(into: [:]) { all, pair in
+            if let shortcut = pair.1 {
+                all[ByteString(pair.0.expression)] = shortcut
+            } else if case .call(let call)? = try? Parser.parse(
+                pair.0.expression,
+                features: .standard
+            ), call.function == .absent,
+                case .vectorSelector(let selector) = call.arguments[0], selector.isPlain,
+                objective.indicator.isTotal(selector.matchers)
+            {
+                all[ByteString(pair.0.expression)] = .absent
+            }
+        }
+    }
+}
+
+extension RuleGroup {
+    /// The selectors of the stored series that an evaluation reads.
+    var selectors: [[LabelMatcher]] {
+        rules.filter { objectiveRules?.shortcuts[bytesOf: $0.expression] == nil }.flatMap(
+            \.selectors
+        ) + (objective?.indicator.selectors ?? [])
+    }
+}
