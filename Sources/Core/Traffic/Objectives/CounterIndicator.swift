@@ -82,7 +82,6 @@ extension CounterIndicator {
     private struct Sum {
         let selector: CounterSelector
         let grouping: [String]
-        let function: Function
 
         init?(_ expression: Expression) throws {
             guard case .aggregation(let sum) = expression.bare, sum.operation == .sum,
@@ -93,12 +92,10 @@ extension CounterIndicator {
                 window.range == Recording.interval,
                 window.selector.isPlain, TrafficMetric(window.selector.matchers) == nil
             else { return nil }
-            (selector, grouping, function) = (
-                try CounterSelector(window.selector.matchers), sum.grouping.sorted(), call.function
+            (selector, grouping) = (
+                try CounterSelector(window.selector.matchers), sum.grouping.sorted()
             )
         }
-
-        func fits(_ other: Sum) -> Bool { grouping == other.grouping && function == other.function }
     }
 
     /// Recognises queries that only add up counters, also if the bad events are all events minus the good ones.
@@ -107,11 +104,11 @@ extension CounterIndicator {
         var (part, isGood) = (part, isGood)
         if case .binary(let difference) = part.bare, difference.operation == .subtract,
             let left = try Sum(difference.left),
-            left.fits(all), left.selector.text.hasSameBytes(as: all.selector.text)
+            left.grouping == all.grouping, left.selector.text.hasSameBytes(as: all.selector.text)
         {
             (part, isGood) = (difference.right, !isGood)
         }
-        guard let some = try Sum(part), some.fits(all) else { return nil }
+        guard let some = try Sum(part), some.grouping == all.grouping else { return nil }
         self.init(
             total: all.selector,
             part: some.selector,

@@ -24,6 +24,12 @@ extension RuleFileReader {
                 period.text?.lowercased() == "month"
                 ? nil : length(period, "period, unless it is month,")
         }
+        if problemCount == before, objective.period ?? .max < 3_600_000 {
+            report(
+                "period must be at least 1h; m means minutes, and month a calendar month",
+                at: node.section("period")
+            )
+        }
         if let zone = node.value("time_zone") {
             if let calendar = MonthCalendar(zone: text(zone, "time_zone")) {
                 objective.calendar = calendar
@@ -91,6 +97,15 @@ extension RuleFileReader {
         }
         func query(_ name: ByteString) throws -> Expression {
             try Indicator.query(value(name), by: grouping, features: features)
+        }
+        // The result of a query may be a rate or a count, so it cannot be compared with the events of a selector.
+        if Set(["total", "good", "bad"].compactMap { node.value($0)?.text?.contains(".window") })
+            .count > 1
+        {
+            report(
+                "total and its good or bad part must both be selectors, or both queries with \(Indicator.window)",
+                at: node
+            )
         }
         do {
             switch given.subtracting(given.contains(field) ? ["kind", "latency"] : ["by"]) {

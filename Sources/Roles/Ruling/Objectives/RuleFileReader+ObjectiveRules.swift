@@ -140,6 +140,7 @@ extension RuleFileReader {
         let lengths = [
             length(node.section("short"), "short"), length(node.section("long"), "long"),
         ]
+        if lengths[0] > lengths[1] { report("short must not be longer than long", at: node) }
         objective.windows.formUnion(lengths)
         return (lengths[0], lengths[1], factor)
     }

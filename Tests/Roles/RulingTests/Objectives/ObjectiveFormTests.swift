@@ -16,6 +16,8 @@ import Traffic
         ("workload: a/b, target: 99, time_zone: Mars/Base", "time_zone must be"),
         ("workload: a/b, target: 99, latency: 250", "with its unit"),
         ("workload: a/b, target: 99, window: 4w", "no field \"window\""),
+        ("total: a, bad: 'sum(rate(b[{{.window}}]))', target: 99", "both be selectors"),
+        ("workload: b, target: 99, period: 1m", "m means minutes"),
         ("total: a, target: 99", "total with good or bad"),
         ("total: 'rate(a[5m])', bad: b, target: 99", "total: it must be a selector"),
         ("histogram: a, at_most: 1s, target: 99", "at_most: it must be a number"),
