@@ -18,7 +18,13 @@ package struct Objective: Sendable {
     package static let burnRateName = "engram:objective:burn_rate"
     package static let budgetName = "engram:objective:budget_left"
     /// The labels that tell its series from each other and from those of other objectives.
-    package static let ownLabels = (name: "objective", indicator: "indicator", window: "window")
+    package static let ownLabels = (
+        name: "objective", namespace: "objective_namespace", indicator: "indicator",
+        window: "window"
+    )
+    package static let ownLabelNames = [
+        ownLabels.name, ownLabels.namespace, ownLabels.indicator, ownLabels.window,
+    ]
     /// The milliseconds that a period or a window may have.
     package static let lengths = Slots.minute...366 * Slots.day
 

@@ -13,13 +13,12 @@ package struct ObjectiveSample: Sendable {
     package let warning: String?
     package let past: ObjectivePast
 
-    private static let ownNames = LabelNameSet([
-        Objective.ownLabels.name, Objective.ownLabels.indicator, Objective.ownLabels.window,
-    ])
+    private static let ownNames = LabelNameSet(Objective.ownLabelNames)
 
     /// - Parameter known: The past of the previous evaluation.
     package init(
         of objective: Objective,
+        in namespace: String,
         at time: Int64,
         after known: ObjectivePast?,
         from storage: any TrafficStorage
@@ -54,7 +53,10 @@ package struct ObjectiveSample: Sendable {
         for budget in Set(recent.budgets.keys).union(past.counts.budgets.keys).sorted() {
             let pairs = (budget.pairs + objective.labels.pairs).map { ($0.name, $0.value) }
             let labels = Labels(
-                pairs + [(own.name, objective.name), (own.indicator, plan.indicator)]
+                pairs + [
+                    (own.name, objective.name), (own.namespace, namespace),
+                    (own.indicator, plan.indicator),
+                ]
             )
             try storage.memory.charge((objective.windows.count + 1) * (labels.key.count + 256))
             func events(since start: Int64) -> Events {

@@ -16,6 +16,8 @@ package struct EvaluationOptions: Sendable {
     package var hasSeveralTenants = false
     /// The claim that is charged for the alerts and series of the group; nil if they have no limit.
     var memory: MemoryClaim?
+    /// The namespace of the group, which tells the series of objectives with the same name apart.
+    package var namespace = ""
 
     package init() {}
 }

@@ -73,6 +73,7 @@ package struct GroupEvaluator: Sendable {
         let objective = group.objectiveRules.map {
             ObjectiveEvaluation(
                 $0,
+                in: options.namespace,
                 of: tenant,
                 reader: evaluator as? any TrafficReader,
                 after: state.past

@@ -7,6 +7,7 @@ internal import Traffic
 /// Counts an objective once for an evaluation of its group, and answers the rules that read only its series.
 final class ObjectiveEvaluation: Sendable {
     private let rules: ObjectiveRules
+    private let namespace: String
     private let tenant: TenantID
     private let reader: (any TrafficReader)?
     private let known: ObjectivePast?
@@ -17,10 +18,12 @@ final class ObjectiveEvaluation: Sendable {
 
     init(
         _ rules: ObjectiveRules,
+        in namespace: String,
         of tenant: TenantID,
         reader: (any TrafficReader)?,
         after known: ObjectivePast?
     ) {
+        self.namespace = namespace
         (self.rules, self.tenant, self.reader, self.known) = (rules, tenant, reader, known)
     }
 
@@ -72,8 +75,14 @@ final class ObjectiveEvaluation: Sendable {
                 of: tenant,
                 at: time,
                 for: "objective \(rules.objective.name)"
-            ) { [rules, known] in
-                try await ObjectiveSample(of: rules.objective, at: time, after: known, from: $0)
+            ) { [self] in
+                try await ObjectiveSample(
+                    of: rules.objective,
+                    in: namespace,
+                    at: time,
+                    after: known,
+                    from: $0
+                )
             }
             result = .success(sample)
         } catch {

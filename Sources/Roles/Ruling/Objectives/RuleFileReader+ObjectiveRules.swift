@@ -155,7 +155,7 @@ extension RuleFileReader {
                 + " > \(FloatText.api(windows.factor))"
         }
         .joined(separator: " and ignoring (\(own.window)) ")
-        return "max without (\(own.name), \(own.indicator), \(own.window)) (\(both))"
+        return "max without (\(Objective.ownLabelNames.joined(separator: ", "))) (\(both))"
     }
 
     private static func selector(

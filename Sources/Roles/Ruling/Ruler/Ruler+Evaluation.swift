@@ -126,6 +126,7 @@ extension Ruler {
             claims[due.key] = claim
             return claim
         }
+        options.namespace = due.key.namespace
         options.isMadeUp = slot != due.times.last
         // Without the store, another process may evaluate the group too.
         options.mayBeRepeated =

@@ -83,7 +83,15 @@ struct ObjectiveBench {
             settings: RulingSettings(),
             clock: { 0 }
         )
-        _ = try await evaluator.evaluate(group, of: .anonymous, &state, at: Self.time(minute))
+        var options = EvaluationOptions()
+        options.namespace = "slos"
+        _ = try await evaluator.evaluate(
+            group,
+            of: .anonymous,
+            &state,
+            at: Self.time(minute),
+            options: options
+        )
         #expect(state.rules.map(\.lastError).joined() == "")
         // The ruler takes a shortcut, which has to agree with the expression that each alert shows.
         for (rule, own) in zip(group.rules, state.rules) where rule.kind == .alerting {

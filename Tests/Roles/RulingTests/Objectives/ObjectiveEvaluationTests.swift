@@ -63,7 +63,8 @@ import Testing
         #expect(try await bench.value(of: "engram:objective:burn_rate{window='1h'}", at: 60) == 100)
         #expect(
             try await bench.value(
-                of: "round(10000 * engram:objective:budget_left{team='a'})",
+                of:
+                    "round(10000 * engram:objective:budget_left{team='a', objective_namespace='slos'})",
                 at: 89
             ) == 8611
         )
