@@ -75,10 +75,12 @@ struct TrafficCounter: Sendable {
         // this search would take too long.
         guard counts.hasUnexplainedBirths, !selection.measure.hasBuckets
         else { return counts }
+        let all = try TrafficSelection(kind: selection.kind, measure: selection.measure).sources()
+        let lookback = try await storage.lookback(of: all, before: slots.range.lowerBound)
         return try await count(
             selection,
             from: selection.measure == .attempts ? matchers : [[]],
-            CountingTimes(slots, lookback: Slots.day),
+            CountingTimes(slots, lookback: lookback),
             memory
         )
     }

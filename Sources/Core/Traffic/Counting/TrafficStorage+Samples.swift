@@ -38,6 +38,15 @@ extension TrafficStorage {
         return max(low, span.lowerBound)
     }
 
+    /// The milliseconds before a time that tell whether a series is new: a day, or up to 32 days if all series have paused.
+    func lookback(of selectors: [[LabelMatcher]], before time: Int64) async throws -> Int64 {
+        for days: Int64 in [1, 2, 4, 8, 16, 32]
+        where try await hasSamples(selectors, in: time - days * Slots.day...time) {
+            return days * Slots.day
+        }
+        return Slots.day
+    }
+
     /// The number of samples in each of some whole hours.
     func sampleCounts(of selectors: [[LabelMatcher]], in hours: Slots) async throws -> [Double] {
         let (range, start) = (TimeRange(after: hours.range), hours.range.lowerBound + 1)

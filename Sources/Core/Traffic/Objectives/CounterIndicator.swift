@@ -37,7 +37,11 @@ struct CounterIndicator: Sendable {
             let counts = try await count(CountingTimes(slots), storage, memory)
             // A series that seems to be new may only have paused.
             guard counts.hasUnexplainedBirths else { return counts }
-            return try await count(CountingTimes(slots, lookback: Slots.day), storage, memory)
+            let lookback = try await storage.lookback(
+                of: [total.matchers],
+                before: slots.range.lowerBound
+            )
+            return try await count(CountingTimes(slots, lookback: lookback), storage, memory)
         }
         return counts
     }

@@ -173,4 +173,16 @@ import Traffic
             } == [true]
         )
     }
+
+    @Test func `the events of a pause of days count after it`() async throws {
+        var series = Bench.requests(0...9 * day, every: 5) { _ in 1 }
+        for index in series.indices {
+            series[index].samples.removeAll { (Bench.time(day)...Bench.time(8 * day)).contains($0) }
+        }
+        #expect(
+            try await Bench(Bench.counters, series).rows(at: 9 * day)[0].counts == [
+                12_960_000, 12_960, 0,
+            ]
+        )
+    }
 }
