@@ -11,6 +11,9 @@ package struct ObjectiveReport: Sendable {
     /// The labels of the budget that gets its history, as a selector; the empty text for the worst one, and nil for none.
     package var detailed: String?
 
+    /// The number of objectives that are counted at once; each waits for many small reads.
+    private static let concurrency = 4
+
     package init(at time: Int64) { self.time = time }
 
     /// An objective that cannot be counted gets a row with the error.
@@ -18,26 +21,42 @@ package struct ObjectiveReport: Sendable {
         of objectives: [(namespace: String, objective: Objective)],
         from storage: any TrafficStorage
     ) async throws -> JSON {
-        var rows: [JSON] = []
-        for (namespace, objective) in objectives {
-            let span = month.map(objective.calendar.span) ?? objective.span(at: time)
-            let head = describe(objective, in: namespace).appending(period(span, of: objective))
-            do {
-                let budgets = try await budgets(of: objective, in: span, from: storage)
-                try storage.memory.charge(
-                    budgets.count * (4096 + 2 * objective.description.utf8.count)
-                )
-                rows += budgets.map(head.appending)
-            } catch {
-                // The whole request fails if its time is over.
-                try await storage.compute { try $0() }
-                rows.append(head.appending(["error": "\(error)"]))
+        let rows = try await withThrowingTaskGroup(of: (Int, [JSON]).self) { tasks in
+            var found = [[JSON]](repeating: [], count: objectives.count)
+            for (index, (namespace, objective)) in objectives.enumerated() {
+                if index >= Self.concurrency, let (done, rows) = try await tasks.next() {
+                    found[done] = rows
+                }
+                tasks.addTask {
+                    let rows = try await self.rows(of: objective, in: namespace, from: storage)
+                    return (index, rows)
+                }
             }
+            for try await (done, rows) in tasks { found[done] = rows }
+            return found.flatMap(\.self)
         }
         func rank(_ row: JSON) -> Double {
             row["error"] != nil ? -.infinity : row["left"]?.number ?? .infinity
         }
         return .array(rows.sorted { rank($0) < rank($1) })
+    }
+
+    private func rows(
+        of objective: Objective,
+        in namespace: String,
+        from storage: any TrafficStorage
+    ) async throws -> [JSON] {
+        let span = month.map(objective.calendar.span) ?? objective.span(at: time)
+        let head = describe(objective, in: namespace).appending(period(span, of: objective))
+        do {
+            let budgets = try await budgets(of: objective, in: span, from: storage)
+            try storage.memory.charge(budgets.count * (4096 + 2 * objective.description.utf8.count))
+            return budgets.map(head.appending)
+        } catch {
+            // The whole request fails if its time is over.
+            try await storage.compute { try $0() }
+            return [head.appending(["error": "\(error)"])]
+        }
     }
 
     private func describe(_ objective: Objective, in namespace: String) -> JSON {
@@ -81,12 +100,16 @@ package struct ObjectiveReport: Sendable {
             from: storage
         )
         let budgets = counts.budgets.isEmpty ? [.empty] : counts.budgets.keys.sorted()
+        let warnings = try await BudgetWarnings(counts, of: objective.indicator, storage)
         var rows = budgets.map { budget -> JSON in
             let names: JSON = [
-                "budget": budget == .empty ? "" : budget.description,
+                "budget": budget == .empty
+                    ? ""
+                    : budget.pairs.map { LabelMatcher(name: $0.name, equals: $0.value) }
+                        .selectorText,
                 "labels": JSON(members: budget.pairs.map { ($0.name, $0.value) }),
                 "burn_rate": JSON(objective.burnRate(of: counts.events(of: budget, in: lastHour))),
-                "warnings": warnings(of: budget, counts, objective),
+                "warnings": warnings.texts(of: budget),
             ]
             return names.appending(counts.json(of: budget, in: span, objective))
         }
@@ -105,34 +128,6 @@ package struct ObjectiveReport: Sendable {
             rows[index] = rows[index].appending(try await history.json(from: storage))
         }
         return rows
-    }
-
-    private func warnings(
-        of budget: Labels,
-        _ counts: EventCounts,
-        _ objective: Objective
-    ) -> [String] {
-        let span = counts.slots.range
-        let (events, covered) = (
-            counts.events(of: budget, in: span),
-            counts.budgets[budget]?.coverage.length(within: span) ?? 0
-        )
-        var texts: [String] = []
-        if covered == 0 {
-            let selector = objective.indicator.recording.sources.first?.selectorText ?? "the query"
-            texts.append("The period has no samples of \(selector.prefix(300)).")
-        } else if span.length - covered > CounterReading.longestPause {
-            texts.append(
-                "Samples cover only \(TrafficText.share(Double(covered) / Double(span.length))) of the period."
-            )
-        }
-        // Counters that are scraped at different times differ a little at the ends of the period.
-        if events.bad > 1.001 * events.all || events.bad < -0.001 * events.all {
-            texts.append(
-                "There are more \(events.bad > 0 ? "bad" : "good") events than events in total, so the two do not fit together."
-            )
-        }
-        return texts + counts.doubts.sorted().map(\.string)
     }
 }
 

@@ -35,7 +35,9 @@ import Traffic
     @Test func `no series of errors leaves the whole budget, and no requests an unknown one`()
         async throws
     {
-        let good = Bench.counter([:], 0...30 * day, every: 5) { $0 > 29 * day ? 990 : 1000 }
+        let good = Bench.counter(["code": "200"], 0...30 * day, every: 5) {
+            $0 > 29 * day ? 990 : 1000
+        }
         let bench = try Bench(
             Bench.counters,
             [good, Bench.counter(["code": "500"], 29 * day...30 * day, every: 5) { _ in 10 }]
@@ -184,5 +186,20 @@ import Traffic
                 12_960_000, 12_960, 0,
             ]
         )
+    }
+
+    @Test(arguments: [
+        ("total: requests, bad: erors", "the name erors"),
+        ("total: requests, bad: 'requests{status=\"500\"}'", "the label status"),
+        ("total: requests, bad: errors, by: [code]", "belong to no budget"),
+        ("histogram: t, at_most: 1", "ends in _bucket"),
+    ])
+    func `a selector that is probably wrong gets a hint`(fields: String, hint: String) async throws
+    {
+        let series =
+            Bench.requests(0...10) { _ in 1 } + [
+                Bench.counter(["__name__": "errors"], 0...10) { _ in 1 }
+            ]
+        #expect(try await Bench(fields, series).rows(at: 10)[0].warnings.contains(hint))
     }
 }

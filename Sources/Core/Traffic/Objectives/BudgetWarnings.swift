@@ -1,0 +1,85 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Says why the budgets of an indicator may be wrong.
+struct BudgetWarnings {
+    private let counts: EventCounts
+    /// The warnings that concern all budgets.
+    private var common: [String]
+
+    init(_ counts: EventCounts, of indicator: Indicator, _ storage: any TrafficStorage) async throws
+    {
+        (self.counts, common) = (counts, counts.doubts.sorted().map(\.string))
+        let span = counts.slots.range
+        let totals = counts.budgets.keys.map { counts.events(of: $0, in: span) }
+        if counts.budgets.values.allSatisfy(\.coverage.isEmpty) {
+            common.append(Self.missing(indicator))
+        } else if totals.contains(where: { $0.all == 0 && $0.bad > 0 }), totals.count > 1 {
+            common.append(
+                "Some bad events belong to no budget with events. Check that both parts of the indicator have the same labels."
+            )
+        } else if totals.allSatisfy({ $0.bad == 0 }),
+            case .counters(let counters) = indicator.source, counters.partKind == .bad
+        {
+            common += try await Self.misspellings(in: counters, span, storage)
+        }
+    }
+
+    func texts(of budget: Labels) -> [String] {
+        let span = counts.slots.range
+        let (events, covered) = (
+            counts.events(of: budget, in: span),
+            counts.budgets[budget]?.coverage.length(within: span) ?? 0
+        )
+        var texts: [String] = []
+        if covered > 0, span.length - covered > CounterReading.longestPause {
+            texts.append(
+                "Samples cover only \(TrafficText.share(Double(covered) / Double(span.length))) of the period."
+            )
+        }
+        // Counters that are scraped at different times differ a little at the ends of the period.
+        if events.bad > 1.001 * events.all || events.bad < -0.001 * events.all {
+            texts.append(
+                "There are more \(events.bad > 0 ? "bad" : "good") events than events in total, so the two do not fit together."
+            )
+        }
+        return texts + common
+    }
+
+    private static func missing(_ indicator: Indicator) -> String {
+        let selector =
+            indicator.selectors.first?.filter { $0.name != "le" }.selectorText ?? "the query"
+        let text = "The period has no samples of \(selector.prefix(300))."
+        guard case .counters(let counters) = indicator.source, counters.total.bound != nil,
+            !selector.contains("_bucket")
+        else { return text }
+        return text + " The name of a classic histogram ends in _bucket."
+    }
+
+    /// A series of bad events need not exist before the first one, but its metric and the names of its labels usually do.
+    private static func misspellings(
+        in counters: CounterIndicator,
+        _ span: ClosedRange<Int64>,
+        _ storage: any TrafficStorage
+    ) async throws -> [String] {
+        let metric = counters.part.matchers.filter { $0.name == Labels.metricName }
+        guard try await storage.hasSamples([counters.total.matchers], in: span) else { return [] }
+        for matcher in metric + (counters.partFilter ?? counters.part.matchers)
+        where !matcher.matchesEmpty {
+            guard
+                try await storage.values(
+                    of: matcher.name,
+                    matching: metric,
+                    in: TimeRange(after: span)
+                ).isEmpty
+            else { continue }
+            let name =
+                matcher.name == Labels.metricName
+                ? "the name \(matcher.value)" : "the label \(matcher.name)"
+            return [
+                "No event is bad because no series has \(name.prefix(300)); check its spelling."
+            ]
+        }
+        return []
+    }
+}
