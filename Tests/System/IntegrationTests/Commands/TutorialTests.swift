@@ -12,11 +12,11 @@ extension IntegrationTests.TutorialTests {
         let (folder, address) = (
             try ScratchFolder("tutorial"), "127.0.0.1:\(try LoopbackPort.free())"
         )
-        let page = try String(contentsOf: Checkout.file("docs/guides/tutorial.md"), encoding: .utf8)
-        func blocks(_ language: String) -> [Substring] {
-            page.matches(of: /(?s)```(\w+)\n(.*?)\n```/).filter { $0.1 == language }.map(\.2)
-        }
-        let script = blocks("sh").joined(separator: "\n").replacing("127.0.0.1:9009", with: address)
+        let page = try ManualPage("docs/guides/tutorial.md")
+        let script = page.code(in: "sh").joined(separator: "\n").replacing(
+            "127.0.0.1:9009",
+            with: address
+        )
         let programs = URL(fileURLWithPath: try Executable.engram.path).deletingLastPathComponent()
             .path
         // The server must not outlive a command that fails or hangs.
@@ -31,8 +31,8 @@ extension IntegrationTests.TutorialTests {
         )
         let status = try shell.exitStatus(within: 120)
         let output = try String(contentsOfFile: folder.file("log"), encoding: .utf8)
-        #expect(status == 0 && blocks("text").count == 3, "\(output)")
-        for line in blocks("text") {
+        #expect(status == 0 && page.code(in: "text").count == 3, "\(output)")
+        for line in page.code(in: "text") {
             let pattern = line.split(separator: "…").map { "\\Q\($0)\\E" }.joined(separator: ".*")
             #expect(output.contains(try Regex(pattern)), "\(line)")
         }
