@@ -41,7 +41,7 @@ WEB_LIST := Sources/Network/WebInterface/files.c
 LINTERS := .build-tools/linters
 
 # The parts of `make nightly`. NO_KUBERNETES=1 leaves out the one that needs a cluster.
-PARTS := tiers example package upgrade $(if $(NO_KUBERNETES),,kubernetes) simulation chaos sanitizers fuzzing
+PARTS := tiers example package upgrade $(if $(NO_KUBERNETES),,kubernetes) simulation chaos soak sanitizers fuzzing
 THOROUGH := ENGRAM_TEST_THOROUGH=1 ENGRAM_TEST_CEPH=1
 # Each word is the arguments of one call of make.
 NIGHTLY_tiers := nightly-dependencies 'test $(THOROUGH)' 'test-system $(THOROUGH)' 'test-nightly $(THOROUGH)'
@@ -51,6 +51,7 @@ NIGHTLY_upgrade := test-upgrade
 NIGHTLY_kubernetes := test-kubernetes
 NIGHTLY_simulation := 'simulate SEEDS=1500' 'simulate SEEDS=200 ROLLOUTS=1' 'simulate SEEDS=300 BUCKET=1'
 NIGHTLY_chaos := 'chaos MINUTES=30' 'outage MINUTES=15'
+NIGHTLY_soak := 'soak MINUTES=60'
 NIGHTLY_sanitizers := sanitize
 # There are about 40 fuzz tests, and each takes this time.
 NIGHTLY_fuzzing := 'fuzz SECONDS=120'
@@ -60,7 +61,7 @@ RUN_LONG_TESTS := scripts/run-tests --tier all --timeout inf --show-output
 .PHONY: help dependencies test-dependencies system-dependencies nightly-dependencies deno browser-tools test-clients \
 	build run demo build-shared install package build-tests test test-system test-web test-nightly test-package \
 	test-upgrade test-kubernetes nightly example fuzz chaos outage simulate sanitize lint lint-swift lint-web lint-others format \
-	cluster cluster-stop bench docs
+	soak test-soak-criterion cluster cluster-stop bench docs
 
 help:
 	@grep -E '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:.*## /\t/' | expand -t 16
@@ -141,7 +142,7 @@ test: test-dependencies build-tests ## the tests that need only PostgreSQL; FILT
 	@scripts/run-tests --tier $@ -- "$$FILTER"
 
 # The browser tests run even if a Swift test has failed, but not after an interruption or with a filter.
-test-system: system-dependencies test-clients build-tests ## the tests with real processes, peers, MinIO and the browser; takes FILTER
+test-system: system-dependencies test-clients test-soak-criterion build-tests ## the tests with real processes, peers, MinIO and the browser; takes FILTER
 	@scripts/run-tests --tier $@ -- "$$FILTER"; status=$$?; \
 	if [ $$status -le 1 ] && [ -z "$$FILTER" ]; then \
 		$(MAKE) --no-print-directory --old-file=build-tests test-web || status=1; \
@@ -177,6 +178,14 @@ chaos: system-dependencies build build-tests ## break a cluster under load for M
 outage: system-dependencies build build-tests ## take the database away from a cluster under load for MINUTES=10
 	ENGRAM_BIN_DIR=$(CURDIR)/.build/release ENGRAM_OUTAGE_MINUTES=$(MINUTES) \
 		$(RUN_LONG_TESTS) 'ChaosTests.*without the database'
+
+# With ENGRAM_BIN_DIR, it tests the executables in that folder and builds nothing.
+soak: MINUTES = 60
+soak: system-dependencies test-soak-criterion $(if $(ENGRAM_BIN_DIR),,build) ## look for leaks and lost samples in a cluster with a bucket, for MINUTES=60
+	PYTHONPATH=Tests/System/SoakTests python3 -m soak $(MINUTES)
+
+test-soak-criterion: system-dependencies
+	@python3 -m unittest discover --quiet --start-directory Tests/System/SoakTests
 
 # One seed with all that happened in it where SEED is given, else SEEDS of them from FIRST on.
 simulate: dependencies ## a cluster on virtual time with faults and checks: SEEDS=300 from FIRST=1, or SEED=7 alone; FAULTS=crashes,outages

@@ -19,7 +19,7 @@ jobs:
       matrix:
         include:
           - { parts: tiers, cache: tiers }
-          - { parts: example package simulation chaos, cache: optimized }
+          - { parts: example package simulation chaos soak, cache: optimized }
           # These parts build in folders of their own, which would push the other builds out of the cache.
           - { parts: sanitizers }
           - { parts: fuzzing }
