@@ -108,14 +108,7 @@ package final class RecordingService: Service {
         let now = builder.clock.wallClock
         guard queue.needsUpdate(for: recordings, at: now) else { return }
         let blocks = try await store.blockTimes(of: tenant)
-        // The first hour has to stay young enough while it is written.
-        let age = builder.limits.limits(for: tenant).maxSampleAgeMilliseconds
-        queue.update(
-            for: recordings,
-            blocks: blocks,
-            oldest: age == 0 ? 0 : now - age + 7_200_000,
-            at: now
-        )
+        queue.update(for: recordings, blocks: blocks, at: now)
     }
 
     /// Returns false if the tenant has to wait.
@@ -127,9 +120,10 @@ package final class RecordingService: Service {
         _ writer: any SampleWriter
     ) async throws -> Bool {
         let (store, clock) = (builder.store, builder.clock)
+        let own = recordings.withLock { $0[tenant] ?? [] }.lazy.flatMap(\.ownSelectors)
         // Such a deletion also takes what is written now, which could leave a part of an hour.
         if try await store.deletionsInForce(of: tenant, overlapping: .all).contains(where: {
-            $0.phase == .ordered
+            $0.phase == .ordered && own.contains(where: $0.mayConcern)
         }) {
             builder.logger.info(
                 "the recording of traffic waits for a deletion",
@@ -188,7 +182,10 @@ package final class RecordingService: Service {
                     of: tenant
                 )
                 if answer.refusedCount > answer.conflictCount {
-                    throw QueryError.limit(answer.message ?? "samples were refused")
+                    throw QueryError.limit(
+                        answer.message
+                            ?? "samples were dropped; check the relabelling of the tenant"
+                    )
                 }
                 return answer.refusedCount == 0
             }

@@ -1,8 +1,8 @@
 package import Assembly
-package import ClusterInterface
+internal import ClusterInterface
 package import ClusterMembership
 package import Compaction
-internal import Distribution
+package import Distribution
 package import Querying
 package import Ruling
 package import ServiceLifecycle
@@ -17,7 +17,7 @@ package struct RingQuerier: Sendable {
     package private(set) var querier: Querier?
     package private(set) var ruler: Ruler?
     /// nil if the process evaluates no rules.
-    package private(set) var writer: (any SampleWriter)?
+    package private(set) var writer: TenantWriter?
     package private(set) var compactor: Compactor?
     /// The services that have to stop after the servers, and before the transport.
     package private(set) var services: [any Service]

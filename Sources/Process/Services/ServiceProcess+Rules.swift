@@ -2,6 +2,7 @@ internal import AlertSending
 internal import Assembly
 internal import ClusterInterface
 internal import ConfigurationText
+internal import Distribution
 internal import Limits
 internal import Machine
 internal import MetricsModel
@@ -88,9 +89,11 @@ extension ServiceProcess {
     func recordingService(
         _ sources: RuleSources,
         _ querier: Querier,
-        _ writer: (any SampleWriter)?,
+        _ writer: TenantWriter?,
         _ statistics: TenantStatisticsAPI
     ) -> any Service {
+        var writer = writer
+        writer?.takesAnyAge = true
         let known = KnownTenants(catalog: store.kind, statistics: statistics)
         return RecordingService(
             builder,

@@ -10,6 +10,8 @@ public struct TenantWriter: SampleWriter {
     private let limits: LimitsTable
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
+    /// Whether `limits.maxSampleAge` is ignored, for samples that are made from older ones of the tenant.
+    package var takesAnyAge = false
 
     public init(
         distributor: Distributor,
@@ -55,12 +57,14 @@ public struct TenantWriter: SampleWriter {
             throw PushError(error)
         }
         for entry in metadata { decoded.append(entry, limits: bounds) }
+        var limits = limits.limits(for: tenant)
+        if takesAnyAge { limits.maxSampleAgeMilliseconds = 0 }
         let outcome = try await distributor.send(
             try distributor.prepare(
                 decoded,
                 tenant: tenant,
                 now: now(),
-                limits: limits.limits(for: tenant),
+                limits: limits,
                 admission: isFromClient ? .byElection : .own
             )
         )

@@ -19,6 +19,10 @@ extension MemoryTenant: TrafficStorage {
 
     package func mayLackSamples(in range: TimeRange) -> Bool { false }
 
+    package func removals(of selectors: [[LabelMatcher]], in range: TimeRange) -> Removals {
+        Removals()
+    }
+
     package func series(
         _ matchers: [LabelMatcher],
         in range: TimeRange,

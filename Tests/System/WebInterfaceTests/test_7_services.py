@@ -463,7 +463,9 @@ def test_one_limit_brings_alerts_and_keeps_the_counts_beyond_the_retention(folde
     try:
         traffic.write(engram.base, flows, end, None, 8 * 3600, 60)
         engram.stop()
-        engram = Engram(folder / "recorded", "--limits-record-services=true", port=engram.port)
+        engram = Engram(
+            folder / "recorded", "--limits-record-services=true", "--limits-max-sample-age=1d", port=engram.port
+        )
         names = ['"requests"', '"request_seconds_bucket"']
         wait_for(lambda: all(name in get("query?query=engram:recorded:rounds") for name in names), "a round")
         assert get("rules").count('"name":"Istio') == 4

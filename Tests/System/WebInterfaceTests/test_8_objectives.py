@@ -10,7 +10,7 @@ import traffic
 from everybody import assert_is_for_everybody
 from playwright.sync_api import expect
 from remote_write import send, series
-from servers import Engram
+from servers import Engram, wait_for
 from test_4_access import tokens
 from test_7_services import loaded
 from traffic import Flow
@@ -203,3 +203,22 @@ def test_generated_rules_lead_to_their_objective(server, open_page, rule):
     page.get_by_text("Drag over a bump").wait_for()
     page.get_by_label("What it reads").get_by_role("link", name="works").click()
     expect(page.locator(".facts .budget-left")).to_have_text("−1,900 %")
+
+
+def test_recorded_failures_outlive_their_series_although_the_other_series_remain(server, open_page):
+    def ask(path, data=None):
+        request = urllib.request.Request(f"{server.base}/prometheus/api/v1/{path}", data, {"X-Scope-OrgID": "cut"})
+        with urllib.request.urlopen(request) as response:
+            return response.read().decode()
+
+    end = int(time.time()) // 3600 * 3600 - 7200
+    counters = [
+        series({"__name__": "calls", "code": code}, [(end - 60 * (300 - n), n * step) for n in range(301)])
+        for code, step in (("200", 99.0), ("500", 1.0))
+    ]
+    assert send(server.base, counters, {"X-Scope-OrgID": "cut"}) == 204
+    store(server, "cut", [{"name": "calls", "total": "calls", "bad": 'calls{code="500"}', "target": 98}])
+    wait_for(lambda: "engram_recording" in ask("query?query=engram:recorded:rounds"), "a round")
+    ask("admin/tsdb/delete_series", b'match[]=calls{code="500"}')
+    page = open_page(server.base + "/ui/objectives", {"tenant": "cut"})
+    page.get_by_text("300 of 30,000").wait_for()

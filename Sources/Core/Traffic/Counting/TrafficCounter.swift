@@ -46,8 +46,13 @@ struct TrafficCounter: Sendable {
         else { return try await countSent(selection, in: slots) }
         var sent: TrafficCounts?
         if range.length <= Self.shortRange { sent = try await countSent(selection, in: slots) }
-        if let sent, sent.sampled.contains(range.lowerBound) { return sent }
         let reader = RecordingReader(recording: recording, storage: storage)
+        // While the store is away, alerts go on with the series in memory.
+        if let sent, sent.sampled.contains(range.lowerBound),
+            (try? await reader.removals(around: range))?.concern(range) != true
+        {
+            return sent
+        }
         let recorded = try await reader.times(within: range)
         if let sent, recorded.isEmpty { return sent }
         return try await reader.count(recorded, of: slots, matching: selection.matchers) {

@@ -1,5 +1,4 @@
 internal import MetricsModel
-internal import PromQL
 
 /// Finds out when selectors have samples; a span excludes its start and includes its end.
 extension TrafficStorage {
@@ -45,51 +44,5 @@ extension TrafficStorage {
             return days * Slots.day
         }
         return Slots.day
-    }
-
-    /// The number of samples in each of some whole hours.
-    func sampleCounts(of selectors: [[LabelMatcher]], in hours: Slots) async throws -> [Double] {
-        let (range, start) = (TimeRange(after: hours.range), hours.range.lowerBound + 1)
-        let edges = SummaryUse.Edges(
-            firstEnd: hours.edges[1],
-            lastEnd: hours.range.upperBound,
-            count: hours.count,
-            windowLength: Slots.hour
-        )
-        var total = [Double](repeating: 0, count: hours.count)
-        for matchers in selectors {
-            let source = try await series(
-                matchers,
-                in: range,
-                use: edges.map { SummaryUse(edges: [$0], needs: []) },
-                memory: memory.part()
-            )
-            let counts = try await compute { check in
-                var (counts, columns, omitted) = (
-                    [Double](repeating: 0, count: hours.count), SampleColumns(), [OmittedSamples]()
-                )
-                func add(_ count: Int, at time: Int64) {
-                    if range.contains(time) {
-                        counts[Int((time - start) / Slots.hour)] += Double(count)
-                    }
-                }
-                for series in 0..<source.count {
-                    try check()
-                    try source.read(
-                        series,
-                        summarizing: .nothing,
-                        in: nil,
-                        into: &columns,
-                        omitted: &omitted
-                    )
-                    for time in columns.timestamps { add(1, at: time) }
-                    for time in columns.histograms.timestamps { add(1, at: time) }
-                    for run in omitted { add(run.count, at: run.after + 1) }
-                }
-                return counts
-            }
-            total.add(counts)
-        }
-        return total
     }
 }

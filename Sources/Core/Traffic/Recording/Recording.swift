@@ -1,4 +1,4 @@
-internal import MetricsModel
+package import MetricsModel
 
 /// Counts that are stored for each five minutes, so that they outlive the series that they come from.
 ///
@@ -21,6 +21,8 @@ package struct Recording: Sendable {
     static let prefix = "engram:recorded:"
     /// At the end of each recorded hour, this metric has the number of samples that the sources had in it.
     static let hoursName = prefix + "hours"
+    /// At the end of each recorded hour, this metric has the hash of one series that was counted.
+    static let seriesName = prefix + "series"
     /// This metric has a sample at the start of each round that was completed.
     static let roundsName = prefix + "rounds"
     /// This metric has a sample at the end of each hour whose counts may be wrong, and the reason in a label.
@@ -49,6 +51,11 @@ package struct Recording: Sendable {
     }
 
     static func name(of measure: Measure) -> String { prefix + measure.rawValue }
+
+    /// The selectors of all series that it writes.
+    package var ownSelectors: [[LabelMatcher]] {
+        [metric, Self.hoursName, Self.seriesName, Self.roundsName, Self.doubts.name].map(selector)
+    }
 
     /// Selects the series of a metric that belong to this recording.
     func selector(_ metric: String) -> [LabelMatcher] {

@@ -29,7 +29,6 @@ package struct RecordingQueue: Sendable {
     package mutating func update(
         for wanted: [Recording],
         blocks: [RecordingRound.StoredBlock],
-        oldest: Int64,
         at now: Int64
     ) {
         (updatedAt, cause.dueHour) = (now, RecordingRound.lastDueHour(at: now))
@@ -44,7 +43,7 @@ package struct RecordingQueue: Sendable {
             guard causes.updateValue(cause, forKey: ByteString(recording.id)) != cause else {
                 continue
             }
-            rounds.append((RecordingRound(recording, blocks: blocks, oldest: oldest, at: now), now))
+            rounds.append((RecordingRound(recording, blocks: blocks, at: now), now))
         }
     }
 
@@ -57,7 +56,7 @@ package struct RecordingQueue: Sendable {
 
     package mutating func putBack(_ round: RecordingRound, hasFailed: Bool, at now: Int64) {
         var round = round
-        // The next hour brings a new round, because this one may fail for hours that have become too old to be written.
+        // The next hour brings a new round, which also knows the blocks that were stored meanwhile.
         if hasFailed, causes[ByteString(round.recording.id)]?.dueHour != cause.dueHour { return }
         if hasFailed { round.shortenStep() }
         if !round.isDone { rounds.append((round, hasFailed ? now + Self.retryPause : now)) }

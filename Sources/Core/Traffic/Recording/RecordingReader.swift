@@ -42,14 +42,39 @@ struct RecordingReader: Sendable {
         .filter { $0.value > 0 && $0.key.isMultiple(of: Slots.hour) }.keys.sorted()
         guard let newest = ends.last else { return [] }
         ends.removeAll { $0 - Slots.hour >= range.upperBound }
-        for end in ends where end > newest - Self.provisionalTime {
-            guard try await isSentInFull(hourUntil: end) else { continue }
-            ends.removeAll { $0 >= end }
-            break
+        if let first = try await firstSentHour(
+            among: ends.filter { $0 > newest - Self.provisionalTime }
+        ) {
+            ends.removeAll { $0 >= first }
         }
         var recorded = Coverage()
         for end in ends { recorded.add((end - Slots.hour...end).clamped(to: range)) }
         return recorded.spans
+    }
+
+    /// The times around a span from which samples of the sources may have been removed.
+    func removals(around span: ClosedRange<Int64>) async throws -> Removals {
+        try await storage.removals(
+            of: recording.sources,
+            in: TimeRange(after: span.lowerBound - Slots.hour...span.upperBound)
+        )
+    }
+
+    /// The end of the first of the newest hours from which on the sources still have all that was recorded.
+    private func firstSentHour(among ends: [Int64]) async throws -> Int64? {
+        guard let first = ends.first, let last = ends.last else { return nil }
+        let removals = try await removals(around: first - Slots.hour...last)
+        // These hours may be the last ones of sources that ended long ago.
+        guard
+            try await !storage.hasSamples(
+                [recording.selector(Recording.roundsName)],
+                in: last + Self.provisionalTime...1 << 60
+            )
+        else { return nil }
+        for end in ends where !removals.concern(end - Slots.hour...last) {
+            if try await isSentInFull(hourUntil: end) { return end }
+        }
+        return nil
     }
 
     /// Whether the sources begin before an hour, or together with the recording; otherwise retention has cut them.

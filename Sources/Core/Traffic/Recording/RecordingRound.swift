@@ -28,13 +28,11 @@ package struct RecordingRound: Sendable {
     /// Steps grow while their sources have fewer samples.
     private static let smallStep = 1e6
 
-    /// - Parameters:
-    ///   - blocks: All blocks of the tenant at `now`.
-    ///   - oldest: The time of the oldest sample that may be written.
-    package init(_ recording: Recording, blocks: [StoredBlock], oldest: Int64 = 0, at now: Int64) {
+    /// - Parameter blocks: All blocks of the tenant at `now`.
+    package init(_ recording: Recording, blocks: [StoredBlock], at now: Int64) {
         (self.recording, self.blocks, self.now) = (recording, blocks, now)
         let end = Self.lastDueHour(at: now)
-        bounds = min(end, max(oldest, now - recording.reach).roundedDown(to: Slots.hour))...end
+        bounds = min(end, max(0, now - recording.reach).roundedDown(to: Slots.hour))...end
     }
 
     /// An hour is recorded a quarter of an hour after its end.
@@ -58,9 +56,9 @@ package struct RecordingRound: Sendable {
             return
         }
         let end = min(span.upperBound, start.roundedDown(to: stepLength) + stepLength)
-        let hours = try await changedHours(Slots(start...end, length: Slots.hour), reader)
-        try await TrafficRecorder(reader: reader, write: write).record(hours)
-        (recordedUntil, hasSeries) = (hours.timestamps.last, true)
+        let hours = try await changedHours(in: start...end, reader)
+        recordedUntil = try await TrafficRecorder(reader: reader, write: write).record(hours)
+        hasSeries = true
         var rest = Coverage()
         rest.add(
             end...max(
@@ -93,23 +91,30 @@ package struct RecordingRound: Sendable {
         (pending, hasSeries) = (spans.spans.map { $0.clamped(to: bounds) }, true)
     }
 
-    /// The ends of the hours that have to be recorded, each with the number of its samples.
+    /// The hours that have to be counted.
     private mutating func changedHours(
-        _ hours: Slots,
+        in span: ClosedRange<Int64>,
         _ reader: RecordingReader
-    ) async throws -> SampleColumns {
-        let counts = try await reader.storage.sampleCounts(of: recording.sources, in: hours)
-        let known = try await reader.samples(of: Recording.hoursName, in: hours.range)
-        var changed = SampleColumns()
-        for (end, count) in zip(hours.edges.dropFirst(), counts) where count > 0 {
-            let before = known[end] ?? 0
-            if count > before || count == before.rounded(.down) && followsChange {
-                // Each new count of an hour has a higher value, which ends the doubts of the earlier ones.
-                changed.append(timestamp: end, value: max(count, before.nextUp), start: 0)
-            }
-            followsChange = count > before
+    ) async throws -> [SourceHour] {
+        let hours = try await SourceHour.all(
+            in: span.lowerBound - Slots.hour...span.upperBound,
+            reader
+        )
+        let removals = try await reader.removals(around: span)
+        var changed: [SourceHour] = []
+        for (previous, var hour) in zip(hours, hours.dropFirst()) where hour.sampleCount > 0 {
+            hour.isProtected =
+                hour.mark > 0
+                && (hour.hasLostSamples || previous.hasLostSamples || removals.concern(hour.span))
+            // That the retention removes samples is what recordings are for.
+            hour.needsWarning =
+                hour.isProtected
+                && (hour.hasGrown || followsChange || removals.expiredUntil <= previous.end)
+            if hour.hasGrown || hour.hasLostSamples || followsChange { changed.append(hour) }
+            followsChange = hour.hasGrown && !hour.isProtected
         }
-        let isSmall = (counts.max() ?? 0) * Double(stepLength / Slots.hour) < Self.smallStep
+        let isSmall =
+            (hours.map(\.sampleCount).max() ?? 0) * Double(stepLength / Slots.hour) < Self.smallStep
         stepLength = isSmall ? min(4 * stepLength, 4 * Slots.day) : min(stepLength, 6 * Slots.hour)
         return changed
     }

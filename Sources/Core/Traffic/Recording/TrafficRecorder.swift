@@ -11,57 +11,109 @@ package struct TrafficRecorder: Sendable {
     let write: Write
 
     private static let seriesPerWrite = 500
+    private static let warning =
+        "Series of this time were deleted or have expired since it was recorded. The numbers still include them, and may lack samples that came later."
 
     private var recording: Recording { reader.recording }
 
     /// Writes the difference between the counts of the sources and what is recorded already.
     ///
-    /// - Parameter hours: The end of each hour with the number of its samples, ascending.
-    func record(_ hours: SampleColumns) async throws {
-        guard let first = hours.timestamps.first, let last = hours.timestamps.last else { return }
+    /// - Returns: The end of the last hour that was written; nil if all hours are protected and stay as they are.
+    func record(_ candidates: [SourceHour]) async throws -> Int64? {
+        guard let start = candidates.first?.span.lowerBound, let end = candidates.last?.end else {
+            return nil
+        }
         // The pass is chosen before anything is counted, so two processes that find the same difference write the same series.
-        let pass = try await freePass(after: first - Slots.hour)
-        let slots = Slots(first - Slots.hour...last, length: Recording.interval)
+        let pass = try await freePass(after: start)
+        let slots = Slots(start...end, length: Recording.interval)
         let counts = try await recording.countSent(slots, reader.storage)
         let known = try await reader.count(slots, reader.storage.memory.part())
-        let wanted = hours.timestamps.flatMap { slots.indices(in: $0 - Slots.hour...$0) }
-        let ownPass = [LabelMatcher(name: Recording.passLabel, equals: "\(pass)")]
+        let change = RecordingChange(from: known, to: counts)
+        let warning = [LabelMatcher(name: Recording.doubts.label, equals: Self.warning)]
+        let warned =
+            candidates.contains(where: \.needsWarning)
+            ? try await reader.samples(
+                of: Recording.doubts.name,
+                matching: warning,
+                in: slots.range
+            ) : [:]
+        let hours = candidates.filter {
+            !$0.isProtected || $0.needsWarning && warned[$0.end] == nil
+                || change.addsSubject(in: $0)
+        }
+        guard !hours.isEmpty else { return nil }
+        let isWhole = try await write(change, in: hours, pass)
+        // Zeros use up the pass without completing the hours, so that the next attempt corrects them in another one.
+        guard
+            try await write(
+                series(Recording.hoursName, of: hours, pass) { isWhole ? $0.nextMark : 0 }
+            ), isWhole
+        else {
+            throw TrafficError("an earlier attempt has left other samples")
+        }
+        return hours.last?.end
+    }
+
+    /// Returns false if some samples are in the way.
+    private func write(
+        _ change: RecordingChange,
+        in hours: [SourceHour],
+        _ pass: Int
+    ) async throws -> Bool {
+        let (known, ownPass) = (
+            change.known, [LabelMatcher(name: Recording.passLabel, equals: "\(pass)")]
+        )
         let leftovers =
             known.flows.isEmpty
-            ? known : try await reader.count(slots, matching: ownPass, reader.storage.memory.part())
-        var batch = counts.doubts.map {
-            (
-                labels: labels([Recording.doubts.label: $0.string], Recording.doubts.name, pass),
-                samples: hours
+            ? known
+            : try await reader.count(known.slots, matching: ownPass, reader.storage.memory.part())
+        let (name, label) = Recording.doubts
+        var batch = series(
+            Recording.seriesName,
+            of: hours.filter { $0.recordedSeries == nil },
+            pass,
+            value: \.series
+        )
+        batch += series(
+            name,
+            [label: Self.warning],
+            of: hours.filter(\.isProtected),
+            pass,
+            value: \.nextMark
+        )
+        for text in change.counts.doubts {
+            batch += series(
+                name,
+                [label: text.string],
+                of: hours.filter { !$0.isProtected },
+                pass,
+                value: \.nextMark
             )
         }
         var isWhole = true
-        let gone = known.flows.filter { counts[$0.labels] == nil }.map {
-            FlowCounts(labels: $0.labels)
-        }
-        for flow in counts.flows + gone {
-            let series = difference(of: flow, from: known[flow.labels], in: wanted, of: slots, pass)
+        for flow in change.flows {
+            let rows = change.samples(of: flow, in: hours, hasBuckets: recording.hasBuckets)
             // Ingesters do not notice every second value for a time, so the series of an interrupted attempt get none.
-            guard series.isEmpty || leftovers[flow.labels] == nil else {
+            guard rows.isEmpty || leftovers[flow.labels] == nil else {
                 isWhole = false
                 continue
             }
-            batch += series
+            batch += rows.map {
+                (
+                    labels(
+                        flow.labels,
+                        recording.metric,
+                        pass,
+                        bucket: recording.hasBuckets ? $0 : nil
+                    ), $1
+                )
+            }
             if batch.count >= Self.seriesPerWrite, try await !write(exchange(&batch, with: [])) {
                 isWhole = false
             }
         }
         if !batch.isEmpty, try await !write(batch) { isWhole = false }
-        // Zeros use up the pass without completing the hours, so that the next attempt corrects them in another one.
-        let marks = SampleColumns(
-            timestamps: hours.timestamps,
-            values: hours.values.map { isWhole ? $0 : 0 }
-        )
-        guard try await write([(labels(.empty, Recording.hoursName, pass), marks)]), isWhole else {
-            throw TrafficError(
-                "an earlier attempt has left other samples, or the samples are too old"
-            )
-        }
+        return isWhole
     }
 
     /// The lowest pass whose series can take samples after a time in order.
@@ -75,44 +127,39 @@ package struct TrafficRecorder: Sendable {
         return (1...).first { !numbers.contains($0) } ?? 1
     }
 
-    private func difference(
-        of flow: FlowCounts,
-        from known: FlowCounts?,
-        in wanted: [Int],
-        of slots: Slots,
-        _ pass: Int
+    /// A series with a sample at the end of each hour; none if there are no hours.
+    private func series(
+        _ metric: String,
+        _ own: Labels = .empty,
+        of hours: [SourceHour],
+        _ pass: Int,
+        value: (SourceHour) -> Double
     ) -> [(labels: Labels, samples: SampleColumns)] {
-        let buckets: Set<Bucket> =
-            recording.hasBuckets ? Set(flow.rows.keys).union((known?.rows ?? [:]).keys) : [.whole]
-        return buckets.compactMap { bucket in
-            let (values, recorded) = (flow.rows[bucket], known?.rows[bucket])
-            var samples = SampleColumns()
-            for slot in wanted {
-                let (end, value) = (slots[slot].upperBound, values?[slot] ?? 0)
-                let change = value - (recorded?[slot] ?? 0)
-                // A zero tells an idle workload from one without samples.
-                let isNewlySeen =
-                    !recording.hasBuckets && flow.coverage.contains(end)
-                    && known?.coverage.contains(end - 1) != true
-                if abs(change) > TrafficCounts.roundingError * max(1, value) || isNewlySeen {
-                    samples.append(timestamp: end, value: change, start: 0)
-                }
-            }
-            guard !samples.isEmpty else { return nil }
-            let labels = labels(flow.labels, recording.metric, pass)
-            guard recording.hasBuckets else { return (labels, samples) }
-            let (lower, upper) = Recording.boundLabels
-            return (
-                labels.setting(lower, to: FloatText.api(bucket.lower)).setting(
-                    upper,
-                    to: FloatText.api(bucket.upper)
-                ), samples
-            )
-        }
+        hours.isEmpty
+            ? []
+            : [
+                (
+                    labels(own, metric, pass),
+                    SampleColumns(timestamps: hours.map(\.end), values: hours.map(value))
+                )
+            ]
     }
 
-    private func labels(_ own: Labels, _ metric: String, _ pass: Int) -> Labels {
-        own.setting(Labels.metricName, to: metric).setting(Recording.idLabel, to: recording.id)
-            .setting(Recording.passLabel, to: "\(pass)")
+    private func labels(
+        _ own: Labels,
+        _ metric: String,
+        _ pass: Int,
+        bucket: Bucket? = nil
+    ) -> Labels {
+        let labels = own.setting(Labels.metricName, to: metric).setting(
+            Recording.idLabel,
+            to: recording.id
+        ).setting(Recording.passLabel, to: "\(pass)")
+        guard let bucket else { return labels }
+        let (lower, upper) = Recording.boundLabels
+        return labels.setting(lower, to: FloatText.api(bucket.lower)).setting(
+            upper,
+            to: FloatText.api(bucket.upper)
+        )
     }
 }

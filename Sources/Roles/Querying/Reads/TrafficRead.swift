@@ -17,6 +17,14 @@ struct TrafficRead: TrafficStorage {
         await !read.warnings(in: [range]).isEmpty
     }
 
+    func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals {
+        var removals = Removals()
+        for selection in selectors.flatMap({ read.selections($0, in: range) }) {
+            try await selection.addRemovals(to: &removals)
+        }
+        return removals
+    }
+
     func series(
         _ matchers: [LabelMatcher],
         in range: TimeRange,

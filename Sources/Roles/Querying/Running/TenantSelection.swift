@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
+internal import Traffic
 
 /// The series of one tenant that match a selector, as far as a ``TenantRead`` may see them.
 ///
@@ -121,6 +122,10 @@ struct TenantSelection: Sendable {
     }
 
     // MARK: Sizes and versions
+
+    func addRemovals(to removals: inout Removals) async throws {
+        try await fetcher.addRemovals(of: request, to: &removals)
+    }
 
     func estimate() async throws -> FetchEstimate {
         request.range.isEmpty ? FetchEstimate() : try await fetcher.estimate(request)

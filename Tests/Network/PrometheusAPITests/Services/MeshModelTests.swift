@@ -92,7 +92,11 @@ import Traffic
                     try await sum("requests", ", outcome='failure'") == Double(truth.failures),
                     place
                 )
-                #expect(abs(try await sum("request_seconds_sum") - truth.seconds) < 0.02, place)
+                let seconds = try await sum("request_seconds_sum")
+                #expect(
+                    abs(seconds - truth.seconds) < 0.02,
+                    "\(place): \(index) has \(seconds) s of \(truth.seconds)"
+                )
                 guard collection.durations != .sumsOnly else { continue }
                 #expect(
                     try await sum("request_seconds_bucket", ", le='1'")

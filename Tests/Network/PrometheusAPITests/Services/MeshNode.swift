@@ -17,7 +17,7 @@ struct MeshNode {
     static let minute: Int64 = 60_000
     static let hour = 60 * minute
     /// A whole hour, more than a day before the node's clock.
-    static let end = TestNode.now / hour * hour - 26 * hour
+    static let end = TestNode.now / hour * hour - 24 * hour
 
     let node: TestNode
     var parts: HTTPServer.Parts

@@ -62,7 +62,9 @@ import Traffic
         await #expect(throws: (any Error).self) {
             try await node.record { series in
                 for target in [node, onlyRecordings] { try await target.write(series) }
-                if series[0].samples.values.contains(300) { throw CancellationError() }
+                if series.contains(where: { $0.samples.values.contains(300) }) {
+                    throw CancellationError()
+                }
                 return true
             }
         }
@@ -78,7 +80,7 @@ import Traffic
         let (start, old) = (MeshNode.end + 20 * MeshNode.minute, TimeRange(start: 0, end: 1))
         func begins(after minutes: Int64, _ blocks: [RecordingRound.StoredBlock] = []) -> Bool {
             let now = start + minutes * MeshNode.minute
-            queue.update(for: [Recording.ofMesh[0]], blocks: blocks, oldest: 0, at: now)
+            queue.update(for: [Recording.ofMesh[0]], blocks: blocks, at: now)
             return queue.take(at: now) != nil
         }
         let imported = [(old, start + 2 * MeshNode.minute)]
@@ -88,5 +90,47 @@ import Traffic
             begins(after: 55, imported),
         ]
         #expect(rounds == [true, false, false, true, false, true])
+    }
+
+    @Test(arguments: [1, 2])
+    func `an import adds its clusters to an hour whose series are gone, and takes nothing away`(
+        clusters: Int
+    ) async throws {
+        let (node, emptied, onlyRecordings) = (MeshNode(), MeshNode(), MeshNode())
+        let series = (0...clusters).map {
+            Input.steady(1, ["destination_cluster": "c\($0)", "pod": "web-\($0)"])
+        }
+        try await node.write([series[0]])
+        _ = try await node.record { series in
+            for target in [node, emptied, onlyRecordings] { try await target.write(series) }
+            return true
+        }
+        try await emptied.write(Array(series.dropFirst()))
+        #expect(try await emptied.record(alsoIn: onlyRecordings))
+        #expect(try await !emptied.record(alsoIn: onlyRecordings))
+        #expect(
+            try await onlyRecordings.value(of: "sum(increase(engram:requests[3h]))") == 7200
+                * Double(clusters + 1)
+        )
+        #expect(
+            try await onlyRecordings.report().text(of: "warnings").contains(
+                "were deleted or have expired"
+            )
+        )
+    }
+
+    @Test func `the first sample after a deleted time does not repeat its events`() async throws {
+        let (node, cut, onlyRecordings) = (MeshNode(), MeshNode(), MeshNode())
+        try await node.write([Input.series { 1e6 + $0 }])
+        _ = try await node.record { series in
+            for target in [node, cut, onlyRecordings] { try await target.write(series) }
+            return true
+        }
+        try await cut.write([
+            Input.series { (-6000 ... -3600).contains($0) ? nil : 1e6 + $0 },
+            Input.series(["pod": "idle"]) { $0 > -3600 ? 0 : nil },
+        ])
+        try await cut.record(alsoIn: onlyRecordings)
+        #expect(try await onlyRecordings.report(hours: 3).row("cart")?.counts == [7200, 0])
     }
 }

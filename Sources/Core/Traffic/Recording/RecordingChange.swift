@@ -1,0 +1,77 @@
+internal import MetricsModel
+
+/// The difference between a recording and a new count of its sources.
+///
+/// In a protected hour, only new subjects are added. A subject is a workload in a cluster, a host, or a budget.
+struct RecordingChange {
+    let known: TrafficCounts
+    let counts: TrafficCounts
+    /// The times at which each subject is recorded.
+    private var subjects: [Labels: Coverage] = [:]
+
+    private static let workloadNames = LabelNameSet(["workload", "namespace", "cluster"])
+
+    init(from known: TrafficCounts, to counts: TrafficCounts) {
+        (self.known, self.counts) = (known, counts)
+        for flow in known.flows {
+            subjects[Self.subject(of: flow), default: Coverage()].add(flow.coverage)
+        }
+    }
+
+    /// The new flows, and an empty one for each that only the recording has.
+    var flows: [FlowCounts] {
+        counts.flows
+            + known.flows.filter { counts[$0.labels] == nil }.map { FlowCounts(labels: $0.labels) }
+    }
+
+    /// Whether an hour has events of a subject that is not recorded in it.
+    func addsSubject(in hour: SourceHour) -> Bool {
+        let slots = counts.slots.indices(in: hour.span)
+        return counts.flows.contains {
+            isNew($0, in: hour) && $0.rows.values.contains { $0[slots].sum > 0 }
+        }
+    }
+
+    /// The samples that have to be added to the recording of a flow.
+    func samples(
+        of flow: FlowCounts,
+        in hours: [SourceHour],
+        hasBuckets: Bool
+    ) -> [(Bucket, SampleColumns)] {
+        let (slots, known) = (counts.slots, known[flow.labels])
+        let wanted = hours.filter { !$0.isProtected || isNew(flow, in: $0) }.flatMap {
+            slots.indices(in: $0.span)
+        }
+        let buckets: Set<Bucket> =
+            hasBuckets ? Set(flow.rows.keys).union((known?.rows ?? [:]).keys) : [.whole]
+        return buckets.compactMap { bucket in
+            let (values, recorded) = (flow.rows[bucket], known?.rows[bucket])
+            var samples = SampleColumns()
+            for slot in wanted {
+                let (end, value) = (slots[slot].upperBound, values?[slot] ?? 0)
+                let change = value - (recorded?[slot] ?? 0)
+                // A zero tells an idle workload from one without samples.
+                let isNewlySeen =
+                    !hasBuckets && flow.coverage.contains(end)
+                    && known?.coverage.contains(end - 1) != true
+                if abs(change) > TrafficCounts.roundingError * max(1, value) || isNewlySeen {
+                    samples.append(timestamp: end, value: change, start: 0)
+                }
+            }
+            return samples.isEmpty ? nil : (bucket, samples)
+        }
+    }
+
+    private func isNew(_ flow: FlowCounts, in hour: SourceHour) -> Bool {
+        subjects[Self.subject(of: flow)]?.length(within: hour.span) ?? 0 == 0
+    }
+
+    private static func subject(of flow: FlowCounts) -> Labels {
+        let labels = flow.labels
+        guard labels.value(of: EventKind.label) == nil else {
+            return labels.setting(EventKind.label, to: "")
+        }
+        return labels.value(of: "workload") == nil
+            ? ["host": labels.first(of: "host")] : labels.keeping(workloadNames)
+    }
+}

@@ -1,0 +1,98 @@
+internal import MetricsModel
+internal import PromQL
+
+/// The samples that the sources of a recording have in one hour, beside those that they had when it was recorded.
+struct SourceHour: Sendable {
+    let end: Int64
+    /// The value of ``Recording/hoursName``; 0 if the hour is not recorded.
+    let mark: Double
+    /// The hash of one series that was counted when the hour was first recorded.
+    let recordedSeries: Double?
+    private(set) var sampleCount = 0.0
+    /// The highest hash of the series with samples.
+    private(set) var series = 0.0
+    private(set) var hasRecordedSeries = false
+    /// Whether the recording may be the only copy of some events, so that nothing may be taken from it.
+    var isProtected = false
+    /// Whether readers have to be told that the recording is protected.
+    var needsWarning = false
+
+    var span: ClosedRange<Int64> { end - Slots.hour...end }
+
+    var hasGrown: Bool { sampleCount > mark }
+
+    /// Each new count of an hour gets a higher mark, which ends the doubts of the earlier ones.
+    var nextMark: Double { isProtected ? mark : max(sampleCount, mark.nextUp) }
+
+    /// Whether samples that were counted are certainly gone.
+    var hasLostSamples: Bool {
+        sampleCount < mark.rounded(.down) || recordedSeries != nil && !hasRecordedSeries
+    }
+
+    /// Looks at all whole hours of a span.
+    static func all(
+        in span: ClosedRange<Int64>,
+        _ reader: RecordingReader
+    ) async throws -> [SourceHour] {
+        let marks = try await reader.samples(of: Recording.hoursName, in: span)
+        let known = try await reader.samples(of: Recording.seriesName, in: span)
+        var hours = Slots(span, length: Slots.hour).edges.dropFirst().map {
+            SourceHour(end: $0, mark: marks[$0] ?? 0, recordedSeries: known[$0])
+        }
+        let edges = SummaryUse.Edges(
+            firstEnd: hours[0].end,
+            lastEnd: span.upperBound,
+            count: hours.count,
+            windowLength: Slots.hour
+        )
+        let (storage, range, use) = (
+            reader.storage, TimeRange(after: span), edges.map { SummaryUse(edges: [$0], needs: []) }
+        )
+        for matchers in reader.recording.sources {
+            let memory = storage.memory.part()
+            defer { withExtendedLifetime(memory) {} }
+            let source = try await storage.series(matchers, in: range, use: use, memory: memory)
+            hours = try await storage.compute { [hours] in
+                try adding(source, in: range, to: hours, check: $0)
+            }
+        }
+        return hours
+    }
+
+    private static func adding(
+        _ source: any SeriesSource,
+        in range: TimeRange,
+        to hours: [SourceHour],
+        check: () throws -> Void
+    ) throws -> [SourceHour] {
+        var (hours, columns, omitted, hash) = (hours, SampleColumns(), [OmittedSamples](), 0.0)
+        let seed = TenantSeed(.anonymous)
+        func add(_ count: Int, at time: Int64) {
+            if range.contains(time) {
+                hours[Int((time - range.start) / Slots.hour)].add(count, of: hash)
+            }
+        }
+        for series in 0..<source.count {
+            try check()
+            source.withKey(at: series) {
+                hash = Double(Fingerprint(seed: seed, key: UnsafeRawBufferPointer($0)).token)
+            }
+            try source.read(
+                series,
+                summarizing: .nothing,
+                in: nil,
+                into: &columns,
+                omitted: &omitted
+            )
+            for time in columns.timestamps { add(1, at: time) }
+            for time in columns.histograms.timestamps { add(1, at: time) }
+            for run in omitted { add(run.count, at: run.after + 1) }
+        }
+        return hours
+    }
+
+    private mutating func add(_ count: Int, of hash: Double) {
+        (sampleCount, series) = (sampleCount + Double(count), max(series, hash))
+        if hash == recordedSeries { hasRecordedSeries = true }
+    }
+}

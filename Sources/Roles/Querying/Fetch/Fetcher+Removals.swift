@@ -1,0 +1,50 @@
+package import ClusterInterface
+package import MetricsModel
+internal import PromQL
+internal import Traffic
+
+extension Fetcher {
+    /// Adds the times from which deletions or the retention may have removed samples of a request.
+    func addRemovals(of request: SelectRequest, to removals: inout Removals) async throws {
+        let (tenant, range) = (request.tenant, request.range)
+        let cutoff = retention.cutoffs(of: tenant, matching: request.matchers, from: range.start)?
+            .latest
+        removals.expiredUntil = max(
+            removals.expiredUntil,
+            cutoff ?? .min,
+            retention.oldestTime(of: tenant) ?? .min
+        )
+        var found = try await deletions(request)
+        if !found.isEmpty, let deletions {
+            found = try await QueryError.translating {
+                try await deletions.deletions(of: tenant, overlapping: range)
+            }
+        }
+        for deletion in found
+        where (deletion.phase != .done || deletion.removedSamples > 0)
+            && deletion.mayConcern(request.matchers)
+        {
+            let end = max(
+                deletion.range.start,
+                min(deletion.range.end, deletion.finishedAt ?? .max)
+            )
+            removals.deleted.append(TimeRange(start: deletion.range.start, end: end))
+        }
+    }
+}
+
+extension SeriesDeletion {
+    /// Returns false only if the values that a selector fixes rule out all series of the deletion.
+    package func mayConcern(_ selector: [LabelMatcher]) -> Bool {
+        let fixed = selector.filter { $0.operation == .equal }
+        return selectors.isEmpty
+            || selectors.contains { text in
+                let own = (try? Parser.parseSelector(text).matchers) ?? []
+                return !own.contains { matcher in
+                    fixed.contains {
+                        $0.name.hasSameBytes(as: matcher.name) && !matcher.matches($0.value)
+                    }
+                }
+            }
+    }
+}
