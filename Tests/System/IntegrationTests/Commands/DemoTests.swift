@@ -45,6 +45,19 @@ extension IntegrationTests.DemoTests {
             "\(services[0])"
         )
         #expect(services[1].contains("-2 on node-2 has 100 % of the failures"), "\(services[1])")
+        let budgets = try [["ratings-latency"], ["--csv"], ["--month", "9999-01"]].map {
+            try CommandRun(["objectives", "--url", "http://127.0.0.1:\(port)"] + $0)
+        }
+        #expect(
+            budgets.map(\.status) == [0, 0, 1]
+                && budgets[2].text.contains("the month has not begun")
+        )
+        #expect(budgets[0].text.contains("INCIDENT FROM"), "\(budgets[0].text)")
+        #expect(
+            budgets[1].text.hasPrefix("namespace,name,budget,")
+                && budgets[1].text.contains("\ndemo.yml,payments-availability,,"),
+            "\(budgets[1].text)"
+        )
         #expect(try workloads(#"{__name__=~"istio.*", mesh_id!="made-up"}"#).isEmpty)
         // Neither the sparser past nor the beginning of the incident disturbs a graph.
         let hours = ready - 17_000_000...ready
