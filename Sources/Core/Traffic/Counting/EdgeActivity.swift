@@ -77,7 +77,7 @@ struct EdgeActivity {
             known.successes += missed.successes
             most.all += missed.all
             if mayBeBypassed, 2 * possible[cell].successes < known.successes,
-                own.failures > most.failures
+                own.failures > tolerance * most.failures + TrafficCounts.roundingError * most.all
             {
                 return 1
             }
