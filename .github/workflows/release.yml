@@ -1,6 +1,6 @@
 name: Release
 
-# A tag such as v0.1.0 makes a draft of a release. The image goes to the registry that these settings of the repository
+# A tag such as v1.0.0 makes a draft of a release. The image goes to the registry that these settings of the repository
 # name, if they are set. It is also attached to the release, for `docker load`.
 #
 #   variable IMAGE_REPOSITORY   such as registry.example/team/engram

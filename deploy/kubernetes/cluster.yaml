@@ -241,7 +241,7 @@ spec:
       terminationGracePeriodSeconds: 335
       containers:
         - name: engram
-          image: "engram:0.1.0"
+          image: "engram:1.0.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
@@ -372,7 +372,7 @@ spec:
       terminationGracePeriodSeconds: 335
       containers:
         - name: engram
-          image: "engram:0.1.0"
+          image: "engram:1.0.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
@@ -540,7 +540,7 @@ spec:
       terminationGracePeriodSeconds: 1200
       containers:
         - name: engram
-          image: "engram:0.1.0"
+          image: "engram:1.0.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
@@ -727,7 +727,7 @@ spec:
       terminationGracePeriodSeconds: 1200
       containers:
         - name: engram
-          image: "engram:0.1.0"
+          image: "engram:1.0.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
@@ -914,7 +914,7 @@ spec:
       terminationGracePeriodSeconds: 1200
       containers:
         - name: engram
-          image: "engram:0.1.0"
+          image: "engram:1.0.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:

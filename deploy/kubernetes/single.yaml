@@ -91,7 +91,7 @@ spec:
       terminationGracePeriodSeconds: 1200
       containers:
         - name: engram
-          image: "engram:0.1.0"
+          image: "engram:1.0.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:

@@ -3,7 +3,7 @@
 
 image:
   # No registry has this image. Build it, and push it to yours or load it into the nodes:
-  #   docker build -f deploy/Dockerfile -t engram:0.1.0 .
+  #   docker build -f deploy/Dockerfile -t engram:1.0.0 .
   repository: engram
   # Empty is the appVersion of the chart.
   tag: ""

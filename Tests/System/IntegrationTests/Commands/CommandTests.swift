@@ -10,8 +10,8 @@ extension IntegrationTests {
 extension IntegrationTests.CommandTests {
     @Test(
         arguments: [
-            (["--version"], 0, "engram 0."), (["version"], 0, "engram 0."),
-            (["migrate", "--version"], 0, "engram 0."), (["--help"], 0, "\n  serve"),
+            (["--version"], 0, "engram 1."), (["version"], 0, "engram 1."),
+            (["migrate", "--version"], 0, "engram 1."), (["--help"], 0, "\n  serve"),
             (["help", "configuration"], 0, "--telemetry-self-monitoring-tenant TENANT"),
             (["--telemetry-log-format", "json", "--check-config"], 0, "logFormat: json"),
             (["ring", "--store-url", "sqlite:/none/engram.db"], 1, "no store at /none/engram.db"),
