@@ -29,6 +29,17 @@ struct RecordingReader: Sendable {
             }
             start = span.upperBound
         }
+        // The hour after a gap has recorded the events of the gap, and keeps them until the next round.
+        for (before, after) in zip(recorded, recorded.dropFirst())
+        where try await storage.hasSamples(
+            recording.sources,
+            in: before.upperBound...after.lowerBound
+        ) {
+            counts.doubts.insert(
+                "Late samples have filled a gap, and may count twice until they are recorded."
+            )
+            break
+        }
         return counts
     }
 

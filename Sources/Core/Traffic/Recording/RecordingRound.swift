@@ -108,7 +108,7 @@ package struct RecordingRound: Sendable {
                 && (hour.hasLostSamples || previous.hasLostSamples || removals.concern(hour.span))
             // That the retention removes samples is what recordings are for.
             hour.needsWarning =
-                hour.isProtected
+                (hour.isProtected || previous.hasLostSamples)
                 && (hour.hasGrown || followsChange || removals.expiredUntil <= previous.end)
             if hour.hasGrown || hour.hasLostSamples || followsChange { changed.append(hour) }
             followsChange = hour.hasGrown && !hour.isProtected

@@ -14,7 +14,7 @@ struct SourceHour: Sendable {
     private(set) var hasRecordedSeries = false
     /// Whether the recording may be the only copy of some events, so that nothing may be taken from it.
     var isProtected = false
-    /// Whether readers have to be told that the recording is protected.
+    /// Whether readers have to be told that the recording and the sources disagree.
     var needsWarning = false
 
     var span: ClosedRange<Int64> { end - Slots.hour...end }

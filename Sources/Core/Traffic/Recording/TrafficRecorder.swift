@@ -12,7 +12,7 @@ package struct TrafficRecorder: Sendable {
 
     private static let seriesPerWrite = 500
     private static let warning =
-        "Series of this time were deleted or have expired since it was recorded. The numbers still include them, and may lack samples that came later."
+        "Series of this time were deleted or have expired since it was recorded. The numbers still include them, and may be wrong for samples that came later."
 
     private var recording: Recording { reader.recording }
 
@@ -77,7 +77,7 @@ package struct TrafficRecorder: Sendable {
         batch += series(
             name,
             [label: Self.warning],
-            of: hours.filter(\.isProtected),
+            of: hours.filter { $0.isProtected || $0.needsWarning },
             pass,
             value: \.nextMark
         )

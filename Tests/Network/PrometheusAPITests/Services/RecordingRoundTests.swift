@@ -133,4 +133,22 @@ import Traffic
         try await cut.record(alsoIn: onlyRecordings)
         #expect(try await onlyRecordings.report(hours: 3).row("cart")?.counts == [7200, 0])
     }
+
+    @Test func `a gap that is filled days later has a warning until it is recorded`() async throws {
+        let (node, other) = (MeshNode(), MeshNode())
+        for isLate in [false, true] {
+            var (labels, samples) = Input.series {
+                (-7199 ... -3600).contains($0) == isLate ? 1e6 + $0 : nil
+            }
+            samples.timestamps = samples.timestamps.map { $0 - 48 * MeshNode.hour }
+            try await node.write([(labels, samples)])
+            #expect(
+                try await node.report(hours: 60).text(of: "warnings").contains("filled a gap")
+                    == isLate
+            )
+            try await node.record(alsoIn: other)
+        }
+        let report = try await node.report(hours: 60)
+        #expect(report.row("cart")?.counts == [7200, 0] && report.text(of: "warnings") == "")
+    }
 }
