@@ -211,14 +211,20 @@ def test_recorded_failures_outlive_their_series_although_the_other_series_remain
         with urllib.request.urlopen(request) as response:
             return response.read().decode()
 
-    end = int(time.time()) // 3600 * 3600 - 7200
+    end = (int(time.time()) - 900) // 3600 * 3600
     counters = [
         series({"__name__": "calls", "code": code}, [(end - 60 * (300 - n), n * step) for n in range(301)])
         for code, step in (("200", 99.0), ("500", 1.0))
     ]
     assert send(server.base, counters, {"X-Scope-OrgID": "cut"}) == 204
-    store(server, "cut", [{"name": "calls", "total": "calls", "bad": 'calls{code="500"}', "target": 98}])
+    store(
+        server, "cut", [{"name": "calls", "total": "calls", "bad": 'calls{code="500"}', "target": 98, "interval": "1s"}]
+    )
     wait_for(lambda: "engram_recording" in ask("query?query=engram:recorded:rounds"), "a round")
     ask("admin/tsdb/delete_series", b'match[]=calls{code="500"}')
     page = open_page(server.base + "/ui/objectives", {"tenant": "cut"})
     page.get_by_text("300 of 30,000").wait_for()
+    deleted = time.time()
+    later = f"query?query=engram:objective:budget_left+and+timestamp(engram:objective:budget_left)%3E{deleted}"
+    wait_for(lambda: "value" in ask(later), "an evaluation")
+    assert '"0.5"' in ask(later)

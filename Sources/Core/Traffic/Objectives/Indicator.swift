@@ -150,6 +150,19 @@ package struct Indicator: Sendable {
         return try EventCounts(counts, in: storage.memory)
     }
 
+    /// Counts a short, recent range from the series as sent, unless some of these were removed.
+    func countRecent(in slots: Slots, from storage: any TrafficStorage) async throws -> EventCounts
+    {
+        // While the store is away, alerts go on with the series in memory.
+        let removals = try? await RecordingReader(recording: recording, storage: storage).removals(
+            around: slots.range
+        )
+        guard removals?.concern(slots.range) != true else {
+            return try await count(in: slots, from: storage)
+        }
+        return try EventCounts(try await recording.countSent(slots, storage), in: storage.memory)
+    }
+
     /// Each flow has the labels of its budget, and its ``EventKind``.
     private static func count(
         _ source: Source,

@@ -29,12 +29,9 @@ package struct ObjectiveSample: Sendable {
         let edges = Set(objective.windows.map { time - $0 } + [start, plan.end, time]).filter {
             $0 >= plan.end
         }
-        let recent = try EventCounts(
-            try await objective.indicator.recording.countSent(
-                Slots(edges: edges.sorted()),
-                storage
-            ),
-            in: storage.memory
+        let recent = try await objective.indicator.countRecent(
+            in: Slots(edges: edges.sorted()),
+            from: storage
         )
         let isContinued = recent.budgets.values.contains { $0.coverage.contains(plan.end + 1) }
         if let known, known.plan == plan, known.wasContinued == isContinued {
