@@ -39,7 +39,9 @@ def main() -> None:
         theirs = load.measure("Pyrra's rules")
         load.remove_rules()
         load.store([json.dumps(pyrra_resource(job)) for job in jobs])
-        load.wait_for_recordings()
+        load.wait_for_round("the past is recorded", time.time() - 600)
+        connect(engram).request("/ingester/flush", b"")
+        load.wait_for_round("its blocks are checked", time.time() + 25)
         ours = load.measure("objectives of 30 days")
         client = connect(engram)
         print(f"their report: {statistics.median(client.request('/api/v1/objectives') for _ in range(3)):.1f} s")
@@ -141,16 +143,14 @@ class Load:
             time.sleep(0.1)
         return usage.cpu_seconds(self.engram.process.pid) - before
 
-    def wait_for_recordings(self) -> None:
-        seconds = 0.0
-        while f'"{len(self.jobs)}"' not in self.get(
-            "/api/v1/query?query=count(last_over_time(engram:recorded:rounds[1h]))"
-        ):
+    def wait_for_round(self, title: str, since: float) -> None:
+        """Returns when each recording has completed a round that began after a time."""
+        seconds, answer = 0.0, ""
+        while f'"{len(self.jobs)}"' not in answer:
             seconds += self.run_one_interval()
-        print(f"until the past is recorded: {seconds:.0f} CPU s", flush=True)
-        # The recordings are flushed and merged, and the recorder then checks the new blocks.
-        connect(self.engram).request("/ingester/flush", b"")
-        print("afterwards:", [round(self.run_one_interval(), 1) for _ in range(3)], "CPU s", flush=True)
+            window = int(time.time() - since)
+            answer = self.get(f"/api/v1/query?query=count(last_over_time(engram:recorded:rounds[{window}s]))")
+        print(f"until {title}: {seconds:.0f} CPU s", flush=True)
 
     def measure(self, title: str) -> float:
         self.run_one_interval()

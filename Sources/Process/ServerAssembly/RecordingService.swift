@@ -105,10 +105,9 @@ package final class RecordingService: Service {
         for recordings: [Recording],
         of tenant: TenantID
     ) async throws {
-        let now = builder.clock.wallClock
-        guard queue.needsUpdate(for: recordings, at: now) else { return }
+        guard queue.needsUpdate(for: recordings, at: builder.clock.wallClock) else { return }
         let blocks = try await store.blockTimes(of: tenant)
-        queue.update(for: recordings, blocks: blocks, at: now)
+        queue.update(for: recordings, blocks: blocks, at: builder.clock.wallClock)
     }
 
     /// Returns false if the tenant has to wait.

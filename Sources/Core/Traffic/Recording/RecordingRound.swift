@@ -6,7 +6,8 @@ package import MetricsModel
 /// records each hour whose sources have more samples than when it was last recorded. So late and imported samples correct a
 /// recording, and retention does not.
 package struct RecordingRound: Sendable {
-    package typealias StoredBlock = (range: TimeRange, storedAt: Int64)
+    /// The range of a block, and a time since which reads have found all its samples.
+    package typealias StoredBlock = (range: TimeRange, visibleAt: Int64)
 
     package let recording: Recording
     package private(set) var isDone = false
@@ -23,8 +24,6 @@ package struct RecordingRound: Sendable {
     private var followsChange = false
     private var hasSeries = false
 
-    /// A block may become visible so many milliseconds after the time that the store gives it.
-    private static let commitTime = 5 * Slots.minute
     /// Steps grow while their sources have fewer samples.
     private static let smallStep = 1e6
 
@@ -81,7 +80,7 @@ package struct RecordingRound: Sendable {
         }
         var spans = Coverage()
         spans.add(Self.lastDueHour(at: last)...bounds.upperBound)
-        for (range, storedAt) in blocks where storedAt > last - Self.commitTime && !range.isEmpty {
+        for (range, visibleAt) in blocks where visibleAt > last && !range.isEmpty {
             let span = (range.start...range.end).clamped(to: bounds)
             spans.add(
                 (span.lowerBound - 1).roundedDown(to: Slots.hour)...(span.upperBound - 1)

@@ -75,19 +75,24 @@ import Traffic
         #expect(try await onlyRecordings.report(hours: 3).row("cart")?.counts == [21_600, 0])
     }
 
-    @Test func `a round begins each hour, and once an import of old samples has ended`() {
+    @Test
+    func
+        `a round begins each hour, and once an import of old samples has ended, but not after a merge`()
+    {
         var queue = RecordingQueue()
         let (start, old) = (MeshNode.end + 20 * MeshNode.minute, TimeRange(start: 0, end: 1))
-        func begins(after minutes: Int64, _ blocks: [RecordingRound.StoredBlock] = []) -> Bool {
+        func begins(after minutes: Int64, _ blocks: [RecordingQueue.Block] = []) -> Bool {
             let now = start + minutes * MeshNode.minute
             queue.update(for: [Recording.ofMesh[0]], blocks: blocks, at: now)
             return queue.take(at: now) != nil
         }
-        let imported = [(old, start + 2 * MeshNode.minute)]
+        let imported = [(old, 3, start), (old, 4, start + 2 * MeshNode.minute)]
+        let merged = [(old, 7, start + 30 * MeshNode.minute)]
         let rounds = [
-            begins(after: 0), begins(after: 1, [(TimeRange(start: start - 1, end: start), start)]),
-            begins(after: 2, imported), begins(after: 3, imported), begins(after: 54, imported),
-            begins(after: 55, imported),
+            begins(after: 0),
+            begins(after: 1, [(TimeRange(start: start - 1, end: start), 1, start)]),
+            begins(after: 2, imported), begins(after: 3, imported), begins(after: 54, merged),
+            begins(after: 55, merged),
         ]
         #expect(rounds == [true, false, false, true, false, true])
     }
