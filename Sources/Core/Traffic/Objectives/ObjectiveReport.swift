@@ -117,7 +117,7 @@ package struct ObjectiveReport: Sendable {
         let worst = rows.indices.min {
             rows[$0]["left"]?.number ?? 2 < rows[$1]["left"]?.number ?? 2
         }
-        let named = rows.firstIndex { $0.text(of: "budget").hasSameBytes(as: detailed) }
+        let named = rows.firstIndex(where: { $0.text(of: "budget").hasSameBytes(as: detailed) })
         if let index = detailed.isEmpty ? worst : named {
             let history = BudgetHistory(
                 report: self,
