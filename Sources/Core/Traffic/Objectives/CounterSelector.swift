@@ -7,7 +7,7 @@ struct CounterSelector: Sendable {
     let matchers: [LabelMatcher]
     /// nil for counters.
     let bound: Double?
-    /// Of classic histograms, these select only the bucket with the bound.
+    /// These matchers select only a classic histogram's bucket with the bound.
     let exactMatchers: [LabelMatcher]
 
     init(_ matchers: [LabelMatcher], bound: Double?) throws {
@@ -30,7 +30,7 @@ struct CounterSelector: Sendable {
         try self.init(matchers.filter { bound == nil || $0.name != "le" }, bound: bound)
     }
 
-    /// The same text for any order of the matchers.
+    /// The selector as text, which does not depend on the order of its matchers.
     var text: String {
         matchers.map { [$0].selectorText }.sorted().joined() + (bound.map(FloatText.api) ?? "")
     }

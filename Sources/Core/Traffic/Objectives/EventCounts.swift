@@ -25,7 +25,7 @@ struct Events: Sendable {
     /// The share of bad events; nil without events.
     var errorRatio: Double? { all > TrafficCounts.roundingError ? min(1, max(0, bad / all)) : nil }
 
-    /// The same events if all uncertain ones are bad.
+    /// The counts that result if all uncertain events are bad.
     var atWorst: Events { Events(all: all, bad: bad + uncertain) }
 
     func adding(_ other: Events, times weight: Double = 1) -> Events {
