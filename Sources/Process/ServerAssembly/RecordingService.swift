@@ -105,9 +105,13 @@ package final class RecordingService: Service {
         for recordings: [Recording],
         of tenant: TenantID
     ) async throws {
-        guard queue.needsUpdate(for: recordings, at: builder.clock.wallClock) else { return }
-        let blocks = try await store.blockTimes(of: tenant)
-        queue.update(for: recordings, blocks: blocks, at: builder.clock.wallClock)
+        let now = builder.clock.wallClock
+        guard queue.needsUpdate(for: recordings, at: now) else { return }
+        let storedAt = try await store.lastBlockTime(
+            of: tenant,
+            startingBefore: RecordingQueue.oldTime(at: now)
+        )
+        queue.update(for: recordings, oldBlockAt: storedAt ?? 0, at: now)
     }
 
     /// Returns false if the tenant has to wait.

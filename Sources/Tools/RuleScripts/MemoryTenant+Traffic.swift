@@ -23,6 +23,15 @@ extension MemoryTenant: TrafficStorage {
         Removals()
     }
 
+    package func blocks(
+        with selectors: [[LabelMatcher]],
+        in range: TimeRange
+    ) -> [(range: TimeRange, sampleCount: Int)] { [] }
+
+    package func hasUnflushedSamples(of selectors: [[LabelMatcher]], in range: TimeRange) -> Bool {
+        selectors.contains { !matching($0, in: range).isEmpty }
+    }
+
     package func series(
         _ matchers: [LabelMatcher],
         in range: TimeRange,

@@ -13,6 +13,18 @@ package protocol TrafficStorage: Sendable {
     /// The times in a range from which deletions or the retention may have removed samples of some selectors.
     func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals
 
+    /// The blocks with the metrics of some selectors, once for each selector, and their numbers of samples of these metrics.
+    func blocks(
+        with selectors: [[LabelMatcher]],
+        in range: TimeRange
+    ) async throws -> [(range: TimeRange, sampleCount: Int)]
+
+    /// Whether ingesters have samples of some selectors.
+    func hasUnflushedSamples(
+        of selectors: [[LabelMatcher]],
+        in range: TimeRange
+    ) async throws -> Bool
+
     /// - Parameter use: nil if all samples are needed.
     func series(
         _ matchers: [LabelMatcher],

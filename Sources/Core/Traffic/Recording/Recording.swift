@@ -25,6 +25,8 @@ package struct Recording: Sendable {
     static let seriesName = prefix + "series"
     /// This metric has a sample at the start of each round that was completed.
     static let roundsName = prefix + "rounds"
+    /// The values of this metric are the versions of the days that the recorder has checked; see ``UncheckedDays``.
+    static let daysName = prefix + "days"
     /// This metric has a sample at the end of each hour whose counts may be wrong, and the reason in a label.
     static let doubts = (name: prefix + "doubts", label: "text")
     static let idLabel = "engram_recording"
@@ -54,7 +56,8 @@ package struct Recording: Sendable {
 
     /// The selectors of all series that it writes.
     package var ownSelectors: [[LabelMatcher]] {
-        [metric, Self.hoursName, Self.seriesName, Self.roundsName, Self.doubts.name].map(selector)
+        [metric, Self.hoursName, Self.seriesName, Self.roundsName, Self.daysName, Self.doubts.name]
+            .map(selector)
     }
 
     /// Selects the series of a metric that belong to this recording.

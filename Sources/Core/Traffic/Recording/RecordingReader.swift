@@ -8,6 +8,8 @@ struct RecordingReader: Sendable {
 
     /// Late samples are usual in so many milliseconds before the newest recorded hour, and are recorded only after their flush.
     private static let provisionalTime = 26 * Slots.hour
+    /// A read counts the samples of at most so many unchecked days; with more, it warns without counting.
+    private static let maximumComparedDays = 3
 
     /// Counts some spans of the slots from the recording, and lets a function count the others.
     ///
@@ -29,18 +31,29 @@ struct RecordingReader: Sendable {
             }
             start = span.upperBound
         }
-        // The hour after a gap has recorded the events of the gap, and keeps them until the next round.
-        for (before, after) in zip(recorded, recorded.dropFirst())
-        where try await storage.hasSamples(
-            recording.sources,
-            in: before.upperBound...after.lowerBound
-        ) {
+        if try await mayBeOutdated(recorded) {
             counts.doubts.insert(
-                "Late samples have filled a gap, and may count twice until they are recorded."
+                "Samples of this time were imported or have changed. The numbers may be too high or too low until the recordings are updated."
             )
-            break
         }
         return counts
+    }
+
+    /// Whether the sources may have samples in or between some recorded spans that the recorder has not counted.
+    ///
+    /// Gaps matter because the hour after a gap has recorded the events of the gap.
+    private func mayBeOutdated(_ recorded: [ClosedRange<Int64>]) async throws -> Bool {
+        guard let first = recorded.first?.lowerBound, let last = recorded.last?.upperBound,
+            first < last
+        else { return false }
+        let hours =
+            first.roundedDown(to: Slots.hour)...(last - 1).roundedDown(to: Slots.hour) + Slots.hour
+        let spans = try await UncheckedDays(in: hours, inMemoryUntil: hours.upperBound, self).spans
+        guard spans.count <= Self.maximumComparedDays else { return true }
+        for span in spans.map({ $0.clamped(to: hours) }) where span.length > 0 {
+            if try await SourceHour.all(in: span, self).contains(where: \.hasGrown) { return true }
+        }
+        return false
     }
 
     /// The parts of a range that are read from the recording, in their order.

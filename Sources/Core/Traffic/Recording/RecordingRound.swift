@@ -1,22 +1,20 @@
-package import MetricsModel
+internal import MetricsModel
 
 /// Brings a ``Recording`` up to date, a few hours at a time.
 ///
-/// A round looks at the hours that have ended since the last round, and at those of the blocks that were stored since. It
+/// A round looks at the hours that have ended since the last round, and at the ``UncheckedDays``. It
 /// records each hour whose sources have more samples than when it was last recorded. So late and imported samples correct a
 /// recording, and retention does not.
 package struct RecordingRound: Sendable {
-    /// The range of a block, and a time since which reads have found all its samples.
-    package typealias StoredBlock = (range: TimeRange, visibleAt: Int64)
-
     package let recording: Recording
     package private(set) var isDone = false
     /// The end of the last hour that the last step has recorded; nil if it has recorded none.
     package private(set) var recordedUntil: Int64?
     private let now: Int64
     /// The whole hours that may be recorded.
-    private let bounds: ClosedRange<Int64>
-    private let blocks: [StoredBlock]
+    private var bounds: ClosedRange<Int64>
+    private let oldBlockAt: Int64
+    private var unchecked = UncheckedDays()
     /// The hours that remain to be looked at; nil before the first step.
     private var pending: [ClosedRange<Int64>]?
     private var stepLength = 6 * Slots.hour
@@ -26,10 +24,16 @@ package struct RecordingRound: Sendable {
 
     /// Steps grow while their sources have fewer samples.
     private static let smallStep = 1e6
+    /// A block may become visible so many milliseconds after the time that the store gives it.
+    private static let commitTime = 5 * Slots.minute
+    /// Every round checks the days of so many milliseconds.
+    private static let recentTime = 2 * Slots.day
+    /// Ingesters usually have samples of so many milliseconds, which are checked again only after their flush.
+    private static let unflushedTime = 6 * Slots.hour
 
-    /// - Parameter blocks: All blocks of the tenant at `now`.
-    package init(_ recording: Recording, blocks: [StoredBlock], at now: Int64) {
-        (self.recording, self.blocks, self.now) = (recording, blocks, now)
+    /// - Parameter oldBlockAt: When the tenant's last block with samples of more than a day ago was stored.
+    package init(_ recording: Recording, oldBlockAt: Int64, at now: Int64) {
+        (self.recording, self.oldBlockAt, self.now) = (recording, oldBlockAt, now)
         let end = Self.lastDueHour(at: now)
         bounds = min(end, max(0, now - recording.reach).roundedDown(to: Slots.hour))...end
     }
@@ -67,6 +71,7 @@ package struct RecordingRound: Sendable {
         )
         for later in pending?.dropFirst() ?? [] { rest.add(later) }
         pending = rest.spans.filter { $0.length > 0 }
+        try await markDays(until: end, write)
     }
 
     private mutating func begin(_ reader: RecordingReader) async throws {
@@ -74,20 +79,51 @@ package struct RecordingRound: Sendable {
         for start in [now - 3 * Slots.hour, min(0, now)] where last == nil {
             last = try await reader.samples(of: Recording.roundsName, in: start...now).keys.max()
         }
-        guard let last else {
-            pending = [bounds]
-            return
-        }
-        var spans = Coverage()
-        spans.add(Self.lastDueHour(at: last)...bounds.upperBound)
-        for (range, visibleAt) in blocks where visibleAt > last && !range.isEmpty {
-            let span = (range.start...range.end).clamped(to: bounds)
-            spans.add(
-                (span.lowerBound - 1).roundedDown(to: Slots.hour)...(span.upperBound - 1)
-                    .roundedDown(to: Slots.hour) + Slots.hour
+        var (spans, start) = (Coverage(), bounds.lowerBound)
+        spans.add((last.map(Self.lastDueHour) ?? start)...bounds.upperBound)
+        if let last, try await !mayHaveOldChanges(since: last, reader) {
+            start = min(bounds.upperBound, last - Self.recentTime)
+        } else if start > 0,
+            let oldest = try await reader.storage.firstHour(
+                of: [recording.selector(Recording.hoursName)],
+                in: 0...start
             )
+        {
+            // Recorded hours are corrected even if they have moved beyond the reach of a first round.
+            (start, bounds) = (oldest, oldest...bounds.upperBound)
         }
-        (pending, hasSeries) = (spans.spans.map { $0.clamped(to: bounds) }, true)
+        unchecked = try await UncheckedDays(
+            in: start...bounds.upperBound,
+            inMemoryUntil: now - Self.unflushedTime,
+            reader
+        )
+        for span in unchecked.spans { spans.add(span) }
+        (pending, hasSeries) = (spans.spans.map { $0.clamped(to: bounds) }, last != nil)
+    }
+
+    /// Whether days before the recent ones have to be checked, which also happens once a day.
+    private func mayHaveOldChanges(
+        since last: Int64,
+        _ reader: RecordingReader
+    ) async throws -> Bool {
+        if oldBlockAt > last - Self.commitTime || last / Slots.day != now / Slots.day {
+            return true
+        }
+        // The samples that mark old days as checked have recent timestamps.
+        return try await !reader.storage.removals(
+            of: [recording.selector(Recording.daysName)],
+            in: TimeRange(after: last - Self.recentTime...now)
+        ).deleted.isEmpty
+    }
+
+    private mutating func markDays(until end: Int64, _ write: TrafficRecorder.Write) async throws {
+        let samples = unchecked.markChecked(until: end, at: now)
+        // If a sample of another process is in the way, a later round checks its day again.
+        if !samples.isEmpty { _ = try await write([(labels(of: Recording.daysName), samples)]) }
+    }
+
+    private func labels(of metric: String) -> Labels {
+        [Labels.metricName: metric, Recording.idLabel: recording.id]
     }
 
     /// The hours that have to be counted.
@@ -124,10 +160,10 @@ package struct RecordingRound: Sendable {
     ) async throws {
         // A tenant without samples, such as a deleted one, must not get any.
         if hasSeries {
-            let labels: Labels = [
-                Labels.metricName: Recording.roundsName, Recording.idLabel: recording.id,
-            ]
-            if try await write([(labels, SampleColumns(timestamps: [now], values: [1]))]),
+            try await markDays(until: .max, write)
+            if try await write([
+                (labels(of: Recording.roundsName), SampleColumns(timestamps: [now], values: [1]))
+            ]),
                 try await reader.samples(of: Recording.roundsName, in: now - 1...now).isEmpty
             {
                 throw TrafficError(

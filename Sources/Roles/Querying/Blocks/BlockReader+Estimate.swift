@@ -63,6 +63,23 @@ extension BlockReader {
         }
         return estimate
     }
+
+    /// The blocks with metrics that a request names, and their numbers of samples of these metrics.
+    ///
+    /// Only directories are read, so matchers of other labels are ignored.
+    func metricSampleCounts(
+        _ request: SelectRequest
+    ) async throws -> [(range: TimeRange, sampleCount: Int)] {
+        guard !request.range.isEmpty else { return [] }
+        let (names, seed) = (
+            request.matchers.filter { $0.name == Labels.metricName }, TenantSeed(request.tenant)
+        )
+        return try await QueryError.translating { try await locate(request) }.compactMap { block in
+            let count = BlockSelection(directory: block.directory, matchers: names, seed: seed)
+                .candidates.sampleCount
+            return count > 0 ? (block.record.range, count) : nil
+        }
+    }
 }
 
 extension StoredEstimate {

@@ -25,6 +25,28 @@ struct TrafficRead: TrafficStorage {
         return removals
     }
 
+    func blocks(
+        with selectors: [[LabelMatcher]],
+        in range: TimeRange
+    ) async throws -> [(range: TimeRange, sampleCount: Int)] {
+        var blocks: [(range: TimeRange, sampleCount: Int)] = []
+        for selection in selectors.flatMap({ read.selections($0, in: range) }) {
+            blocks += try await selection.blockSampleCounts()
+        }
+        return blocks
+    }
+
+    func hasUnflushedSamples(
+        of selectors: [[LabelMatcher]],
+        in range: TimeRange
+    ) async throws -> Bool {
+        for selection in selectors.flatMap({ read.selections($0, in: range) })
+        where try await selection.hasRecentSamples() {
+            return true
+        }
+        return false
+    }
+
     func series(
         _ matchers: [LabelMatcher],
         in range: TimeRange,

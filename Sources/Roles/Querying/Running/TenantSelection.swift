@@ -136,6 +136,13 @@ struct TenantSelection: Sendable {
         try await fetcher.blocks.find(request, use: use, memory: memory, check: check)
     }
 
+    /// See ``BlockReader/metricSampleCounts(_:)``.
+    func blockSampleCounts() async throws -> [(range: TimeRange, sampleCount: Int)] {
+        try await fetcher.withIngesterFallback(request) {
+            try await $0.blocks.metricSampleCounts(request)
+        }
+    }
+
     /// Whether ingesters have samples, also deleted ones.
     func hasRecentSamples() async throws -> Bool {
         try await fetcher.askIngesters(of: tenant) { [request] in try await $0.labelNames(request) }

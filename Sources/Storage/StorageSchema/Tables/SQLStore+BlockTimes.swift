@@ -1,22 +1,19 @@
 package import MetricsModel
 
 extension SQLStore {
-    /// The range and size of each live block of a tenant, and when it was stored by the clock of the database, in milliseconds.
-    package func blockTimes(
-        of tenant: TenantID
-    ) async throws -> [(range: TimeRange, sampleCount: Int, storedAt: Int64)] {
+    /// When the newest of the live blocks that start before a time was stored, in milliseconds; nil if there is none.
+    package func lastBlockTime(
+        of tenant: TenantID,
+        startingBefore time: Int64
+    ) async throws -> Int64? {
         try await read(.tenant(tenant)) { connection in
             try connection.query(
                 """
-                select start_time, end_time, sample_count, \(.milliseconds(of: "created_at")) from blocks
-                where tenant_id = \(tenant) and state = 'live'
+                select \(.milliseconds(of: "created_at")) from blocks
+                where tenant_id = \(tenant) and state = 'live' and start_time < \(time)
+                order by created_at desc limit 1
                 """
-            ) {
-                (
-                    TimeRange(start: try $0.integer(0), end: try $0.integer(1)), try $0.count(2),
-                    try $0.integer(3)
-                )
-            }
+            ) { try $0.integer(0) }.first
         }
     }
 }

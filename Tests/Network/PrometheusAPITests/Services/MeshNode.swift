@@ -105,7 +105,7 @@ struct MeshNode {
     ) async throws -> Bool {
         var hasRecorded = false
         for recording in recordings {
-            var round = RecordingRound(recording, blocks: [(.all, .max)], at: TestNode.now)
+            var round = RecordingRound(recording, oldBlockAt: .max, at: TestNode.now)
             for _ in 0..<30 where !round.isDone {
                 round = try await read { [round] in
                     var round = round

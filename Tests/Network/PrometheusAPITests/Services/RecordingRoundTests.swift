@@ -1,10 +1,11 @@
 import Ingestion
 import JSONCoding
 import MetricsModel
+import TestSupport
 import Testing
-import Traffic
 
 @testable import NetworkFixtures
+@testable import Traffic
 
 @Suite struct RecordingRoundTests {
     private typealias Input = ServiceReportTests
@@ -75,26 +76,68 @@ import Traffic
         #expect(try await onlyRecordings.report(hours: 3).row("cart")?.counts == [21_600, 0])
     }
 
-    @Test
-    func
-        `a round begins each hour, and once an import of old samples has ended, but not after a merge`()
-    {
+    @Test func `a round begins each hour, and once an import of old samples has ended`() {
         var queue = RecordingQueue()
-        let (start, old) = (MeshNode.end + 20 * MeshNode.minute, TimeRange(start: 0, end: 1))
-        func begins(after minutes: Int64, _ blocks: [RecordingQueue.Block] = []) -> Bool {
+        let start = MeshNode.end + 20 * MeshNode.minute
+        let rounds = [0, 1, 2, 3, 54, 55].map { (minutes: Int64) in
             let now = start + minutes * MeshNode.minute
-            queue.update(for: [Recording.ofMesh[0]], blocks: blocks, at: now)
+            queue.update(
+                for: [Recording.ofMesh[0]],
+                oldBlockAt: minutes < 2 ? 0 : start + 2 * MeshNode.minute,
+                at: now
+            )
             return queue.take(at: now) != nil
         }
-        let imported = [(old, 3, start), (old, 4, start + 2 * MeshNode.minute)]
-        let merged = [(old, 7, start + 30 * MeshNode.minute)]
-        let rounds = [
-            begins(after: 0),
-            begins(after: 1, [(TimeRange(start: start - 1, end: start), 1, start)]),
-            begins(after: 2, imported), begins(after: 3, imported), begins(after: 54, merged),
-            begins(after: 55, merged),
-        ]
         #expect(rounds == [true, false, false, true, false, true])
+    }
+
+    @Test(arguments: 0..<6 as Range<UInt64>)
+    func `after any imports, flushes and rounds, a report is right or warns`(
+        seed: UInt64
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        let (node, other) = (MeshNode(), MeshNode())
+        func report() async throws -> (requests: Double?, warns: Bool) {
+            let report = try await node.report(hours: 240)
+            return (
+                report.row("cart")?.counts[0],
+                report.text(of: "warnings").contains("until the recordings")
+            )
+        }
+        for count in 1...6 {
+            var (labels, samples) = Input.steady(1, ["pod": "web-\(count)"])
+            let age = Int64.random(in: 2...2 + Int64(seed), using: &random) * 24 * MeshNode.hour
+            samples.timestamps = samples.timestamps.map { $0 - age }
+            samples.values = samples.values.map { [first = samples.values[0]] in $0 - first }
+            try await node.write([(labels, samples)])
+            if Bool.random(using: &random) { _ = await node.node.ingester.flushAll() }
+            let (expected, early) = (7200 * Double(count), try await report())
+            #expect(early.warns || early.requests == expected)
+            guard count == 1 || Bool.random(using: &random) else { continue }
+            _ = await node.node.ingester.flushAll()
+            try await node.record([Recording.ofMesh[0]], alsoIn: other)
+            _ = await node.node.ingester.flushAll()
+            #expect(try await report() == (expected, false))
+        }
+    }
+
+    @Test func `only blocks of the counted metrics make a day unchecked`() async throws {
+        let node = MeshNode()
+        try await node.write([Input.steady(1)])
+        _ = await node.node.ingester.flushAll()
+        try await node.record(alsoIn: MeshNode())
+        _ = await node.node.ingester.flushAll()
+        func uncheckedDays() async throws -> Int {
+            try await node.read {
+                let reader = RecordingReader(recording: Recording.ofMesh[0], storage: $0)
+                return try await UncheckedDays(in: 0...TestNode.now, inMemoryUntil: 0, reader).days
+                    .count
+            }
+        }
+        #expect(try await uncheckedDays() == 0)
+        try await node.write([Input.series(["pod": "late"]) { $0 == -900 ? 1 : nil }])
+        _ = await node.node.ingester.flushAll()
+        #expect(try await uncheckedDays() == 1)
     }
 
     @Test(arguments: [1, 2])
@@ -148,7 +191,9 @@ import Traffic
             samples.timestamps = samples.timestamps.map { $0 - 48 * MeshNode.hour }
             try await node.write([(labels, samples)])
             #expect(
-                try await node.report(hours: 60).text(of: "warnings").contains("filled a gap")
+                try await node.report(hours: 60).text(of: "warnings").contains(
+                    "until the recordings"
+                )
                     == isLate
             )
             try await node.record(alsoIn: other)

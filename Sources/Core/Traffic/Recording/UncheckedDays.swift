@@ -1,0 +1,108 @@
+internal import MetricsModel
+
+/// The days whose source samples may have changed since the recorder last compared them with a recording.
+///
+/// The version of a day is a hash of the number of samples that its blocks have of the source metrics. Block directories
+/// have that number, so no samples are read. The recorder appends each version that it has checked to a series.
+struct UncheckedDays: Sendable {
+    /// The start of each day, and its version; nil if only ingesters have its unchecked samples.
+    private(set) var days: [(start: Int64, version: Double?)] = []
+    /// The time of the last sample of ``Recording/daysName``.
+    private var lastTime = Int64.min
+
+    init() {}
+
+    /// - Parameter memoryEnd: Samples in ingesters make a day unchecked only if they are not later than this time.
+    init(
+        in span: ClosedRange<Int64>,
+        inMemoryUntil memoryEnd: Int64,
+        _ reader: RecordingReader
+    ) async throws {
+        let start = span.lowerBound.roundedDown(to: Slots.day)
+        // Ingesters come first, so that a sample that is flushed meanwhile is found at least once.
+        let inMemory = try await Self.daysInMemory(
+            TimeRange(start: span.lowerBound + 1, end: max(span.lowerBound, memoryEnd) + 1),
+            reader
+        )
+        var versions = try await Self.versions(
+            in: TimeRange(
+                start: start,
+                end: span.upperBound.roundedDown(to: Slots.day) + Slots.day
+            ),
+            reader
+        )
+        if let first = versions.keys.min() {
+            let samples = try await reader.samples(of: Recording.daysName, in: first...1 << 60)
+            let checked = Set(samples.values)
+            versions = versions.filter { !checked.contains($0.value) }
+            lastTime = samples.keys.max() ?? .min
+        }
+        days = Set(inMemory).union(versions.keys).sorted().map { ($0, versions[$0]) }
+    }
+
+    /// The whole hours with the samples of each day; a sample at midnight belongs to the hour before.
+    var spans: [ClosedRange<Int64>] { days.map { $0.start - Slots.hour...$0.start + Slots.day } }
+
+    /// Removes the days that end by a time, and returns the samples that mark them as checked.
+    mutating func markChecked(until end: Int64, at now: Int64) -> SampleColumns {
+        let checked = days.prefix { $0.start + Slots.day <= end }
+        var samples = SampleColumns()
+        for version in checked.compactMap(\.version) {
+            lastTime = max(now, lastTime + 1)
+            samples.append(timestamp: lastTime, value: version, start: 0)
+        }
+        days.removeFirst(checked.count)
+        return samples
+    }
+
+    private static func daysInMemory(
+        _ range: TimeRange,
+        _ reader: RecordingReader
+    ) async throws -> [Int64] {
+        guard !range.isEmpty,
+            try await reader.storage.hasUnflushedSamples(of: reader.recording.sources, in: range)
+        else { return [] }
+        let first = range.start.roundedDown(to: Slots.day)
+        let middle = max(first + Slots.day, ((first + range.end) / 2).roundedDown(to: Slots.day))
+        guard middle < range.end else { return [first] }
+        let earlier = try await daysInMemory(TimeRange(start: range.start, end: middle), reader)
+        return earlier + (try await daysInMemory(TimeRange(start: middle, end: range.end), reader))
+    }
+
+    /// The version of each day that has blocks with source samples, by the day's start.
+    private static func versions(
+        in range: TimeRange,
+        _ reader: RecordingReader
+    ) async throws -> [Int64: Double] {
+        let (storage, recording) = (reader.storage, reader.recording)
+        var counts: [Int64: [Int]] = [:]
+        for block in try await storage.blocks(with: recording.sources, in: range) {
+            let times = TimeRange(
+                start: max(block.range.start, range.start),
+                end: min(block.range.end, range.end)
+            )
+            for day in stride(
+                from: times.start.roundedDown(to: Slots.day),
+                to: times.end,
+                by: Int(Slots.day)
+            ) {
+                counts[day, default: []].append(block.sampleCount)
+            }
+        }
+        guard !counts.isEmpty else { return [:] }
+        // A deletion changes the version too, so that deleted recordings are written again.
+        let deleted = try await storage.removals(
+            of: recording.sources + [recording.selector(Recording.hoursName)],
+            in: range
+        ).deleted
+        return counts.reduce(into: [:]) { versions, entry in
+            let day = TimeRange(start: entry.key, end: entry.key + Slots.day)
+            let numbers =
+                [Int(day.start), deleted.count(where: day.overlaps)] + entry.value.sorted()
+            let hash = numbers.map(\.littleEndian).withUnsafeBytes {
+                Fingerprint(seed: TenantSeed(.anonymous), key: $0)
+            }
+            versions[day.start] = Double(hash.low >> 11)
+        }
+    }
+}
