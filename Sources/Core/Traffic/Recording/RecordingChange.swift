@@ -32,6 +32,18 @@ struct RecordingChange {
         }
     }
 
+    /// Whether a flow that still has samples in an hour has other counts than those recorded.
+    func differs(in hour: SourceHour) -> Bool {
+        let slots = counts.slots.indices(in: hour.span)
+        func total(_ flow: FlowCounts?) -> Double {
+            flow?.rows.values.reduce(0) { $0 + $1[slots].sum } ?? 0
+        }
+        return counts.flows.contains {
+            $0.coverage.length(within: hour.span) > 0
+                && abs(total($0) - total(known[$0.labels])) > 0.5
+        }
+    }
+
     /// The samples that have to be added to the recording of a flow.
     func samples(
         of flow: FlowCounts,

@@ -141,11 +141,14 @@ package struct RecordingRound: Sendable {
             hour.isProtected =
                 hour.mark > 0
                 && (hour.hasLostSamples || previous.hasLostSamples || removals.concern(hour.span))
-            // That the retention removes samples is what recordings are for.
+            // Expired samples alone need no warning, because recordings are meant to outlive them.
             hour.needsWarning =
                 (hour.isProtected || previous.hasLostSamples)
                 && (hour.hasGrown || followsChange || removals.expiredUntil <= previous.end)
-            if hour.hasGrown || hour.hasLostSamples || followsChange { changed.append(hour) }
+            hour.isAtCutoff = removals.cutoffs.contains {
+                previous.span.lowerBound...hour.end + Recording.interval ~= $0
+            }
+            if hour.hasGrown || hour.isProtected || followsChange { changed.append(hour) }
             followsChange = hour.hasGrown && !hour.isProtected
         }
         let isSmall =

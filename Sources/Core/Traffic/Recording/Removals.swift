@@ -2,11 +2,14 @@ package import MetricsModel
 
 /// The times at which a recording may have events that the stored series no longer have.
 package struct Removals: Sendable {
-    /// Earlier samples may have expired; milliseconds since the Unix epoch.
-    package var expiredUntil = Int64.min
+    /// The times before which the retention or one of its rules removes samples, in milliseconds since the Unix epoch.
+    package var cutoffs: [Int64] = []
     package var deleted: [TimeRange] = []
 
     package init() {}
+
+    /// Earlier samples may have expired.
+    var expiredUntil: Int64 { cutoffs.max() ?? .min }
 
     /// Whether a span may lack samples, or its first samples may repeat the events of removed ones.
     func concern(_ span: ClosedRange<Int64>) -> Bool {

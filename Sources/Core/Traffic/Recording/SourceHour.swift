@@ -16,6 +16,8 @@ struct SourceHour: Sendable {
     var isProtected = false
     /// Whether readers have to be told that the recording and the sources disagree.
     var needsWarning = false
+    /// Whether series begin in or just before this hour because their earlier samples have expired.
+    var isAtCutoff = false
 
     var span: ClosedRange<Int64> { end - Slots.hour...end }
 

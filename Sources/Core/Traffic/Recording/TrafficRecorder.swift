@@ -29,6 +29,14 @@ package struct TrafficRecorder: Sendable {
         let counts = try await recording.countSent(slots, reader.storage)
         let known = try await reader.count(slots, reader.storage.memory.part())
         let change = RecordingChange(from: known, to: counts)
+        // If more samples have expired than an import has added, only the counts reveal the import.
+        let candidates = candidates.map { hour in
+            var hour = hour
+            if hour.isProtected, !hour.isAtCutoff, change.differs(in: hour) {
+                hour.needsWarning = true
+            }
+            return hour
+        }
         let warning = [LabelMatcher(name: Recording.doubts.label, equals: Self.warning)]
         let warned =
             candidates.contains(where: \.needsWarning)

@@ -7,13 +7,10 @@ extension Fetcher {
     /// Adds the times from which deletions or the retention may have removed samples of a request.
     func addRemovals(of request: SelectRequest, to removals: inout Removals) async throws {
         let (tenant, range) = (request.tenant, request.range)
-        let cutoff = retention.cutoffs(of: tenant, matching: request.matchers, from: range.start)?
-            .latest
-        removals.expiredUntil = max(
-            removals.expiredUntil,
-            cutoff ?? .min,
-            retention.oldestTime(of: tenant) ?? .min
-        )
+        removals.cutoffs +=
+            retention.cutoffs(of: tenant, matching: request.matchers, from: range.start)?.times
+            ?? []
+        removals.cutoffs.append(retention.oldestTime(of: tenant) ?? .min)
         var found = try await deletions(request)
         if !found.isEmpty, let deletions {
             found = try await QueryError.translating {

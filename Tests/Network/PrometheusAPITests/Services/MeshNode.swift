@@ -23,11 +23,16 @@ struct MeshNode {
     var parts: HTTPServer.Parts
     private let writer: TenantWriter
 
-    init() {
-        var limits = TenantLimits()
+    init(limits: TenantLimits = TenantLimits()) {
+        var limits = limits
         limits.lateWindowMilliseconds = 100 * Self.hour
         node = TestNode(limits: LimitsTable(defaults: limits))
-        parts = node.parts()
+        parts = node.parts {
+            $0.retention = Retention(
+                policy: { [limits] _ in limits.retentionPolicy },
+                now: { TestNode.now }
+            )
+        }
         var settings = node.distribution
         settings.replicationFactor = 1
         writer = TenantWriter(

@@ -1,3 +1,4 @@
+import ClusterInterface
 import Ingestion
 import JSONCoding
 import MetricsModel
@@ -200,5 +201,31 @@ import Testing
         }
         let report = try await node.report(hours: 60)
         #expect(report.row("cart")?.counts == [7200, 0] && report.text(of: "warnings") == "")
+    }
+
+    @Test(arguments: [false, true])
+    func `an import that is smaller than what a retention rule has removed brings a warning`(
+        isImported: Bool
+    ) async throws {
+        var limits = TenantLimits()
+        limits.retentionRules = [
+            RetentionRule(
+                selector: #"{pod="short"}"#,
+                matchers: [LabelMatcher(name: "pod", equals: "short")],
+                period: MeshNode.hour
+            )
+        ]
+        let (node, expired) = (MeshNode(), MeshNode(limits: limits))
+        let series = [
+            Input.steady(1),
+            Input.steady(1, ["pod": "short", "destination_workload": "mail"], every: 5),
+        ]
+        for target in [node, expired] { try await target.write(series) }
+        try await node.record(alsoIn: expired)
+        if isImported { try await expired.write([Input.steady(1, ["pod": "web-2"])]) }
+        try await expired.record(alsoIn: MeshNode())
+        let report = try await expired.report()
+        #expect(report.row("mail")?.counts == [3600, 0])
+        #expect(report.text(of: "warnings").contains("have expired") == isImported)
     }
 }
