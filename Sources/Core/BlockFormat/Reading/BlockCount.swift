@@ -159,12 +159,12 @@ package struct BlockCount: Sendable {
         _ group: UInt32,
         _ times: SummaryTimes
     ) -> Bool {
-        let kept = times.timestamps.firstIndex(from: range.end) { $0 } - 1
+        let kept = times.timestamps.partitioningIndex { $0 >= range.end } - 1
         guard kept >= 0 else { return true }
         let time = times.timestamps[kept]
-        let gap = times.omitted.firstIndex(from: time) { $0.after }
+        let gap = times.omitted.partitioningIndex { $0.after >= time }
         guard gap < times.omitted.count, times.omitted[gap].after == time else {
-            let marker = times.markers.firstIndex(from: time) { $0 }
+            let marker = times.markers.partitioningIndex { $0 >= time }
             let isMarker = marker < times.markers.count && times.markers[marker] == time
             add(fingerprint, isMarker ? CountedRow.stale : group, at: time)
             return true
@@ -220,17 +220,5 @@ package struct BlockCount: Sendable {
             else { continue }
             add(series.fingerprint, isMarker ? CountedRow.stale : group, at: time)
         }
-    }
-}
-
-extension UnsafeBufferPointer {
-    /// The index of the first element whose time is not before a time; times are ascending.
-    fileprivate func firstIndex(from time: Int64, _ timeOf: (Element) -> Int64) -> Int {
-        var (low, high) = (0, count)
-        while low < high {
-            let middle = (low + high) / 2
-            if timeOf(self[middle]) < time { low = middle + 1 } else { high = middle }
-        }
-        return low
     }
 }

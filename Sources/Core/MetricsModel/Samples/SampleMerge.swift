@@ -207,18 +207,3 @@ extension HistogramColumns {
         values.append(value)
     }
 }
-
-extension [Int64] {
-    /// The first index whose element satisfies a predicate.
-    ///
-    /// The predicate must be false for all elements before it and true for all after it.
-    public func partitioningIndex(where predicate: (Int64) -> Bool) -> Int {
-        var low = 0
-        var high = count
-        while low < high {
-            let middle = (low + high) / 2
-            if predicate(self[middle]) { high = middle } else { low = middle + 1 }
-        }
-        return low
-    }
-}

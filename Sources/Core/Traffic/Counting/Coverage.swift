@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The times for which there are samples, in milliseconds.
 struct Coverage: Sendable {
     /// Ascending, and without overlap.
@@ -22,7 +24,7 @@ struct Coverage: Sendable {
     }
 
     private func overlapping(_ span: ClosedRange<Int64>) -> ArraySlice<ClosedRange<Int64>> {
-        spans[spans.firstIndex(from: { $0.upperBound >= span.lowerBound })...].prefix {
+        spans[spans.partitioningIndex(where: { $0.upperBound >= span.lowerBound })...].prefix {
             $0.lowerBound <= span.upperBound
         }
     }
@@ -30,16 +32,4 @@ struct Coverage: Sendable {
 
 extension ClosedRange<Int64> {
     var length: Int64 { upperBound - lowerBound }
-}
-
-extension Array {
-    /// The first index whose element passes a test that all later ones pass too; `count` if there is none.
-    func firstIndex(from test: (Element) -> Bool) -> Int {
-        var (low, high) = (0, count)
-        while low < high {
-            let middle = (low + high) / 2
-            if test(self[middle]) { high = middle } else { low = middle + 1 }
-        }
-        return low
-    }
 }

@@ -67,7 +67,7 @@ struct Instrument: Sendable {
 
     /// Senders write the same bound as `100` or as `100.0`; such series are joined as replicas are.
     private mutating func add(_ series: Int, bound: Double) {
-        let place = parts.firstIndex(from: { $0.bound >= bound })
+        let place = parts.partitioningIndex(where: { $0.bound >= bound })
         if place < parts.count, parts[place].bound == bound {
             parts[place].replicas.append(series)
         } else {

@@ -30,7 +30,7 @@ struct Slots: Sendable {
     subscript(slot: Int) -> ClosedRange<Int64> { edges[slot]...edges[slot + 1] }
 
     /// The slot of a time; −1 before the first one, and `count` after the last one.
-    func slot(of time: Int64) -> Int { edges.firstIndex(from: { $0 >= time }) - 1 }
+    func slot(of time: Int64) -> Int { edges.partitioningIndex(where: { $0 >= time }) - 1 }
 
     /// The slots that overlap a part of the range.
     func indices(in part: ClosedRange<Int64>) -> Range<Int> {

@@ -82,7 +82,7 @@ struct EventCounting {
             .compactMap { instrument in
                 try check()
                 let part = min(
-                    instrument.parts.firstIndex(from: { $0.bound >= bound }),
+                    instrument.parts.partitioningIndex(where: { $0.bound >= bound }),
                     instrument.parts.count - 1
                 )
                 try reading.read(instrument.parts[part].replicas, of: source, within: times.samples)

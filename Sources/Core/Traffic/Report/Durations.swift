@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The distribution of some requests' durations, in seconds.
 struct Durations {
     private let buckets: [(bucket: Bucket, count: Double)]
@@ -21,7 +23,7 @@ struct Durations {
             $0 < 1e30
         }
         .sorted()
-        let index = bounds.firstIndex(from: { count(upTo: $0) >= share * count })
+        let index = bounds.partitioningIndex(where: { count(upTo: $0) >= share * count })
         guard index < bounds.count else { return bounds.last.map { ($0, true) } }
         guard index > 0 else { return (bounds[0], false) }
         let (lower, upper) = (bounds[index - 1], bounds[index])

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The buckets of one classic histogram at one step.
 struct ClassicBuckets {
     struct Bucket {
@@ -136,18 +138,5 @@ struct ClassicBuckets {
             return difference < tolerance * .leastNormalMagnitude
         }
         return difference / min(sum, .greatestFiniteMagnitude) < tolerance
-    }
-}
-
-extension RandomAccessCollection where Index == Int {
-    /// The first index whose element passes a test, found by binary search; the end if none does.
-    fileprivate func partitioningIndex(where belongsBehind: (Element) -> Bool) -> Int {
-        var low = startIndex
-        var high = endIndex
-        while low < high {
-            let middle = (low + high) / 2
-            if belongsBehind(self[middle]) { high = middle } else { low = middle + 1 }
-        }
-        return low
     }
 }
