@@ -20,10 +20,13 @@ package final class RecordingService: Service {
     private let writer: (any SampleWriter)?
     private let allTenants: @Sendable () async -> [TenantID]
     private let recordings = Mutex<[TenantID: [Recording]]>([:])
+    private let schedule = Mutex(RecordingSchedule())
 
     private static let leaseName = "recordings/services"
-    /// A tenant begins no further step after so many milliseconds of its turn.
-    private static let turnLength: Int64 = 1000
+    /// The maximum number of tenants whose recordings are updated at the same time.
+    private static let concurrency = 4
+    /// The milliseconds after which a tenant begins no further step until it is served again.
+    private static let timeSlice: Int64 = 1000
     /// The milliseconds that a tenant waits if the store is away, or if a deletion or another process is in the way.
     private static let pause: Int64 = 30_000
 
@@ -70,34 +73,50 @@ package final class RecordingService: Service {
                     all[key.tenant, default: []].append(objective.indicator.recording)
                 }
                 recordings.withLock { $0 = all }
+                schedule.withLock { $0.setTenants(Set(all.keys)) }
                 rules.provide(alerts, in: MeshAlerts.namespace, to: wanted)
             }
         }
     }
 
-    /// Tenants take turns, and each rests as long as its turn took, so that the long past of one does not hold up the others.
+    /// Serves a few tenants at a time, the longest waiting first, so that a slow step of one does not hold up the others.
     private func record(with writer: any SampleWriter) async {
-        var tenants: [TenantID: (queue: RecordingQueue, dueAt: Int64)] = [:]
-        await PeriodicJob(every: .milliseconds(250), on: builder.clock).run { [self] in
-            let (wanted, clock) = (recordings.withLock { $0 }, builder.clock)
-            tenants = tenants.filter { wanted[$0.key] != nil }
-            for (tenant, recordings) in wanted where tenants[tenant]?.dueAt ?? .min <= clock.uptime
-            {
-                var (queue, pause) = (tenants[tenant]?.queue ?? RecordingQueue(), Self.pause)
-                let start = clock.uptime
-                do {
-                    try await update(&queue, for: recordings, of: tenant)
-                    if !queue.hasWork(at: clock.wallClock) {
-                        pause = Self.turnLength
-                    } else if try await takeTurn(of: tenant, &queue, writer) {
-                        pause = clock.uptime - start
+        await withDiscardingTaskGroup { tasks in
+            for _ in 0..<Self.concurrency {
+                tasks.addTask { [self] in
+                    await PeriodicJob(every: .milliseconds(250), on: builder.clock).run { [self] in
+                        while !Task.isCancelled,
+                            let (tenant, queue) = schedule.withLock({
+                                $0.take(at: builder.clock.uptime)
+                            })
+                        {
+                            await serve(tenant, queue, writer)
+                        }
                     }
-                } catch {
-                    warn(error, of: tenant)
                 }
-                tenants[tenant] = (queue, clock.uptime + pause)
             }
         }
+    }
+
+    /// Gives a tenant one time slice, after which it waits as long as that slice took.
+    private func serve(
+        _ tenant: TenantID,
+        _ queue: RecordingQueue,
+        _ writer: any SampleWriter
+    ) async {
+        let (clock, start) = (builder.clock, builder.clock.uptime)
+        var (queue, pause) = (queue, Self.pause)
+        do {
+            try await update(&queue, for: recordings.withLock { $0[tenant] ?? [] }, of: tenant)
+            if !queue.hasWork(at: clock.wallClock) {
+                pause = Self.timeSlice
+            } else if try await runSteps(of: tenant, &queue, writer) {
+                pause = clock.uptime - start
+            }
+        } catch {
+            warn(error, of: tenant)
+        }
+        schedule.withLock { $0.putBack(queue, of: tenant, dueAt: clock.uptime + pause) }
     }
 
     private func update(
@@ -117,7 +136,7 @@ package final class RecordingService: Service {
     /// Returns false if the tenant has to wait.
     ///
     /// The lease only saves work: two processes would write the same samples.
-    private func takeTurn(
+    private func runSteps(
         of tenant: TenantID,
         _ queue: inout RecordingQueue,
         _ writer: any SampleWriter
@@ -142,7 +161,7 @@ package final class RecordingService: Service {
                 lasting: .seconds(120)
             )
         else { return false }
-        let end = clock.uptime + Self.turnLength
+        let end = clock.uptime + Self.timeSlice
         var recordedUntil: Int64?
         while clock.uptime < end, !Task.isCancelled, let round = queue.take(at: clock.wallClock) {
             do {

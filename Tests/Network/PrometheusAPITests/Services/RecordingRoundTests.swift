@@ -228,4 +228,19 @@ import Testing
         #expect(report.row("mail")?.counts == [3600, 0])
         #expect(report.text(of: "warnings").contains("have expired") == isImported)
     }
+
+    @Test func `other tenants are served while the step of one tenant lasts`() throws {
+        let tenants = Set(try ["a", "b"].map { try TenantID($0) })
+        var schedule = RecordingSchedule()
+        schedule.setTenants(tenants)
+        let slow = schedule.take(at: 0)?.tenant
+        for now in Int64(0)..<3 {
+            schedule.setTenants(tenants)
+            let taken = schedule.take(at: now)
+            let (tenant, queue) = try #require(taken)
+            schedule.putBack(queue, of: tenant, dueAt: now + 1)
+            let early = schedule.take(at: now)?.tenant
+            #expect(tenant != slow && early == nil)
+        }
+    }
 }
