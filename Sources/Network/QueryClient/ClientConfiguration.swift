@@ -10,14 +10,20 @@ extension HTTPClient.Configuration {
     static func single(environment: [String: String], proxy: Proxy? = nil) -> Self {
         var tls = TLSConfiguration.makeClientConfiguration()
         if let file = environment["SSL_CERT_FILE"], !file.isEmpty { tls.trustRoots = .file(file) }
-        var configuration = HTTPClient.Configuration(
-            tlsConfiguration: tls,
-            // A redirected form would arrive without its content.
-            redirectConfiguration: .disallow,
-            timeout: .init(connect: .seconds(5)),
-            proxy: proxy
-        )
-        configuration.connectionPool.retryConnectionEstablishment = false
+        var configuration = Self.outgoing(timeout: .init(connect: .seconds(5)), proxy: proxy)
+        configuration.tlsConfiguration = tls
         return configuration
+    }
+
+    /// The configuration for requests to a server through the proxy that the environment names for it.
+    ///
+    /// - Throws: ``QueryFailure`` if that proxy is invalid.
+    static func single(for server: ServerURL, environment: [String: String]) throws -> Self {
+        do {
+            let proxy = try ProxyVariables(environment).proxy(for: server)
+            return single(environment: environment, proxy: proxy)
+        } catch {
+            throw QueryFailure("\(error)")
+        }
     }
 }

@@ -41,15 +41,10 @@ package struct OutgoingRequests: Sendable {
         let server = URLComponents(string: url)
         let proxy = Result { try self.proxy(for: server, address: address) }
         let silence = TimeAmount(silenceLimit)
-        var configuration = HTTPClient.Configuration(
-            redirectConfiguration: .disallow,
+        var configuration = HTTPClient.Configuration.outgoing(
             timeout: .init(connect: silence, read: silence, write: silence),
             proxy: try? proxy.get()
         )
-        // The spans of the HTTP client would have the URL, which may hold a secret.
-        configuration.tracing.tracer = nil
-        // The callers try again, and report each failure.
-        configuration.connectionPool.retryConnectionEstablishment = false
         if let address, let host = server?.host { configuration.dnsOverride = [host: address] }
         return try await HTTPClient.withHTTPClient(configuration: configuration) { client in
             try await body(Client(setup: self, client: client, proxy: proxy))

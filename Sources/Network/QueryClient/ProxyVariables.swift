@@ -22,7 +22,9 @@ package struct ProxyVariables {
         let url = URLComponents(string: text.contains("://") ? text : "http://" + text)
         guard let url, let host = url.host, !host.isEmpty else {
             // The text may hold a password, and servers log this error.
-            throw QueryFailure("the proxy of \(server.scheme)_proxy or all_proxy is not a URL")
+            throw OutgoingRequests.Failure(
+                "the proxy of \(server.scheme)_proxy or all_proxy is not a URL"
+            )
         }
         switch url.scheme?.lowercased() {
         case "http":
@@ -34,7 +36,7 @@ package struct ProxyVariables {
         case "socks5", "socks5h", "socks":
             return .socksServer(host: host, port: url.port ?? 1080)
         case let scheme:
-            throw QueryFailure(
+            throw OutgoingRequests.Failure(
                 "a proxy by \(scheme ?? "") is not supported; use http or socks5"
             )
         }

@@ -71,9 +71,9 @@ package struct SeriesServer: Sendable {
         environment: [String: String],
         _ body: (SeriesServer) async throws -> Void
     ) async throws {
-        let configuration = HTTPClient.Configuration.single(
-            environment: environment,
-            proxy: try ProxyVariables(environment).proxy(for: reading)
+        let configuration = try HTTPClient.Configuration.single(
+            for: reading,
+            environment: environment
         )
         try await HTTPClient.withHTTPClient(configuration: configuration) { client in
             try await body(

@@ -37,9 +37,9 @@ package final class ServerConnection: Sendable {
         self.server = server
         self.tenant = tenant
         self.token = token
-        var configuration = HTTPClient.Configuration.single(
-            environment: environment,
-            proxy: try ProxyVariables(environment).proxy(for: server)
+        var configuration = try HTTPClient.Configuration.single(
+            for: server,
+            environment: environment
         )
         configuration.timeout.read = .seconds(Self.silenceLimit)
         client = HTTPClient(configuration: configuration)

@@ -19,9 +19,9 @@ struct ServerResponse: Sendable {
         timeoutSeconds: Double,
         maximumSize: Int
     ) async throws -> ServerResponse {
-        let configuration = HTTPClient.Configuration.single(
-            environment: environment,
-            proxy: try ProxyVariables(environment).proxy(for: server)
+        let configuration = try HTTPClient.Configuration.single(
+            for: server,
+            environment: environment
         )
         do {
             return try await HTTPClient.withHTTPClient(configuration: configuration) { client in

@@ -46,7 +46,11 @@ import Testing
 
     @Test func `a proxy that cannot be used is named`() throws {
         let server = try #require(ServerURL("http://db"))
-        #expect(throws: QueryFailure("a proxy by https is not supported; use http or socks5")) {
+        #expect(
+            throws: OutgoingRequests.Failure(
+                "a proxy by https is not supported; use http or socks5"
+            )
+        ) {
             try ProxyVariables(["http_proxy": "https://p"]).proxy(for: server)
         }
     }

@@ -19,6 +19,16 @@ import Testing
         #expect(!pool.retryConnectionEstablishment)
     }
 
+    @Test func `an invalid proxy is a failure of the query`() throws {
+        let server = try #require(ServerURL("http://metrics.invalid"))
+        #expect(throws: QueryFailure("a proxy by https is not supported; use http or socks5")) {
+            try HTTPClient.Configuration.single(
+                for: server,
+                environment: ["http_proxy": "https://p"]
+            )
+        }
+    }
+
     @Test func `a query goes through the proxy that the environment names`() async throws {
         let answer = #"{"status":"success","data":{"resultType":"scalar","result":[1,"7"]}}"#
         let peer = ScriptedPeer()

@@ -49,8 +49,7 @@ final class S3Transport: Sendable {
         logger: Logger
     ) throws(S3SetupError) {
         let progress = TimeAmount(limits.progress)
-        var configuration = HTTPClient.Configuration(
-            redirectConfiguration: .disallow,
+        var configuration = HTTPClient.Configuration.outgoing(
             timeout: .init(connect: TimeAmount(limits.connect), read: progress, write: progress)
         )
         do {
@@ -63,10 +62,8 @@ final class S3Transport: Sendable {
         // With HTTP/2, all transfers would share one connection.
         configuration.httpVersion = .http1Only
         configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = connections
-        configuration.connectionPool.retryConnectionEstablishment = false
         // S3 closes idle connections after 20 s, and a request that meets this fails.
         configuration.connectionPool.idleTimeout = .seconds(15)
-        configuration.tracing.tracer = nil
         self.origin = origin
         self.limits = limits
         self.configuration = configuration

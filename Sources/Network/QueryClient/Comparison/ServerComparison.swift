@@ -174,9 +174,9 @@ package struct ServerComparison: Sendable {
         _ environment: [String: String],
         _ body: (Client) async throws -> Value
     ) async throws -> Value {
-        let configuration = HTTPClient.Configuration.single(
-            environment: environment,
-            proxy: try ProxyVariables(environment).proxy(for: side.server)
+        let configuration = try HTTPClient.Configuration.single(
+            for: side.server,
+            environment: environment
         )
         return try await HTTPClient.withHTTPClient(configuration: configuration) { connection in
             var client = Client(side: side, connection: connection)
