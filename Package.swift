@@ -288,11 +288,12 @@ let network = layer("Network") {
             lifecycle, logging, metrics, nioCore, nioHTTP1, nioHTTP2, nioTLS,
         ]
     )
+    plain("OutgoingHTTP", ["AccessControl", "Machine", httpClient, nioCore, nioHTTP1, nioSSL])
     plain(
         "QueryClient",
         [
-            "AccessControl", "ClusterInterface", "Machine", "MetricsModel", httpClient, nioCore,
-            nioHTTP1, nioPosix, nioSSL,
+            "ClusterInterface", "MetricsModel", "OutgoingHTTP", httpClient, nioCore, nioHTTP1,
+            nioPosix, nioSSL,
         ]
     )
     fast(
@@ -306,22 +307,21 @@ let network = layer("Network") {
         "AlertSending",
         [
             "CHashing", "CResolver", "ClusterInterface", "ConfigurationText", "JSONCoding",
-            "Machine", "MetricsModel", "PromQL", "QueryClient", "Ruling", "Scheduling", httpClient,
-            lifecycle,
-            logging, nioCore, nioHTTP1, nioPosix, nioSSL,
+            "Machine", "MetricsModel", "OutgoingHTTP", "PromQL", "Ruling", "Scheduling", httpClient,
+            lifecycle, logging, nioCore, nioHTTP1, nioPosix, nioSSL,
         ]
     )
     plain(
         "TraceSending",
         [
-            "BackgroundWork", "ConfigurationText", "JSONCoding", "Machine", "QueryClient",
+            "BackgroundWork", "ConfigurationText", "JSONCoding", "Machine", "OutgoingHTTP",
             "RemoteWrite", "Telemetry", httpClient, lifecycle, logging, metrics, nioCore, nioHTTP1,
         ]
     )
     plain(
         "ObjectStorage",
         [
-            "CCrypto", "ClusterInterface", "JSONCoding", "Machine", "MetricsModel", "QueryClient",
+            "CCrypto", "ClusterInterface", "JSONCoding", "Machine", "MetricsModel", "OutgoingHTTP",
             "Telemetry", httpClient, logging, metrics, nioCore, nioHTTP1, nioPosix, nioSSL,
         ]
     )
@@ -347,15 +347,16 @@ let network = layer("Network") {
             "AccessControl", "CZlib", "CZstd", "ChunkCoding", "ClusterInterface",
             "ClusterTransport", "Compaction", "ConfigurationText", "Distribution",
             "EmbeddedStorage", "HashRing", "Ingestion", "JSONCoding", "Limits", "MeshModel",
-            "MetricsModel", "NetworkFixtures", "OTLP", "PromQL", "PrometheusAPI", "QueryClient",
-            "Querying", "RemoteWrite", "RuleScripts", "Ruling", "Scheduling", "StorageSchema",
-            "Traffic", httpTypes, hummingbird, hummingbirdCore, hummingbirdTesting, logging,
-            nioCore, nioEmbedded, yams,
+            "MetricsModel", "NetworkFixtures", "OTLP", "OutgoingHTTP", "PromQL", "PrometheusAPI",
+            "QueryClient", "Querying", "RemoteWrite", "RuleScripts", "Ruling", "Scheduling",
+            "StorageSchema", "Traffic", httpTypes, hummingbird, hummingbirdCore, hummingbirdTesting,
+            logging, nioCore, nioEmbedded, yams,
         ]
     )
+    tests("OutgoingHTTPTests", ["Machine", "NetworkFixtures", "OutgoingHTTP", httpClient])
     tests(
         "QueryClientTests",
-        ["Machine", "MetricsModel", "NetworkFixtures", "QueryClient", httpClient]
+        ["MetricsModel", "NetworkFixtures", "OutgoingHTTP", "QueryClient", httpClient]
     )
     tests(
         "RemoteReadingTests",
@@ -403,7 +404,7 @@ let process = layer("Process") {
         "Credentials",
         [
             "AccessControl", "BackgroundWork", "ClusterInterface", "ClusterTransport",
-            "ConfigurationText", "HashRing", "Machine", "MetricsModel", "PromQL", "QueryClient",
+            "ConfigurationText", "HashRing", "Machine", "MetricsModel", "OutgoingHTTP", "PromQL",
             "Settings", "Telemetry", httpClient, lifecycle, logging, metrics, nioCore, nioHTTP1,
             nioSSL,
         ]
@@ -440,7 +441,7 @@ let process = layer("Process") {
         "CredentialsTests",
         [
             "AccessControl", "ClusterInterface", "ConfigurationText", "Credentials", "MetricsModel",
-            "QueryClient", "Settings", lifecycle, logging,
+            "OutgoingHTTP", "Settings", lifecycle, logging,
         ]
     )
     tests("ServicesTests", ["Machine", "Services", lifecycle, logging])
@@ -480,8 +481,7 @@ let tools = layer("Tools") {
         "Diagnosis",
         [
             "AlertSending", "ClusterInterface", "Compaction", "ConfigurationText", "HashRing",
-            "Machine", "MetricsModel",
-            "QueryClient", "Querying", "StorageSchema",
+            "Machine", "MetricsModel", "OutgoingHTTP", "QueryClient", "Querying", "StorageSchema",
         ]
     )
     plain(
@@ -491,10 +491,10 @@ let tools = layer("Tools") {
             "ClusterInterface", "Compaction", "ConfigurationText", "Credentials", "Diagnosis",
             "Distribution", "EmbeddedStorage", "Exporting", "HashRing", "Importing", "Ingestion",
             "JSONCoding", "Limits", "LocalFiles", "Machine", "MeshModel", "MetricsModel", "OTLP",
-            "ObjectStorage", "PostgresStorage", "PromQL", "PrometheusAPI", "QueryClient",
-            "QueryScripts", "Querying", "RemoteReading", "RemoteWrite", "RuleScripts", "Ruling",
-            "Services", "Settings", "StorageSchema", "TextFormats", "Traffic", argumentParser,
-            logging,
+            "ObjectStorage", "OutgoingHTTP", "PostgresStorage", "PromQL", "PrometheusAPI",
+            "QueryClient", "QueryScripts", "Querying", "RemoteReading", "RemoteWrite",
+            "RuleScripts", "Ruling", "Services", "Settings", "StorageSchema", "TextFormats",
+            "Traffic", argumentParser, logging,
         ]
     )
     tests(
@@ -526,7 +526,7 @@ let tools = layer("Tools") {
         "CommandsTests",
         [
             "BlockInspection", "CapacityPlanning", "Commands", "MeshModel", "MetricsModel",
-            "QueryClient", argumentParser,
+            "OutgoingHTTP", "QueryClient", argumentParser,
         ]
     )
 }
@@ -547,7 +547,7 @@ let fixtures = layer("Fixtures") {
         "NetworkFixtures",
         [
             "AccessControl", "ChunkCoding", "ClusterInterface", "ClusterTransport", "Machine",
-            "MetricsModel", "ObjectStorage", "PromQL", "PrometheusAPI", "QueryClient", "Querying",
+            "MetricsModel", "ObjectStorage", "OutgoingHTTP", "PromQL", "PrometheusAPI", "Querying",
             "Telemetry", httpClient, lifecycle, logging, nioCore, nioHPACK, nioHTTP1, nioHTTP2,
             nioPosix,
         ]
@@ -627,9 +627,9 @@ let system = layer("System") {
         [
             "AccessControl", "AlertSending", "ClusterInterface", "ClusterTransport",
             "ConfigurationText", "Credentials", "JSONCoding", "Machine", "MetricsModel",
-            "NetworkFixtures", "ObjectStorage", "PromQL", "PrometheusAPI", "QueryClient",
-            "Querying", "RuleScripts", "Ruling", "Services", "Settings", "SuiteScheduling",
-            "Telemetry", "TraceSending", lifecycle, logging, nioCore,
+            "NetworkFixtures", "ObjectStorage", "OutgoingHTTP", "PromQL", "PrometheusAPI",
+            "QueryClient", "Querying", "RuleScripts", "Ruling", "Services", "Settings",
+            "SuiteScheduling", "Telemetry", "TraceSending", lifecycle, logging, nioCore,
         ]
     )
     tests(

@@ -1,7 +1,7 @@
 package import Logging
 internal import Machine
 internal import MetricsModel
-package import QueryClient
+package import OutgoingHTTP
 package import Ruling
 package import Scheduling
 internal import ServiceLifecycle

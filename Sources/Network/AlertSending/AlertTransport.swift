@@ -3,7 +3,7 @@ internal import JSONCoding
 internal import MetricsModel
 internal import NIOCore
 internal import NIOHTTP1
-internal import QueryClient
+internal import OutgoingHTTP
 internal import Ruling
 
 /// Sends alerts as JSON, to the API of Alertmanager or in the form of its webhooks.

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import Logging
 internal import Machine
 internal import MetricsModel
-internal import QueryClient
+internal import OutgoingHTTP
 internal import Ruling
 internal import Scheduling
 internal import ServiceLifecycle

@@ -1,6 +1,7 @@
 internal import AsyncHTTPClient
 internal import NIOCore
 internal import NIOSSL
+internal import OutgoingHTTP
 
 extension HTTPClient.Configuration {
     /// For one request to a server of Engram.

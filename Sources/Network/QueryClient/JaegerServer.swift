@@ -2,6 +2,7 @@ internal import AsyncHTTPClient
 internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
+internal import OutgoingHTTP
 
 /// The query service of a Jaeger.
 package struct JaegerServer: Sendable {

@@ -2,6 +2,7 @@ internal import AsyncHTTPClient
 internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
+package import OutgoingHTTP
 
 /// A request for a page of a process that is meant for operators, such as `/metrics`.
 package struct PageRequest: Sendable {

@@ -1,6 +1,7 @@
 internal import AsyncHTTPClient
 internal import NIOCore
 internal import NIOHTTP1
+package import OutgoingHTTP
 
 /// A PromQL query to a server.
 package struct Query: Sendable, Equatable {

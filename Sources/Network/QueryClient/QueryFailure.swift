@@ -2,6 +2,7 @@ internal import AsyncHTTPClient
 internal import Foundation
 internal import NIOCore
 internal import NIOPosix
+internal import OutgoingHTTP
 
 /// Why there is no answer, in words for people.
 package struct QueryFailure: Error, Equatable, CustomStringConvertible {

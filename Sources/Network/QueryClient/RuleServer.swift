@@ -1,6 +1,7 @@
 internal import AsyncHTTPClient
 internal import NIOCore
 internal import NIOHTTP1
+package import OutgoingHTTP
 
 /// The rule groups on a server, through its configuration API.
 package struct RuleServer: Sendable {

@@ -4,6 +4,7 @@ internal import Foundation
 package import MetricsModel
 internal import NIOCore
 internal import NIOHTTP1
+package import OutgoingHTTP
 
 /// Results of range queries, and writes of samples, over the HTTP API of a server.
 package struct SeriesServer: Sendable {

@@ -2,6 +2,7 @@ internal import AsyncHTTPClient
 internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
+package import OutgoingHTTP
 
 /// Reads from the HTTP API of a server.
 package struct ServerAPI: Sendable {

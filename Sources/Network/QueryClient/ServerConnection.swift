@@ -2,6 +2,7 @@ internal import AsyncHTTPClient
 internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
+package import OutgoingHTTP
 
 /// Requests to one server whose answers are read while they arrive, as those of remote read are.
 package final class ServerConnection: Sendable {

@@ -1,6 +1,7 @@
 internal import AsyncHTTPClient
 internal import NIOCore
 internal import NIOHTTP1
+internal import OutgoingHTTP
 
 /// The complete response to a single request.
 struct ServerResponse: Sendable {

@@ -2,7 +2,7 @@ internal import BackgroundWork
 internal import CoreMetrics
 package import Logging
 internal import Machine
-internal import QueryClient
+internal import OutgoingHTTP
 internal import ServiceLifecycle
 internal import Synchronization
 package import Telemetry

@@ -1,7 +1,7 @@
 internal import AsyncHTTPClient
 internal import NIOCore
 internal import NIOHTTP1
-internal import QueryClient
+internal import OutgoingHTTP
 internal import Telemetry
 
 /// Posts batches of spans to their receiver.

@@ -3,6 +3,7 @@ package import Compaction
 internal import Foundation
 internal import HashRing
 internal import Machine
+internal import OutgoingHTTP
 internal import QueryClient
 package import StorageSchema
 

@@ -1,5 +1,6 @@
 internal import Foundation
 internal import HashRing
+internal import OutgoingHTTP
 internal import QueryClient
 
 /// What a process says about itself on its pages `/ready` and `/metrics`.

@@ -51,10 +51,10 @@ enum OwnNames {
         "PrometheusAPI/Coding/MultipartForm.swift", "PrometheusAPI/Routing/OpenAPIDocument.swift",
         "PrometheusAPI/Coding/ParameterizedValue.swift", "PrometheusAPI/Web/",
         // Environment variables, reasons for refused samples, fields of a plan.
-        "QueryClient/OutgoingRequests.swift", "Commands/Rules/RuleBackfill.swift",
+        "OutgoingHTTP/OutgoingRequests.swift", "Commands/Rules/RuleBackfill.swift",
         "QueryClient/ClientConfiguration.swift", "ObjectStorage/",
         "QueryClient/Comparison/ServerComparison.swift",
-        "QueryClient/PageRequest.swift", "QueryClient/ProxyVariables.swift",
+        "QueryClient/PageRequest.swift", "OutgoingHTTP/ProxyVariables.swift",
         "QueryClient/ServerAPI.swift", "QueryClient/ServerConnection.swift",
         "QueryClient/ServerResponse.swift",
         "Commands/Moving/ImportCommand.swift",

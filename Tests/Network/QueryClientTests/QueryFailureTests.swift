@@ -2,6 +2,7 @@ import AsyncHTTPClient
 import Testing
 
 @testable import NetworkFixtures
+@testable import OutgoingHTTP
 @testable import QueryClient
 
 /// Queries that a server, or something in its place, does not answer.

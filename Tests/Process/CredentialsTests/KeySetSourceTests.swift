@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 @testable import Credentials
-@testable import QueryClient
+@testable import OutgoingHTTP
 
 /// The settings of access, and the requests for a key set.
 @Suite(

@@ -2,6 +2,7 @@ import ArgumentParser
 import Testing
 
 @testable import Commands
+@testable import OutgoingHTTP
 @testable import QueryClient
 
 @Suite struct CompareCommandTests {

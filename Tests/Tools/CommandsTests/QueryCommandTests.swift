@@ -1,4 +1,5 @@
 import ArgumentParser
+import OutgoingHTTP
 import QueryClient
 import Testing
 

@@ -2,7 +2,7 @@ internal import AsyncHTTPClient
 internal import Foundation
 internal import JSONCoding
 internal import NIOHTTP1
-internal import QueryClient
+internal import OutgoingHTTP
 
 /// Gets the credentials that a source has now; files are read anew each time.
 struct CredentialFetcher: Sendable {

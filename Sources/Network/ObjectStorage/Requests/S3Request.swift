@@ -1,6 +1,6 @@
 internal import AsyncHTTPClient
 internal import NIOHTTP1
-internal import QueryClient
+internal import OutgoingHTTP
 
 /// A request to a bucket, before it is addressed and signed.
 struct S3Request: Sendable {

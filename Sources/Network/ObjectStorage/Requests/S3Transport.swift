@@ -6,7 +6,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 internal import NIOSSL
-internal import QueryClient
+internal import OutgoingHTTP
 internal import Synchronization
 
 /// Sends single requests to one service over connections that stay open, within time limits.

@@ -1,5 +1,5 @@
 internal import Foundation
-internal import QueryClient
+internal import OutgoingHTTP
 
 /// The URL of an S3 service, or of a service that issues credentials.
 package struct ServiceURL: Sendable, Equatable, CustomStringConvertible {

@@ -1,6 +1,7 @@
 internal import AsyncHTTPClient
 internal import NIOCore
 internal import NIOHTTP1
+package import OutgoingHTTP
 
 /// Asks two servers the same queries, one after the other, and compares their answers and how long these take.
 package struct ServerComparison: Sendable {

@@ -4,7 +4,7 @@ internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOSSL
-internal import QueryClient
+internal import OutgoingHTTP
 package import Settings
 
 /// Where the keys for JSON Web Tokens come from.

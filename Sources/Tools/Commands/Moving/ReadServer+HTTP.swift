@@ -1,4 +1,5 @@
 internal import Foundation
+internal import OutgoingHTTP
 internal import QueryClient
 internal import RemoteReading
 

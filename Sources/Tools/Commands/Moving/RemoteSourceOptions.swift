@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import Glibc
 internal import Importing
 internal import Machine
-internal import QueryClient
+internal import OutgoingHTTP
 internal import RemoteReading
 
 /// The options of `engram import` for a source that is a server.

@@ -1,4 +1,5 @@
 internal import BlockInspection
+internal import OutgoingHTTP
 internal import QueryClient
 
 /// What `engram compare` prints: a line for each query as soon as it is known, and a summary.

@@ -1,5 +1,6 @@
 internal import ConfigurationText
 internal import MetricsModel
+internal import OutgoingHTTP
 internal import PromQL
 internal import QueryClient
 

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import ConfigurationText
 internal import Foundation
+internal import OutgoingHTTP
 internal import QueryClient
 internal import Settings
 

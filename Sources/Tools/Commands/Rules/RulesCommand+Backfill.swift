@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import BlockInspection
 internal import Foundation
 internal import Machine
+internal import OutgoingHTTP
 internal import QueryClient
 internal import Ruling
 

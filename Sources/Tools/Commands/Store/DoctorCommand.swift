@@ -3,7 +3,7 @@ internal import Diagnosis
 internal import Glibc
 internal import HashRing
 internal import Machine
-internal import QueryClient
+internal import OutgoingHTTP
 
 /// `engram doctor`.
 struct DoctorCommand: AsyncParsableCommand {

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Glibc
-internal import QueryClient
+internal import OutgoingHTTP
 
 /// The options of commands that look at a server, at its store, or at both.
 struct ServerOrStore: ParsableArguments {

@@ -2,7 +2,7 @@ import AsyncHTTPClient
 import NIOCore
 import NIOHTTP1
 
-@testable import QueryClient
+@testable import OutgoingHTTP
 
 extension OutgoingRequests {
     /// The status and the body of a response.

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import NetworkFixtures
+@testable import OutgoingHTTP
 @testable import QueryClient
 
 /// The client of `engram query` and a running server.

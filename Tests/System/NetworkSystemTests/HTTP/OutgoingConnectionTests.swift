@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import NetworkFixtures
+@testable import OutgoingHTTP
 @testable import QueryClient
 
 /// Requests to servers that stall, or that have a private authority.

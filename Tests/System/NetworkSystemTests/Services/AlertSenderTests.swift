@@ -4,7 +4,7 @@ import JSONCoding
 import Logging
 import Machine
 import MetricsModel
-import QueryClient
+import OutgoingHTTP
 import RuleScripts
 import Ruling
 import SuiteScheduling

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 @testable import Credentials
-@testable import QueryClient
+@testable import OutgoingHTTP
 
 /// A key set that `openssl` serves over TLS.
 @Suite(

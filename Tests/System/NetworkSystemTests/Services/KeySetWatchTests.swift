@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 @testable import Credentials
-@testable import QueryClient
+@testable import OutgoingHTTP
 
 /// The keys for JSON Web Tokens while the process runs.
 @Suite(.sideBySide, .timeLimit(.minutes(2))) struct KeySetWatchTests {

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 @testable import NetworkFixtures
-@testable import QueryClient
+@testable import OutgoingHTTP
 
 @Suite(.timeLimit(.minutes(2))) struct OutgoingRequestsTests {
     @Test func `a request names Engram and its version`() async throws {

@@ -2,17 +2,17 @@ internal import Foundation
 
 /// Where a server is: `https://HOST:PORT/PREFIX`.
 package struct ServerURL: Sendable, Equatable, CustomStringConvertible {
-    let scheme: String
+    package let scheme: String
     /// The host, without the brackets of an IPv6 address.
-    let host: String
-    let port: Int
+    package let host: String
+    package let port: Int
     /// What stands before `/api/v1` in paths, without a slash at its end.
-    private(set) var prefix: String
+    package private(set) var prefix: String
     /// Whether the URL had no path.
     private var isPrefixAssumed: Bool
     /// The user in `https://USER:PASSWORD@HOST`.
-    let user: String?
-    let password: String?
+    package let user: String?
+    package let password: String?
 
     /// The single process on this machine.
     package static let local = ServerURL(scheme: "http", host: "127.0.0.1", port: 9009)
@@ -51,7 +51,7 @@ package struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     }
 
     /// The same server with nothing before `/api/v1`; nil if the URL had a path.
-    var atRoot: ServerURL? {
+    package var atRoot: ServerURL? {
         guard isPrefixAssumed else { return nil }
         var root = self
         root.prefix = ""
@@ -63,7 +63,7 @@ package struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     package var origin: String { "\(scheme)://\(authority)" }
 
     /// `HOST:PORT`.
-    var authority: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+    package var authority: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 
     /// The URL without credentials.
     package var description: String { "\(scheme)://\(authority)\(prefix)" }

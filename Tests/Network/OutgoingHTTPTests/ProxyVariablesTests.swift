@@ -1,9 +1,9 @@
 import AsyncHTTPClient
 import Testing
 
-@testable import QueryClient
+@testable import OutgoingHTTP
 
-@Suite struct ProxyTests {
+@Suite struct ProxyVariablesTests {
     private static let choices: [(String, [String: String], String?)] = [
         ("http://db", ["http_proxy": "http://p:3128"], "p:3128"),
         ("http://db", ["HTTP_PROXY": "p:3128"], "p:3128"),

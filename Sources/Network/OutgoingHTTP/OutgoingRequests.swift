@@ -140,9 +140,9 @@ package struct OutgoingRequests: Sendable {
     }
 
     /// A request got no whole response.
-    struct Failure: Error, Equatable, CustomStringConvertible {
-        let description: String
+    package struct Failure: Error, Equatable, CustomStringConvertible {
+        package let description: String
 
-        init(_ description: String) { self.description = description }
+        package init(_ description: String) { self.description = description }
     }
 }

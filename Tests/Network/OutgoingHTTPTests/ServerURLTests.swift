@@ -1,6 +1,6 @@
 import Testing
 
-@testable import QueryClient
+@testable import OutgoingHTTP
 
 @Suite struct ServerURLTests {
     @Test(arguments: [
