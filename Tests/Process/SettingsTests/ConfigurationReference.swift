@@ -1,11 +1,13 @@
-internal import ClusterInterface
-internal import ConfigurationText
-internal import Limits
+import ClusterInterface
+import ConfigurationText
+import Limits
+
+@testable import Settings
 
 /// The text of `docs/reference/configuration.md`.
-package enum ConfigurationReference {
+enum ConfigurationReference {
     /// Every key with its effect, type, range and default, in the order of the table.
-    package static func markdown() -> String {
+    static func markdown() -> String {
         var text = introduction
         var section = ""
         for key in ConfigurationKey.all {

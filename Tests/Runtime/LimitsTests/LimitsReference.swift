@@ -1,10 +1,12 @@
-internal import ClusterInterface
-internal import ConfigurationText
+import ClusterInterface
+import ConfigurationText
+
+@testable import Limits
 
 /// The generated tables of `docs/operation/limits.md`; the text around them is written by hand.
-package enum LimitsReference {
+enum LimitsReference {
     /// Puts the tables between their markers: a line `<!-- table: NAME -->` before, and `<!-- end -->` after.
-    package static func updating(_ page: String) -> String {
+    static func updating(_ page: String) -> String {
         var lines: [Substring] = []
         var isInTable = false
         for line in page.split(separator: "\n", omittingEmptySubsequences: false) {

@@ -1,5 +1,7 @@
-internal import AccessControl
-internal import HTTPTypes
+import AccessControl
+import HTTPTypes
+
+@testable import PrometheusAPI
 
 /// The text of `docs/reference/api.md`.
 enum APIReference {
