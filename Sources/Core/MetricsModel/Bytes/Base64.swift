@@ -1,4 +1,4 @@
-/// Base64 (RFC 4648) for targets without Foundation.
+/// Encodes and decodes base64 (RFC 4648).
 package enum Base64 {
     /// The digits for 62 and 63: `+/`, `-_`, or both pairs.
     package enum Alphabet { case standard, url, either }

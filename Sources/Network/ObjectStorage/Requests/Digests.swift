@@ -1,5 +1,5 @@
 internal import CCrypto
-internal import Foundation
+internal import MetricsModel
 
 /// The hash functions that S3 asks for.
 enum Digests {
@@ -38,7 +38,7 @@ enum Digests {
             ERR_clear_error()
             return nil
         }
-        return Data(digest).base64EncodedString()
+        return Base64.encode(digest)
     }
 
     static func hexadecimal(_ bytes: [UInt8]) -> String {

@@ -1,4 +1,4 @@
-internal import Foundation
+internal import MetricsModel
 
 /// The header `Authorization`.
 enum AuthorizationHeader {
@@ -13,11 +13,20 @@ enum AuthorizationHeader {
         // Clients of InfluxDB say "Token".
         case "bearer", "token": return credentials
         case "basic":
-            guard let bytes = Data(base64Encoded: credentials),
+            guard let bytes = decoded(credentials),
                 let colon = bytes.firstIndex(of: UInt8(ascii: ":"))
             else { return nil }
             return String(decoding: bytes[(colon + 1)...], as: UTF8.self)
         default: return nil
         }
+    }
+
+    /// Decodes base64; nil if the text is invalid or lacks its padding.
+    private static func decoded(_ text: String) -> [UInt8]? {
+        var digits = Array(text.utf8)
+        while digits.last == UInt8(ascii: "=") { digits.removeLast() }
+        let paddedCount = (digits.count + 3) / 4 * 4
+        guard digits.count % 4 != 1, text.utf8.count >= paddedCount else { return nil }
+        return Base64.decode(digits, alphabet: .standard)?.bytes
     }
 }

@@ -1,6 +1,6 @@
-internal import Foundation
 internal import HTTPTypes
 internal import Hummingbird
+internal import MetricsModel
 internal import NIOCore
 
 /// The answers of a unary gRPC call, whose result is in the trailers.
@@ -24,7 +24,7 @@ enum GRPCResponse {
         let trailers = fields([
             "grpc-status": "\(failure.rpcCode)",
             "grpc-message": percentEncoded(failure.text),
-            "grpc-status-details-bin": Data(details).base64EncodedString().filter { $0 != "=" },
+            "grpc-status-details-bin": Base64.encode(details).filter { $0 != "=" },
         ])
         return failure.completing(response(nil, trailers: trailers))
     }

@@ -36,10 +36,9 @@ enum GroupingKey {
     }
 
     private static func decoded(_ text: String) -> String? {
-        let digits = text.filter { $0 != "=" }.replacing("-", with: "+").replacing("_", with: "/")
-        let padding = String(repeating: "=", count: (4 - digits.utf8.count % 4) % 4)
-        return Data(base64Encoded: digits + padding).flatMap {
-            String(validating: $0, as: UTF8.self)
-        }
+        let digits = Array(text.utf8).filter { $0 != UInt8(ascii: "=") }
+        guard digits.count % 4 != 1, let bytes = Base64.decode(digits, alphabet: .either)?.bytes
+        else { return nil }
+        return String(validating: bytes, as: UTF8.self)
     }
 }
