@@ -1,4 +1,4 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import CoreMetrics
 internal import Dispatch
 internal import Glibc
@@ -11,13 +11,13 @@ internal import Telemetry
 /// Files are never synced, because a write that a power failure interrupted is found by its checksum. After a
 /// failed write the cache stops writing for a while. If the disk is full it also deletes its oldest file,
 /// because the log may be on the same disk.
-public final class BlockFileCache: BlockBytesCache {
+package final class BlockFileCache: BlockBytesCache {
     /// The maximum number of bytes that may wait to be written.
     ///
     /// When there are more, new ones are not cached.
-    public static let maximumWaitingSize = 64 << 20
+    package static let maximumWaitingSize = 64 << 20
     /// How long writing stops after a failure.
-    public static let pauseAfterFailure = Duration.seconds(10)
+    package static let pauseAfterFailure = Duration.seconds(10)
 
     private struct State {
         var index: BlockFileIndex
@@ -51,7 +51,7 @@ public final class BlockFileCache: BlockBytesCache {
     ///   - directory: Created if it does not exist.
     ///   - limit: The maximum size in bytes of all files together.
     /// - Throws: ``FileLogError``, for example if another process uses the directory.
-    public convenience init(directory: String, limit: Int) throws {
+    package convenience init(directory: String, limit: Int) throws {
         try self.init(directory: directory, limit: limit, calls: .posix)
     }
 
@@ -69,7 +69,7 @@ public final class BlockFileCache: BlockBytesCache {
         writer.async { self.load() }
     }
 
-    public func find(_ wanted: [BlockRead]) async -> [[[UInt8]?]] {
+    package func find(_ wanted: [BlockRead]) async -> [[[UInt8]?]] {
         let records = wanted.map { one in one.ranges.map { BlockFileRecord(one.block, $0) } }
         let places = state.withLock { state in
             records.map { $0.map { record in Self.place(of: record, state) } }
@@ -88,7 +88,7 @@ public final class BlockFileCache: BlockBytesCache {
         }
     }
 
-    public func keep(_ read: [BlockRead], _ bytes: [[[UInt8]]]) {
+    package func keep(_ read: [BlockRead], _ bytes: [[[UInt8]]]) {
         let size = bytes.joined().reduce(0) { $0 + $1.count }
         let isTaken = state.withLock { state in
             guard state.waitingSize + size <= Self.maximumWaitingSize,

@@ -108,8 +108,8 @@ final class CheckpointFile: CheckpointWriter {
 }
 
 /// A checkpoint cannot be read; the log can be replayed without it.
-public struct DamagedCheckpoint: Error, CustomStringConvertible {
-    public let segment: UInt64
+package struct DamagedCheckpoint: Error, CustomStringConvertible {
+    package let segment: UInt64
 
-    public var description: String { "the checkpoint of segment \(segment) is damaged" }
+    package var description: String { "the checkpoint of segment \(segment) is damaged" }
 }

@@ -3,7 +3,7 @@ internal import Glibc
 /// An exclusive lock, both between processes and between objects within one process.
 ///
 /// It is `flock` on a file, so the kernel releases it however the process ends.
-public final class FileLock: Sendable {
+package final class FileLock: Sendable {
     /// How long to wait for another process to end: the kernel needs seconds to free the memory of a large one that was
     /// killed, and releases its locks only then.
     private static let attempts = 50
@@ -14,7 +14,7 @@ public final class FileLock: Sendable {
     /// Locks the file, and creates it if needed.
     ///
     /// - Returns: nil if another has the lock and keeps it for five seconds.
-    public init?(_ path: String) throws(FileLogError) {
+    package init?(_ path: String) throws(FileLogError) {
         let handle = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o640)
         guard handle >= 0 else { throw .system(operation: "open", path: path, code: errno) }
         var attempt = 1
@@ -36,5 +36,5 @@ public final class FileLock: Sendable {
 
     deinit { close(handle) }
 
-    public func release() { flock(handle, LOCK_UN) }
+    package func release() { flock(handle, LOCK_UN) }
 }

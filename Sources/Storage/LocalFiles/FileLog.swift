@@ -1,18 +1,18 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import Glibc
 internal import Machine
-public import MetricsModel
+package import MetricsModel
 internal import Synchronization
-public import WriteAheadLog
+package import WriteAheadLog
 
 /// A write-ahead log in a directory of segment files, written by one thread.
 ///
 /// Records of all callers are written in the order of ``append(_:encodedFor:)``. Those that arrive together
 /// share one write and one sync. After a failed write or sync the file is not used any more: all tickets that
 /// are not yet durable fail with the cause, and so do later ones, until ``restart()`` begins a new file.
-public final class FileLog: SampleLog {
+package final class FileLog: SampleLog {
     /// When records are synced to stable storage.
-    public enum Sync: Sendable, Equatable {
+    package enum Sync: Sendable, Equatable {
         /// Records are synced before the append is acknowledged.
         ///
         /// Acknowledged records survive a power failure.
@@ -26,11 +26,11 @@ public final class FileLog: SampleLog {
     }
 
     /// Size of a segment file.
-    public static let defaultSegmentSize = 64 << 20
+    package static let defaultSegmentSize = 64 << 20
     /// The maximum number of bytes that may wait to be written; see ``hasRoom``.
-    public static let defaultQueueSize = 64 << 20
+    package static let defaultQueueSize = 64 << 20
 
-    public let earlierTrims: [TenantID: TenantTrim]
+    package let earlierTrims: [TenantID: TenantTrim]
 
     private let directory: LogDirectory
     private let queue: LogQueue
@@ -50,7 +50,7 @@ public final class FileLog: SampleLog {
     ///   - segmentSize: Bytes of a segment. A larger record gets a segment of its own.
     ///   - queueSize: When this many bytes wait, ``hasRoom`` becomes false.
     /// - Throws: ``FileLogError``.
-    public convenience init(
+    package convenience init(
         directory: String,
         sync: Sync = .batch,
         segmentSize: Int = defaultSegmentSize,
@@ -116,11 +116,11 @@ public final class FileLog: SampleLog {
 
     deinit { queue.close() }
 
-    public var currentSegment: UInt64 { queue.currentSegment }
+    package var currentSegment: UInt64 { queue.currentSegment }
 
-    public var end: LogPosition { queue.end }
+    package var end: LogPosition { queue.end }
 
-    public func append(
+    package func append(
         _ record: [UInt8],
         definitionsSize: Int,
         encodedFor segment: UInt64
@@ -128,16 +128,16 @@ public final class FileLog: SampleLog {
         queue.append(record, definitionsSize: definitionsSize, encodedFor: segment)
     }
 
-    public func waitUntilDurable(_ ticket: LogTicket) async throws {
+    package func waitUntilDurable(_ ticket: LogTicket) async throws {
         try await queue.waitUntilDurable(ticket)
     }
 
     @discardableResult
-    public func rotate() -> LogTicket { queue.rotate() }
+    package func rotate() -> LogTicket { queue.rotate() }
 
-    public func removeSegments(below segment: UInt64) { queue.removeSegments(below: segment) }
+    package func removeSegments(below segment: UInt64) { queue.removeSegments(below: segment) }
 
-    public func trim(_ tenant: TenantID, to trim: TenantTrim) throws {
+    package func trim(_ tenant: TenantID, to trim: TenantTrim) throws {
         try changing.withLock { _ in
             // After the log is closed, the directory may belong to another process.
             if let failure { throw failure }
@@ -149,16 +149,16 @@ public final class FileLog: SampleLog {
     ///
     /// Appending itself never fails for lack of room, because a sample that is in a head must also be in the
     /// log. Callers check this before they accept a request.
-    public var hasRoom: Bool { queue.hasRoom }
+    package var hasRoom: Bool { queue.hasRoom }
 
     /// Why the log accepts no more records; nil if it does.
-    public var failure: FileLogError? { queue.failure }
+    package var failure: FileLogError? { queue.failure }
 
-    public var failureReason: String? { failure.map(String.init(describing:)) }
+    package var failureReason: String? { failure.map(String.init(describing:)) }
 
-    public var statistics: LogStatistics { counters.value }
+    package var statistics: LogStatistics { counters.value }
 
-    public func restart() throws {
+    package func restart() throws {
         try changing.withLock { _ in
             guard let failure else { return }
             guard failure != .closed else { throw failure }
@@ -190,7 +190,7 @@ public final class FileLog: SampleLog {
     /// Later appends fail.
     ///
     /// Returns when this is done or has failed, see ``failure``. It may be called more than once.
-    public func close() {
+    package func close() {
         changing.withLock { _ in
             queue.close()
             finished.wait()
@@ -199,7 +199,7 @@ public final class FileLog: SampleLog {
         }
     }
 
-    public func beginCheckpoint(from start: LogPosition) throws -> (any CheckpointWriter)? {
+    package func beginCheckpoint(from start: LogPosition) throws -> (any CheckpointWriter)? {
         try CheckpointFile(of: start.segment, in: directory, calls)
     }
 
@@ -208,14 +208,14 @@ public final class FileLog: SampleLog {
     /// - Parameter visit: Called with the bytes of each record.
     /// - Returns: Bytes of the checkpoint; nil if there is none.
     /// - Throws: Any error that `visit` throws, ``FileLogError``, or ``DamagedCheckpoint``.
-    public func readCheckpoint(_ visit: (UnsafeRawBufferPointer) throws -> Void) throws -> Int? {
+    package func readCheckpoint(_ visit: (UnsafeRawBufferPointer) throws -> Void) throws -> Int? {
         try CheckpointFile.read(before: firstSegment, in: directory, calls, visit)
     }
 
     /// The segments with numbers in a range.
     ///
     /// The report lists the missing ones between them.
-    public func segments(
+    package func segments(
         in range: Range<UInt64>
     ) throws -> (numbers: [UInt64], report: ReplayReport) {
         let (present, missing) = try LogReplay.segments(of: directory, in: range)
@@ -236,7 +236,7 @@ public final class FileLog: SampleLog {
     ///   - isStopped: Called repeatedly; when it returns true, the rest is not read.
     ///   - visit: Called with each record and its position. Records of the same tenant arrive in order, one at a
     ///     time; records of different tenants may arrive at the same time.
-    public func replay(
+    package func replay(
         from start: LogPosition,
         threads: Int,
         isStopped: () -> Bool = { false },
@@ -251,7 +251,7 @@ public final class FileLog: SampleLog {
     }
 
     /// Reads the segments that existed before this log was opened; see ``replay(directory:visit:)``.
-    public func replay(
+    package func replay(
         visit: (_ record: LogRecord, _ segment: UInt64) throws -> Void
     ) throws -> ReplayReport {
         try Self.replay(directory, below: firstSegment, calls, visit)
@@ -266,7 +266,7 @@ public final class FileLog: SampleLog {
     /// - Parameter visit: Called with each record and the number of its segment. Series references are valid
     ///   within one segment. If it throws, the replay ends.
     /// - Throws: ``FileLogError``, or what `visit` throws.
-    public static func replay(
+    package static func replay(
         directory: String,
         visit: (_ record: LogRecord, _ segment: UInt64) throws -> Void
     ) throws -> ReplayReport {

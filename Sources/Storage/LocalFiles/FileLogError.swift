@@ -1,7 +1,7 @@
 internal import Glibc
 
 /// Why a log, a lock or a directory cannot be opened, read or written.
-public enum FileLogError: Error, Equatable, CustomStringConvertible {
+package enum FileLogError: Error, Equatable, CustomStringConvertible {
     /// The directory is in use by another process, or by another log in this one.
     case locked(directory: String)
     /// A system call failed; `offset` is the position in the file, if there is one.
@@ -9,7 +9,7 @@ public enum FileLogError: Error, Equatable, CustomStringConvertible {
     /// The log was closed before the record was written.
     case closed
 
-    public var description: String {
+    package var description: String {
         switch self {
         case .locked(let directory):
             "the log directory \"\(directory)\" is in use by another process"

@@ -1,10 +1,10 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import Glibc
 
 /// Flushed blocks and the notes on them, as files in a directory; see `docs/reference/formats/flushed.md`.
 ///
 /// The lock of the log keeps other processes away.
-public final class FlushDirectory: FlushArchive {
+package final class FlushDirectory: FlushArchive {
     private let path: String
     private let calls: LogFileCalls
 
@@ -17,7 +17,7 @@ public final class FlushDirectory: FlushArchive {
     private static let reservedSize = 256 << 20
 
     /// Touches no file yet.
-    public convenience init(path: String) { self.init(path: path, calls: .posix) }
+    package convenience init(path: String) { self.init(path: path, calls: .posix) }
 
     init(path: String, calls: LogFileCalls) {
         self.path = path
@@ -25,7 +25,7 @@ public final class FlushDirectory: FlushArchive {
     }
 
     /// Creates the directory if needed.
-    public func load() throws -> FlushArchiveContents {
+    package func load() throws -> FlushArchiveContents {
         try LocalDirectory.create(path)
         var contents = FlushArchiveContents()
         let names = try names()
@@ -53,7 +53,7 @@ public final class FlushDirectory: FlushArchive {
         return contents
     }
 
-    public func write(_ block: NewBlock, number: UInt64) throws {
+    package func write(_ block: NewBlock, number: UInt64) throws {
         try write(
             [FlushFile.head(of: block), block.body],
             as: Self.name(number),
@@ -61,18 +61,18 @@ public final class FlushDirectory: FlushArchive {
         )
     }
 
-    public func read(number: UInt64) throws -> NewBlock {
+    package func read(number: UInt64) throws -> NewBlock {
         try FlushFile.block(try read(Self.name(number)))
     }
 
-    public func remove(number: UInt64) { unlink("\(path)/\(Self.name(number))") }
+    package func remove(number: UInt64) { unlink("\(path)/\(Self.name(number))") }
 
-    public func save(_ notes: FlushNotes) throws {
+    package func save(_ notes: FlushNotes) throws {
         try write([FlushFile.bytes(of: notes)], as: Self.notesName, leaving: 0)
         unlink("\(path)/\(Self.incompleteNotesName)")
     }
 
-    public func markNotesIncomplete() throws {
+    package func markNotesIncomplete() throws {
         let file = "\(path)/\(Self.notesName)"
         guard rename(file, "\(path)/\(Self.incompleteNotesName)") == 0 else {
             if errno == ENOENT { return }

@@ -1,9 +1,9 @@
 internal import Glibc
 
 /// Creates directories that are still there after a power failure.
-public enum LocalDirectory {
+package enum LocalDirectory {
     /// Creates the directory and its parents if needed, and syncs each new one into its parent.
-    public static func create(_ path: String) throws(FileLogError) {
+    package static func create(_ path: String) throws(FileLogError) {
         var parent = path.hasPrefix("/") ? "/" : "."
         for name in path.split(separator: "/") {
             let directory = "\(parent)/\(name)"

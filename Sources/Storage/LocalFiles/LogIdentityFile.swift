@@ -4,21 +4,21 @@ internal import Synchronization
 /// The file `identity` among the segments of a log: a random name of the log, and what is known of its contents.
 ///
 /// `docs/reference/formats/write-ahead-log.md` describes its one line.
-public final class LogIdentityFile: Sendable {
+package final class LogIdentityFile: Sendable {
     /// The contents of the file besides the name.
-    public struct State: Sendable, Equatable {
+    package struct State: Sendable, Equatable {
         /// False if the log may lack samples that its ingester has acknowledged and that are in no block.
-        public var isComplete: Bool
+        package var isComplete: Bool
         /// A stamp that increases as the log grows.
         ///
         /// It is written to the store after this file, so a log with a smaller stamp than the store's is an older copy.
-        public var stamp: Int64
+        package var stamp: Int64
         /// The time before which all accepted samples are in the store, in milliseconds since the Unix epoch; 0 if
         /// not known.
         ///
         /// It is written to the store before this file, so a store with an earlier time is an older copy. Only a
         /// standalone `engram` sets it.
-        public var storedThrough: Int64
+        package var storedThrough: Int64
 
         package init(isComplete: Bool, stamp: Int64 = 0, storedThrough: Int64 = 0) {
             self.isComplete = isComplete
@@ -27,9 +27,9 @@ public final class LogIdentityFile: Sendable {
         }
     }
 
-    public let id: String
+    package let id: String
     /// The state when the file was opened.
-    public let initial: State
+    package let initial: State
     private let directory: String
     private let saved: Mutex<State>
     /// Locked while the file is replaced, which readers of the state do not wait for.
@@ -43,7 +43,7 @@ public final class LogIdentityFile: Sendable {
     /// - Parameters:
     ///   - directory: The directory of a log that this process has opened.
     ///   - hasSegments: Whether an earlier process has left segments. If not, the log is new whatever the file says.
-    public init(directory: String, hasSegments: Bool) throws(FileLogError) {
+    package init(directory: String, hasSegments: Bool) throws(FileLogError) {
         self.directory = directory
         let words = hasSegments ? try Self.read(directory + "/identity") : []
         let found = words.flatMap(Self.parse)
@@ -55,10 +55,10 @@ public final class LogIdentityFile: Sendable {
     }
 
     /// The state on stable storage.
-    public var state: State { saved.withLock { $0 } }
+    package var state: State { saved.withLock { $0 } }
 
     /// Replaces the file; it is on stable storage when the call returns.
-    public func save(_ change: (inout State) -> Void) throws(FileLogError) {
+    package func save(_ change: (inout State) -> Void) throws(FileLogError) {
         try saving.withLock { _ throws(FileLogError) in
             var state = state
             change(&state)

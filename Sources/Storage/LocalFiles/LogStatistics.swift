@@ -1,19 +1,19 @@
 internal import Synchronization
 
 /// Numbers about a log since it was opened.
-public struct LogStatistics: Sendable, Equatable {
+package struct LogStatistics: Sendable, Equatable {
     /// Records written.
-    public var records = 0
+    package var records = 0
     /// Bytes written, including frames.
-    public var bytes = 0
+    package var bytes = 0
     /// Syncs of records, without those for new segments.
-    public var syncs = 0
+    package var syncs = 0
     /// How often writing failed for good.
-    public var failures = 0
+    package var failures = 0
     /// Why segments could not be deleted the last time; nil if they could.
-    public var removalFailure: FileLogError?
+    package var removalFailure: FileLogError?
 
-    public init() {}
+    package init() {}
 }
 
 /// The statistics, shared by the writing thread and its observers.

@@ -1,29 +1,29 @@
-public import ClusterInterface
-public import WriteAheadLog
+package import ClusterInterface
+package import WriteAheadLog
 
 /// The result of reading the existing segments of a log.
-public struct ReplayReport: Sendable, Equatable {
-    public var segmentCount = 0
-    public var recordCount = 0
+package struct ReplayReport: Sendable, Equatable {
+    package var segmentCount = 0
+    package var recordCount = 0
     /// Bytes of all segment files.
-    public var byteCount = 0
+    package var byteCount = 0
     /// Parts that were skipped.
-    public var damaged: [LogDamage] = []
+    package var damaged: [LogDamage] = []
     /// Positions at which a write was interrupted.
     ///
     /// The data after such a position was never acknowledged, or is too damaged to tell.
-    public var tornTails: [LogPosition] = []
+    package var tornTails: [LogPosition] = []
     /// Positions at which the disk could not be read.
     ///
     /// The records there are listed as damaged.
-    public var unreadable: [LogPosition] = []
+    package var unreadable: [LogPosition] = []
     /// Numbers of missing segments between existing ones.
-    public var missing: [Range<UInt64>] = []
+    package var missing: [Range<UInt64>] = []
 
     /// Whether acknowledged samples may have been skipped.
-    public var isDamaged: Bool { !damaged.isEmpty || !unreadable.isEmpty || !missing.isEmpty }
+    package var isDamaged: Bool { !damaged.isEmpty || !unreadable.isEmpty || !missing.isEmpty }
 
-    public init() {}
+    package init() {}
 
     /// The report of one segment.
     package init(
@@ -41,7 +41,7 @@ public struct ReplayReport: Sendable, Equatable {
     }
 
     /// Adds the report of further segments.
-    public mutating func add(_ other: ReplayReport) {
+    package mutating func add(_ other: ReplayReport) {
         segmentCount += other.segmentCount
         recordCount += other.recordCount
         byteCount += other.byteCount
@@ -53,11 +53,11 @@ public struct ReplayReport: Sendable, Equatable {
 }
 
 /// A part of a log without readable records.
-public struct LogDamage: Sendable, Equatable, CustomStringConvertible {
-    public var segment: UInt64
-    public var damage: SegmentDamage
+package struct LogDamage: Sendable, Equatable, CustomStringConvertible {
+    package var segment: UInt64
+    package var damage: SegmentDamage
 
-    public var description: String {
+    package var description: String {
         "segment \(segment), \(damage.size) bytes at offset \(damage.offset): \(damage.reason)"
     }
 }
