@@ -1,11 +1,11 @@
-public import ClusterInterface
-public import MetricsModel
+package import ClusterInterface
+package import MetricsModel
 
 extension IngesterDirectory {
     /// Asks every ingester what it has in memory, and adds the numbers up.
     ///
     /// - Parameter tenant: nil for all tenants.
-    public func statistics(of tenant: TenantID?) async -> ClusterStatistics {
+    package func statistics(of tenant: TenantID?) async -> ClusterStatistics {
         let readers = readers()
         var missing = readers.missing.map(\.instance)
         var totals: [TenantID: TenantStatistics] = [:]

@@ -1,13 +1,13 @@
-public import ClusterInterface
+package import ClusterInterface
 internal import HashRing
-public import MetricsModel
+package import MetricsModel
 
 extension IngesterDirectory {
     /// Makes every ingester that may have samples of a tenant flush them.
     ///
     /// - Parameter ring: The ring in the store; the directory may have an older copy.
     /// - Throws: If an ingester cannot be asked or does not flush, because it may still have samples.
-    public func storeSamples(of tenant: TenantID, on ring: any RingStore) async throws {
+    package func storeSamples(of tenant: TenantID, on ring: any RingStore) async throws {
         let known = readers()
         let readers = readers(of: tenant)
         guard readers.missing.isEmpty else {

@@ -1,12 +1,12 @@
-public import ClusterInterface
-public import HashRing
-public import MetricsModel
+package import ClusterInterface
+package import HashRing
+package import MetricsModel
 internal import Synchronization
 
 /// Keeps an ingester from answering for samples that its log has lost: carries out what `GapRepair` decides.
-public final class LogGapWatch: CallAdmission {
+package final class LogGapWatch: CallAdmission {
     /// Something that has happened, for the disk, logs and metrics.
-    public enum Event: Sendable {
+    package enum Event: Sendable {
         /// The disk has to remember whether the log is complete.
         case logChanged(isComplete: Bool)
         /// The ingester lacks samples that it took in this time.
@@ -43,7 +43,7 @@ public final class LogGapWatch: CallAdmission {
     ///   - isLogComplete: Whether the disk records the log as complete; false for a new disk.
     ///   - logStamp: The stamp on the disk, which must not move before ``knowsPredecessor``.
     ///   - writeTimeout: How long distributors wait for a replica.
-    public init(
+    package init(
         instance: String,
         logID: String,
         isLogComplete: Bool,
@@ -81,10 +81,10 @@ public final class LogGapWatch: CallAdmission {
         (readings, feed) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
-    public var identity: IngesterIdentity { state.withLock { $0.identity } }
+    package var identity: IngesterIdentity { state.withLock { $0.identity } }
 
     /// Whether the log has been compared with what the ring knew of it.
-    public var knowsPredecessor: Bool { state.withLock { $0.repair.knowsPredecessor } }
+    package var knowsPredecessor: Bool { state.withLock { $0.repair.knowsPredecessor } }
 
     /// Whether another process has the row, so that this one has none to remove.
     var waitsForName: Bool {
@@ -92,9 +92,9 @@ public final class LogGapWatch: CallAdmission {
     }
 
     /// The gap in the ingester's log; nil if there is none, or if that is not known yet.
-    public var gap: LogGap? { state.withLock { $0.repair.gap(at: clock.uptime) } }
+    package var gap: LogGap? { state.withLock { $0.repair.gap(at: clock.uptime) } }
 
-    public func admit(_ request: SelectRequest) throws(IngesterError) {
+    package func admit(_ request: SelectRequest) throws(IngesterError) {
         let (now, repair) = (clock.uptime, state.withLock { $0.repair })
         // Until it has been compared with the ring, the log may be an older copy.
         let unchecked = repair.knowsPredecessor ? nil : now - openedAt
@@ -111,10 +111,10 @@ public final class LogGapWatch: CallAdmission {
     }
 
     /// Call it if the replay has skipped parts of the log, or if the log turns out to be an older copy.
-    public func noteDamage() { change { $0.noteDamage() } }
+    package func noteDamage() { change { $0.noteDamage() } }
 
     /// Accepts a new snapshot of the ring, and returns immediately.
-    public func take(_ ring: ObservedRing) {
+    package func take(_ ring: ObservedRing) {
         state.withLock { state in
             state.row = ring.members.first { $0.instance == state.identity.instance }
         }

@@ -1,7 +1,7 @@
 internal import Synchronization
 
 /// An operator's requests to an ingester, and whether the ingester has left the ring.
-public final class MemberControl: Sendable {
+package final class MemberControl: Sendable {
     private struct State {
         var wantsReadOnly: Bool
         var wantsStop = false
@@ -16,20 +16,20 @@ public final class MemberControl: Sendable {
     /// - Parameters:
     ///   - isReadOnly: The value that was saved last.
     ///   - save: Saves on the local disk whether the ingester is read-only, so that the mode survives restarts.
-    public init(isReadOnly: Bool, save: @escaping @Sendable (Bool) throws -> Void) {
+    package init(isReadOnly: Bool, save: @escaping @Sendable (Bool) throws -> Void) {
         self.save = save
         state = Mutex(State(wantsReadOnly: isReadOnly))
     }
 
-    public var wantsReadOnly: Bool { state.withLock { $0.wantsReadOnly } }
+    package var wantsReadOnly: Bool { state.withLock { $0.wantsReadOnly } }
 
-    public var wantsStop: Bool { state.withLock { $0.wantsStop } }
+    package var wantsStop: Bool { state.withLock { $0.wantsStop } }
 
     /// Whether everything is stored and the ingester has left the ring.
     package var hasLeft: Bool { state.withLock { $0.hasLeft == true } }
 
     /// - Throws: If the mode cannot be saved; it then does not change.
-    public func setReadOnly(_ isReadOnly: Bool) throws {
+    package func setReadOnly(_ isReadOnly: Bool) throws {
         try save(isReadOnly)
         state.withLock { $0.wantsReadOnly = isReadOnly }
     }
@@ -37,7 +37,7 @@ public final class MemberControl: Sendable {
     /// Makes the ingester leave the ring.
     ///
     /// - Returns: true once everything is stored and the ingester has left the ring; false if it ended before that.
-    public func leave() async -> Bool {
+    package func leave() async -> Bool {
         await withCheckedContinuation { continuation in
             let hasLeft = state.withLock { state in
                 state.wantsStop = true

@@ -1,8 +1,8 @@
 package import ClusterInterface
-public import HashRing
+package import HashRing
 
 /// Drives the ring lifecycle of one ingester by carrying out what ``RingMembership`` decides.
-public final class MemberLifecycle: Sendable {
+package final class MemberLifecycle: Sendable {
     private enum Signal: Sendable {
         case event(RingMembership.Event)
         /// Some time has passed.
@@ -95,14 +95,14 @@ public final class MemberLifecycle: Sendable {
     /// Makes the ingester store everything and leave the ring.
     ///
     /// An ingester that still replays its log ends at once, and keeps the log for the next start.
-    public func stop() { feed.yield(.event(.stopRequested)) }
+    package func stop() { feed.yield(.event(.stopRequested)) }
 
     /// Registers the ingester, and returns when it has left the ring or another process has its identity.
     ///
     /// Call it only once.
     ///
     /// - Throws: `CancellationError` if the task is cancelled or the process is over; an error if it stops without a flush.
-    public func run() async throws -> RingMembership.StopReason {
+    package func run() async throws -> RingMembership.StopReason {
         defer { control.noteEnd(hasLeft: false) }
         let (storeCalls, storeFeed) = AsyncStream.makeStream(of: RingMembership.Effect.self)
         // A discarding group, because results of finished tasks would stay in memory as long as the process runs.

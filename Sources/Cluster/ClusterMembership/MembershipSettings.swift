@@ -1,28 +1,28 @@
 internal import ClusterInterface
-public import HashRing
+package import HashRing
 
 /// Settings of the ring, which must be the same in every process of a cluster.
-public struct MembershipSettings: Sendable {
+package struct MembershipSettings: Sendable {
     /// Copies of each series.
-    public var replicationFactor = 3
+    package var replicationFactor = 3
     /// Time between two heartbeats of a member.
-    public var heartbeatInterval = Duration.seconds(5)
+    package var heartbeatInterval = Duration.seconds(5)
     /// A member without a heartbeat for longer counts as dead.
     ///
     /// Twelve heartbeats are long enough for a failover of the database. It need not be short: broken connections show
     /// sooner that an ingester has stopped.
-    public var heartbeatTimeout = Duration.seconds(60)
+    package var heartbeatTimeout = Duration.seconds(60)
     /// Time between two reads of the ring.
-    public var pollInterval = Duration.seconds(5)
+    package var pollInterval = Duration.seconds(5)
     /// Time between two reads of the tenants' limits.
-    public var limitsInterval = Duration.seconds(10)
+    package var limitsInterval = Duration.seconds(10)
     /// The longest time that an ingester waits until the ring can spare it; zero if it leaves at once.
-    public var leaveTimeout = Duration.zero
+    package var leaveTimeout = Duration.zero
 
-    public init() {}
+    package init() {}
 
     /// The time after which every process has read a change of the ring.
-    public var propagationDelay: Duration { pollInterval * 2 }
+    package var propagationDelay: Duration { pollInterval * 2 }
 
     var shared: SharedSettings {
         SharedSettings(
@@ -33,7 +33,7 @@ public struct MembershipSettings: Sendable {
     }
 
     /// When an ingester calls the store, and how long it waits for the others to read the ring.
-    public var timing: RingMembership.Timing {
+    package var timing: RingMembership.Timing {
         var timing = RingMembership.Timing()
         timing.heartbeatMilliseconds = heartbeatInterval.milliseconds
         timing.joinMilliseconds = propagationDelay.milliseconds

@@ -1,29 +1,29 @@
-public import ClusterInterface
-public import HashRing
+package import ClusterInterface
+package import HashRing
 
 /// The ring as one process sees it, and what the process remembers of earlier states.
 ///
 /// Decides which members get writes, which ones queries have to ask, and which dead ones can be removed. ``RingWatch``
 /// reads the members from the store.
-public struct ObservedRing: Sendable {
+package struct ObservedRing: Sendable {
     /// The changes to the ring since the last read.
-    public struct Changes: Sendable {
+    package struct Changes: Sendable {
         /// Whether series go to other members than before, or to other addresses.
-        public var movesSeries: Bool
+        package var movesSeries: Bool
         /// Dead members that can be removed from the ring, because all their samples are in blocks.
-        public var forgettable: [RingMember]
+        package var forgettable: [RingMember]
     }
 
     /// The members as they were last read.
-    public private(set) var members: [RingMember] = []
+    package private(set) var members: [RingMember] = []
     /// The same members with what their heartbeats say.
-    public var shownMembers: [ShownMember] {
+    package var shownMembers: [ShownMember] {
         members.map {
             ShownMember($0, isSilent: silence.silence(of: $0) > heartbeatTimeout)
         }
     }
     /// The ring, in which only members that accept writes and have sent a recent heartbeat get series.
-    public private(set) var ring = HashRing(members: [], isHealthy: { _ in false })
+    package private(set) var ring = HashRing(members: [], isHealthy: { _ in false })
     /// The members that queries have to ask; nil before the first read.
     private(set) var readers: RingReaders?
     private let heartbeatTimeout: Int64
@@ -39,7 +39,7 @@ public struct ObservedRing: Sendable {
     private static let departuresRemembered = 200
 
     /// - Parameter lag: The maximum lag between processes in learning of a change of ring or limits, in milliseconds.
-    public init(settings: MembershipSettings, lag: Int64) {
+    package init(settings: MembershipSettings, lag: Int64) {
         heartbeatTimeout = settings.heartbeatTimeout.milliseconds
         quorum = Quorum(replicationFactor: settings.replicationFactor)
         silence = MemberSilence(longestPause: 2 * settings.pollInterval.milliseconds)
@@ -143,7 +143,7 @@ public struct ObservedRing: Sendable {
     }
 
     /// The share of all series that each member has, among those that accept writes.
-    public var share: RingShare {
+    package var share: RingShare {
         let writers = zip(ring.members, ring.isHealthy).filter(\.1).map(\.0)
         return RingShare(
             ingesterCount: max(1, writers.count),

@@ -1,7 +1,7 @@
-public import HashRing
+package import HashRing
 
 /// The operations that ``MemberLifecycle`` needs from an ingester.
-public protocol RingParticipant: Sendable {
+package protocol RingParticipant: Sendable {
     /// The age of the oldest sample that may be in no block, in milliseconds since it was received; nil if not known.
     var unstoredAge: Int64? { get }
 

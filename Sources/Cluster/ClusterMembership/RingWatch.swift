@@ -1,14 +1,14 @@
-public import ClusterInterface
-public import HashRing
-public import MetricsModel
+package import ClusterInterface
+package import HashRing
+package import MetricsModel
 internal import Synchronization
 
 /// Keeps one process' copy of the ring up to date, and says which ingesters a query has to ask.
 ///
 /// Reads its changes from the store at a regular interval. While the store is unavailable, the last copy is used.
-public final class RingWatch: IngesterDirectory {
+package final class RingWatch: IngesterDirectory {
     /// Something that has happened, for logs, metrics and the code that writes to ingesters.
-    public enum Event: Sendable {
+    package enum Event: Sendable {
         /// The ring was read. `movesSeries` says whether series go to other members or addresses from now on.
         case read(ObservedRing, movesSeries: Bool)
         /// The store did not answer. `isKnown` says whether there is an earlier copy to use.
@@ -63,7 +63,7 @@ public final class RingWatch: IngesterDirectory {
     ///   - departed: Returns the members that have left and are not back; their ages tell when they left. Without it,
     ///     any number of members may have left just before the first read, or during a pause between two reads.
     ///   - client: Returns the client of a member.
-    public init(
+    package init(
         store: any RingStore,
         settings: MembershipSettings,
         shards: TenantShards,
@@ -85,10 +85,10 @@ public final class RingWatch: IngesterDirectory {
     /// The ring as it was last read.
     ///
     /// Members that are dead or accept no writes get no series.
-    public var ring: HashRing { known.withLock { $0.ring } }
+    package var ring: HashRing { known.withLock { $0.ring } }
 
     /// The members as they were last read, and whether they can be reached now.
-    public var members: [ShownMember] {
+    package var members: [ShownMember] {
         let (members, readers) = known.withLock { ($0.members, $0.readers) }
         let clients = Dictionary(
             readers?.all.members.map { ($0.instance, $0.client) } ?? [],
@@ -104,7 +104,7 @@ public final class RingWatch: IngesterDirectory {
     /// Calls the body for each event from now on.
     ///
     /// It must return soon, and must not read the ring again.
-    public func observe(_ body: @escaping @Sendable (Event) -> Void) {
+    package func observe(_ body: @escaping @Sendable (Event) -> Void) {
         observers.withLock { $0.append(body) }
     }
 
@@ -120,7 +120,7 @@ public final class RingWatch: IngesterDirectory {
     package func keep(in copies: (any StoreCopies)?) { work.withLock { $0.copies = copies } }
 
     /// Reads the ring until the task is cancelled, or until there is a ``conflict``.
-    public func run() async {
+    package func run() async {
         // Without the limits, series would go to ingesters outside of their tenant's shard.
         while !shards.areUsable {
             guard (try? await clock.sleep(Self.limitsPause)) != nil else { return }
@@ -131,13 +131,13 @@ public final class RingWatch: IngesterDirectory {
         } while (try? await clock.sleep(about: settings.pollInterval)) != nil
     }
 
-    public func readers() -> ReadSet { known.withLock { $0.readers }?.all ?? .unread }
+    package func readers() -> ReadSet { known.withLock { $0.readers }?.all ?? .unread }
 
-    public func readers(of tenant: TenantID) -> ReadSet {
+    package func readers(of tenant: TenantID) -> ReadSet {
         known.withLock { $0.readers }?.readers(of: tenant, by: shards) ?? .unread
     }
 
-    public func refresh() async throws {
+    package func refresh() async throws {
         // An older copy may lack newcomers that take writes already. Before the first read there are no ingesters to ask.
         guard let readAt = known.withLock({ $0.readAt }),
             clock.uptime - readAt > (settings.propagationDelay * 0.8).milliseconds
@@ -145,10 +145,10 @@ public final class RingWatch: IngesterDirectory {
         try await refreshNow()
     }
 
-    public func refreshNow() async throws { _ = try await read() }
+    package func refreshNow() async throws { _ = try await read() }
 
     /// Reads all rows, for a page that shows the exact ages of each member.
-    public func refreshAll() async throws { _ = try await read(isWhole: true) }
+    package func refreshAll() async throws { _ = try await read(isWhole: true) }
 
     private func poll() async {
         do {

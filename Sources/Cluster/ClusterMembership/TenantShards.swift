@@ -1,13 +1,13 @@
-public import ClusterInterface
-public import HashRing
-public import MetricsModel
+package import ClusterInterface
+package import HashRing
+package import MetricsModel
 internal import Synchronization
 
 /// The sizes of all tenants' shards, and the sizes that were in force recently.
 ///
 /// Queries use a new size at once, and writes use it some time later. So no sample goes to an ingester that queries do
 /// not ask.
-public final class TenantShards: Sendable {
+package final class TenantShards: Sendable {
     private let limits: LimitsTable
     private let isRead: @Sendable () -> Bool
     private let clock: any ProcessClock
@@ -31,7 +31,7 @@ public final class TenantShards: Sendable {
 
     /// - Parameter isRead: Whether the limits were read. Their values before that do not count, because no process has
     ///   used them.
-    public init(
+    package init(
         _ limits: LimitsTable,
         isRead: @escaping @Sendable () -> Bool = { true },
         settings: MembershipSettings,
@@ -88,14 +88,14 @@ public final class TenantShards: Sendable {
     }
 
     /// The size of the shard that a tenant's series are written to; 0 for all ingesters.
-    public func writtenSize(of tenant: TenantID) -> Int {
+    package func writtenSize(of tenant: TenantID) -> Int {
         let present = limits.limits(for: tenant).ingestionTenantShardSize
         let time = clock.uptime - delay
         return sizes.withLock { $0.size(of: tenant.name, at: time, now: present) }
     }
 
     /// The members that a tenant's series are written to; nil for all.
-    public func writers(of tenant: TenantID, on ring: HashRing) -> [Int]? {
+    package func writers(of tenant: TenantID, on ring: HashRing) -> [Int]? {
         ShuffleShard(tenant: tenant.name, size: writtenSize(of: tenant))
             .writers(of: ring, replicationFactor: replicationFactor)
     }

@@ -1,14 +1,14 @@
-public import ClusterInterface
+package import ClusterInterface
 
 /// The client of a member that cannot be reached; every call fails with the reason.
-public struct UnreachableIngester: ForwardingIngesterClient {
+package struct UnreachableIngester: ForwardingIngesterClient {
     private let reason: String
 
-    public init(reason: String) { self.reason = reason }
+    package init(reason: String) { self.reason = reason }
 
-    public var unreachableCause: String? { reason }
+    package var unreachableCause: String? { reason }
 
-    public func forward<Answer: Sendable>(
+    package func forward<Answer: Sendable>(
         _ kind: IngesterCallKind,
         _ call: @escaping @Sendable (any IngesterClient) async throws -> Answer
     ) async throws -> Answer {
