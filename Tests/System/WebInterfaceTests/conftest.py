@@ -19,6 +19,15 @@ HURRY = """{
     const later = window.setTimeout;
     window.setTimeout = (action, delay, ...rest) => later(action, delay >= 2000 ? delay / 5 : delay, ...rest);
 }"""
+# The tests share servers, and those of the start need one without data. Files of other topics run last.
+TOPICS = ["start", "explore", "alerts", "pages", "access", "times", "servers", "services", "objectives"]
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items):
+    """Orders the tests by topic, which is the word after `test_` in the name of their file."""
+    ranks = {topic: rank for rank, topic in enumerate(TOPICS)}
+    items.sort(key=lambda item: ranks.get(item.path.stem.split("_")[1], len(ranks)))
 
 
 @pytest.fixture(scope="session")

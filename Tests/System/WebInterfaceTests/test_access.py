@@ -7,7 +7,7 @@ import time
 import pytest
 from remote_write import send, series
 from servers import BUILD, Engram, answers, environment, nginx
-from test_2_explore import drawn
+from test_explore import drawn
 
 
 def test_nothing_of_one_tenant_is_shown_to_another(folder, open_page):

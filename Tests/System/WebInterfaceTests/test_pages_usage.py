@@ -11,7 +11,7 @@ import pytest
 from everybody import assert_is_for_everybody
 from remote_write import metadata, send, series
 from servers import BUILD, Engram, environment, wait_for
-from test_4_access import tokens
+from test_access import tokens
 
 COUNTER, SUMMARY = 1, 5
 

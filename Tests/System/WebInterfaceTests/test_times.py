@@ -4,8 +4,8 @@ import time
 
 import mesh
 from goals import within
-from test_2_explore import TOTAL, drawn
-from test_3_pages import opened
+from test_explore import TOTAL, drawn
+from test_pages import opened
 
 
 def test_the_first_content_appears_soon_after_that_of_an_empty_page(engram, open_page):

@@ -1,6 +1,6 @@
 """What a chart draws besides its lines, and the controls around it."""
 
-from test_2_explore import POINTS_CENTRE, TOTAL, drawn
+from test_explore import POINTS_CENTRE, TOTAL, drawn
 
 # Two level lines, at 1 and at 3, from second 0 to second 100.
 CHART = """async ([more, shown]) => {

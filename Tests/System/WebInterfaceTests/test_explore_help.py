@@ -3,7 +3,7 @@
 import pytest
 from everybody import assert_is_for_everybody
 from remote_write import send, series
-from test_2_explore import TOTAL, drawn
+from test_explore import TOTAL, drawn
 
 ALL = "sum(rate(istio_requests_total[5m]))"
 

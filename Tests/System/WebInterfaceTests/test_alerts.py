@@ -12,7 +12,7 @@ from mesh import HOSTILE
 from playwright.sync_api import expect
 from remote_write import send, series
 from servers import Engram, wait_for
-from test_2_explore import drawn
+from test_explore import drawn
 
 expect.set_options(timeout=20_000)
 

@@ -10,7 +10,7 @@ import urllib.request
 import pytest
 import traffic
 from servers import ROOT, Engram, answers, free_port, wait_for
-from test_7_services import opened, table
+from test_services import opened, table
 from traffic import Flow
 
 # Jaeger listens on all interfaces unless each of its ports is named.

@@ -11,8 +11,8 @@ from everybody import assert_is_for_everybody
 from playwright.sync_api import expect
 from remote_write import send, series
 from servers import Engram, wait_for
-from test_4_access import tokens
-from test_7_services import loaded
+from test_access import tokens
+from test_services import loaded
 from traffic import Flow
 
 FLOWS = [Flow("web", "cart", 98, milliseconds=8), Flow("web", "cart", 2, "500", milliseconds=200)]

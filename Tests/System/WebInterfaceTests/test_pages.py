@@ -6,7 +6,7 @@ import urllib.request
 import mesh
 import pytest
 from everybody import assert_is_for_everybody
-from test_2_explore import TOTAL, drawn
+from test_explore import TOTAL, drawn
 
 PAGES = ["explore", "metrics", "cardinality", "alerts", "objectives", "tenants", "cluster", "queries"]
 

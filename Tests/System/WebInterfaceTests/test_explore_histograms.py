@@ -2,7 +2,7 @@
 
 import pytest
 from remote_write import double, field, labels, send, varint
-from test_2_explore import POINTS_CENTRE, drawn
+from test_explore import POINTS_CENTRE, drawn
 
 BUCKETS = "sum by (le) (rate(istio_request_duration_milliseconds_bucket[5m]))"
 

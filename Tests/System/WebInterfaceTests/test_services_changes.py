@@ -6,9 +6,9 @@ import urllib.parse
 import pytest
 import traffic
 from remote_write import send
-from test_2_explore import drawn
-from test_2_explore_histograms import native
-from test_7_services import opened
+from test_explore import drawn
+from test_explore_histograms import native
+from test_services import opened
 from traffic import Flow
 
 ALL = 'rate(istio_requests_total{reporter="source"}[5m])'

@@ -4,7 +4,7 @@ import itertools
 import time
 
 import traffic
-from test_7_services import loaded, opened
+from test_services import loaded, opened
 from traffic import Flow
 
 BOXES = """() => Object.fromEntries([...document.querySelectorAll(".map .box")].map((box) => {

@@ -2,7 +2,7 @@
 
 import pytest
 from remote_write import send, series
-from test_2_explore import drawn
+from test_explore import drawn
 
 QUERY = "sum(queue_length)"
 

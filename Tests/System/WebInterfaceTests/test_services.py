@@ -12,8 +12,8 @@ import traffic
 from everybody import assert_is_for_everybody
 from remote_write import send, series
 from servers import Engram, wait_for
-from test_2_explore import drawn
-from test_2_explore_histograms import native
+from test_explore import drawn
+from test_explore_histograms import native
 from traffic import FAILED, SLOW, WEEK, Flow
 
 
