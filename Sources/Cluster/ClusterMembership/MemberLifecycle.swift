@@ -21,7 +21,7 @@ package final class MemberLifecycle: Sendable {
     }
 
     /// The mutable state of a running lifecycle.
-    private struct Life {
+    private struct RunState {
         var membership: RingMembership
         var takesReads = false
         var passage = Passage.before
@@ -120,35 +120,35 @@ package final class MemberLifecycle: Sendable {
                 feed.finish()
             }
             group.addTask { [self] in await gaps.run(for: participant) }
-            var life = Life(membership: membership)
+            var runState = RunState(membership: membership)
             for await signal in signals {
-                for event in events(signal, &life) {
-                    try followStore(event, &life)
-                    if event == .stopRequested, let gate, life.hasToWait {
-                        guard life.passage == .before else { continue }
-                        life.passage = .waiting
+                for event in events(signal, &runState) {
+                    try followStore(event, &runState)
+                    if event == .stopRequested, let gate, runState.hasToWait {
+                        guard runState.passage == .before else { continue }
+                        runState.passage = .waiting
                         group.addTask { [self] in
                             await gate.pass(participant) { feed.yield(.spared) }
                         }
                         continue
                     }
-                    for effect in life.membership.handle(event, at: clock.uptime) {
-                        let phase = life.membership.phase
+                    for effect in runState.membership.handle(event, at: clock.uptime) {
+                        let phase = runState.membership.phase
                         switch effect {
                         case .serve(let reads, let writes):
                             // Done here and not in a task: when the next effect starts a flush, writes must already be
                             // refused.
                             participant.serve(reads: reads, writes: writes, phase: phase)
-                            life.takesReads = reads
+                            runState.takesReads = reads
                         case .setDeletionsSeen(let number): participant.setDeletionsSeen(number)
                         case .register, .heartbeat, .unregister: storeFeed.yield(effect)
                         case .replayLog: group.addTask { [self] in await replayLog() }
                         case .flushEverything:
                             let isLeaving = phase == .flushing
-                            life.needsStore = !isLeaving || participant.hasUnstoredSamples
+                            runState.needsStore = !isLeaving || participant.hasUnstoredSamples
                             group.addTask { [self] in await flushEverything(isLeaving: isLeaving) }
                         case .stop(let reason):
-                            await end(life, reason)
+                            await end(runState, reason)
                             return reason
                         }
                     }
@@ -161,16 +161,16 @@ package final class MemberLifecycle: Sendable {
     /// Tracks whether the store responds, and aborts a shutdown that has waited too long for it.
     private func followStore(
         _ event: RingMembership.Event,
-        _ life: inout Life
+        _ runState: inout RunState
     ) throws(StoppedWithoutFlush) {
         switch event {
-        case .registered, .heartbeatStored: life.failingSince = nil
+        case .registered, .heartbeatStored: runState.failingSince = nil
         case .storeFailed:
-            let since = life.failingSince ?? clock.uptime
-            life.failingSince = since
+            let since = runState.failingSince ?? clock.uptime
+            runState.failingSince = since
             // With a gate, keep waiting: a pod would restart with a new address, which peers cannot learn without
             // the store.
-            guard let storeTimeout, gate == nil, life.membership.phase == .flushing,
+            guard let storeTimeout, gate == nil, runState.membership.phase == .flushing,
                 !control.wantsStop,
                 !gaps.waitsForName, clock.uptime - since >= storeTimeout.milliseconds
             else { return }
@@ -180,30 +180,31 @@ package final class MemberLifecycle: Sendable {
     }
 
     /// Translates a signal into membership events.
-    private func events(_ signal: Signal, _ life: inout Life) -> [RingMembership.Event] {
+    private func events(_ signal: Signal, _ runState: inout RunState) -> [RingMembership.Event] {
         switch signal {
         case .event(.storeFailed)
-        where life.membership.phase == .unregistering && (!life.needsStore || gaps.waitsForName)
+        where runState.membership.phase == .unregistering
+            && (!runState.needsStore || gaps.waitsForName)
             && !control.wantsStop:
             // An ingester with nothing to flush does not wait for the store. Its row, if any, remains as it would
             // after a crash.
-            life.passage = .before
+            runState.passage = .before
             return [.unregistered]
         case .event(let event): return [event]
         case .announced(let state):
-            let membership = life.membership
-            if life.knownAt == nil, state == membership.member.state, state.takesReads,
+            let membership = runState.membership
+            if runState.knownAt == nil, state == membership.member.state, state.takesReads,
                 !membership.isNewcomer
             {
-                life.knownAt = clock.uptime + propagationDelay.milliseconds
+                runState.knownAt = clock.uptime + propagationDelay.milliseconds
             }
             return []
         case .spared:
-            life.passage = .through
+            runState.passage = .through
             return [.stopRequested]
         case .tick:
-            if let time = life.knownAt, clock.uptime >= time {
-                life.knownAt = .max
+            if let time = runState.knownAt, clock.uptime >= time {
+                runState.knownAt = .max
                 participant.noteKnown()
             }
             // If nothing has changed, the membership ignores this event.
@@ -212,25 +213,26 @@ package final class MemberLifecycle: Sendable {
                     participant.cannotWrite || control.wantsReadOnly
                 )
             ]
-            if life.membership.phase == .starting, life.takesReads, life.failingSince != nil,
-                life.knownAt == nil,
-                gaps.resume(at: life.membership.member.address)
+            if runState.membership.phase == .starting, runState.takesReads,
+                runState.failingSince != nil,
+                runState.knownAt == nil,
+                gaps.resume(at: runState.membership.member.address)
             {
-                life.knownAt = clock.uptime
-                life.membership.wantsResume = true
+                runState.knownAt = clock.uptime
+                runState.membership.wantsResume = true
                 events.append(.ticked)
             }
             // Only after the replay: samples in the log must be stored before the ingester leaves.
-            if control.wantsStop, life.takesReads { events.append(.stopRequested) }
+            if control.wantsStop, runState.takesReads { events.append(.stopRequested) }
             return events + [.ticked]
         }
     }
 
-    private func end(_ life: Life, _ reason: RingMembership.StopReason) async {
-        let hasLeft = reason == .left && life.takesReads && gaps.gap == nil
+    private func end(_ runState: RunState, _ reason: RingMembership.StopReason) async {
+        let hasLeft = reason == .left && runState.takesReads && gaps.gap == nil
         control.noteEnd(hasLeft: hasLeft)
         // Queriers count it as missing if it ends before they have read the ring again.
-        if hasLeft, life.passage == .through { try? await clock.sleep(propagationDelay) }
+        if hasLeft, runState.passage == .through { try? await clock.sleep(propagationDelay) }
     }
 
     private func replayLog() async {

@@ -77,7 +77,7 @@ private struct ModelRun: ~Copyable {
 
     mutating func step() throws {
         now += Int64.random(in: 0..<25, using: &random)
-        if isSliced { goOnWithCuts() }
+        if isSliced { continueCuts() }
         switch Int.random(in: 0..<1000, using: &random) {
         case ..<960: try append()
         case ..<975: try beginCut()
@@ -177,7 +177,7 @@ private struct ModelRun: ~Copyable {
     }
 
     /// Does a part of the remaining work of cuts.
-    private mutating func goOnWithCuts() {
+    private mutating func continueCuts() {
         let limit = Int.random(in: 0..<4, using: &random)
         _ = head.head.continueCut(limit: limit)
         _ = head.head.continueFinishing(limit: limit)

@@ -20,7 +20,7 @@ import Testing
             standby(scenario.database)
             scenario.database.startServer(clockError: 0)
             scenario.wait(10)
-            scenario.cluster.network.mendAll()
+            scenario.cluster.network.healAll()
             scenario.queryOften(for: 30)
             #expect(newcomers.allSatisfy { $0.isServing })
             try scenario.withoutFailures { scenario.wait(10) }

@@ -53,7 +53,7 @@ import Testing
             #expect(scenario.writtenIngesters().count == 3)
             for ingester in shard { ingester.setReadOnly(false) }
             scenario.wait(10)
-            scenario.cluster.network.mendAll()
+            scenario.cluster.network.healAll()
             scenario.wait(10)
         }
     }

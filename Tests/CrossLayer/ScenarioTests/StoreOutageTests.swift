@@ -32,7 +32,7 @@ import Testing
             #expect(scenario.query(last: 60) == [true, true])
             #expect(scenario.cluster.figures[.withoutDatabase] == 2)
             #expect(scenario.cluster.figures.writesFailed == 0)
-            scenario.cluster.network.mendAll()
+            scenario.cluster.network.healAll()
         }
     }
 
@@ -61,7 +61,7 @@ import Testing
             scenario.wait(10)
             let seconds = (cluster.simulator.wallClock - start) / 1000
             #expect(scenario.query(last: seconds) == [false, true])
-            cluster.network.mendAll()
+            cluster.network.healAll()
             scenario.wait(15)
         }
     }
@@ -89,7 +89,7 @@ import Testing
             scenario.wait(10)
             let seconds = (cluster.simulator.wallClock - start) / 1000
             #expect(scenario.query(last: seconds).first == false)
-            cluster.network.mendAll()
+            cluster.network.healAll()
             scenario.wait(30)
         }
     }

@@ -67,10 +67,10 @@ import Testing
     }
 
     @Test func `cached label values of a block belong to one name and one matcher`() {
-        func key(name: String, value: String) -> LabelAnswerCache.Question {
+        func key(name: String, value: String) -> LabelAnswerCache.Lookup {
             let matchers = [LabelMatcher(name: "a", equals: value)]
             let request = SelectRequest(tenant: .anonymous, matchers: matchers, range: .all)
-            return LabelAnswerCache.Question(
+            return LabelAnswerCache.Lookup(
                 .labelValues(name),
                 request,
                 of: BlockID(high: 0, low: 1)

@@ -90,7 +90,7 @@ public struct BlockSelection: Sendable {
     }
 
     /// Reads the pages of ``neededPages`` or ``neededPages(_:)``, in the same order.
-    public mutating func supply(_ open: [OpenPage]) { supply(open, check: Self.goOn) }
+    public mutating func supply(_ open: [OpenPage]) { supply(open, check: Self.neverCancel) }
 
     /// Supplies opened pages, and calls `check` before each table.
     ///
@@ -131,11 +131,11 @@ public struct BlockSelection: Sendable {
     /// The matching series of some pages, in the order of the block; for callers that read page by page.
     public func series(in open: [OpenPage]) -> [BlockSeries] {
         var selection = emptied
-        selection.add(open, check: Self.goOn)
+        selection.add(open, check: Self.neverCancel)
         return selection.series
     }
 
-    private static func goOn() throws(Never) {}
+    private static func neverCancel() throws(Never) {}
 
     private var emptied: BlockSelection {
         var selection = self

@@ -25,7 +25,7 @@ public struct LabelSearch: Sendable {
     /// Records the time of a sample that belongs to a result.
     ///
     /// - Parameter time: nil if it is not known.
-    mutating func note(witness time: Int64?) {
+    mutating func note(sampleTime time: Int64?) {
         guard let time, !hasUnknownSampleTime else {
             knownSampleTimes = nil
             hasUnknownSampleTime = true

@@ -115,11 +115,11 @@ extension Head {
             switch usedSeries(pairs[index...index], in: search.series.range, &left) {
             case .found(let serial):
                 search.isFound[index] = true
-                search.note(witness: witness(of: serial, in: search.series.range))
+                search.note(sampleTime: knownSampleTime(of: serial, in: search.series.range))
             case .none: break
             case .undecided:
                 search.undecided.append(index)
-                search.note(witness: nil)
+                search.note(sampleTime: nil)
             }
         }
         return nil
@@ -135,11 +135,11 @@ extension Head {
             switch usedSeries(names[index].pairs[...], in: search.series.range, &left) {
             case .found(let serial):
                 for own in labelIndex.names(of: serial) { search.isFound[Int(own)] = true }
-                search.note(witness: witness(of: serial, in: search.series.range))
+                search.note(sampleTime: knownSampleTime(of: serial, in: search.series.range))
             case .none: break
             case .undecided:
                 search.undecided.append(index)
-                search.note(witness: nil)
+                search.note(sampleTime: nil)
             }
         }
         search.undecided.removeAll { search.isFound[$0] }
@@ -201,7 +201,7 @@ extension Head {
     }
 
     /// The time of a sample of the series in the range, if it follows from the first and last times of chunks.
-    private func witness(of serial: UInt32, in range: TimeRange) -> Int64? {
+    private func knownSampleTime(of serial: UInt32, in range: TimeRange) -> Int64? {
         guard let number = labelIndex.number(of: serial) else { return nil }
         let record = records[number]
         if record.pointee.sampleCount > 0 {

@@ -42,7 +42,7 @@ struct ScrapedSeries {
         guard last & 0x8080_8080_8080_ff00 == 0x0080_8080_8080_1000 else { return nil }
         let bits = UInt64(littleEndian: (base + end - 15).loadUnaligned(as: UInt64.self))
         labels = start..<end &- sampleSize
-        timestamp = Int64(bitPattern: WireReader.gather(last >> 16, terminators: 1 << 47))
+        timestamp = Int64(bitPattern: WireReader.decodeVarint(last >> 16, terminators: 1 << 47))
         value = sampleSize == Self.sample.size ? Double(bitPattern: bits) : 0
     }
 

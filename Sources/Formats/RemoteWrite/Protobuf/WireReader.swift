@@ -77,12 +77,12 @@ package struct WireReader {
         let terminators = ~word & 0x8080_8080_8080_8080
         guard terminators != 0 else { return try varintByByte() }
         position += (terminators.trailingZeroBitCount >> 3) + 1
-        return Self.gather(word, terminators: terminators)
+        return Self.decodeVarint(word, terminators: terminators)
     }
 
     /// Joins the groups of seven bits, up to the first byte without its top bit.
     @inlinable @inline(__always)
-    static func gather(_ word: UInt64, terminators: UInt64) -> UInt64 {
+    static func decodeVarint(_ word: UInt64, terminators: UInt64) -> UInt64 {
         let upToTerminator = terminators ^ (terminators &- 1)
         var bits = word & upToTerminator & 0x7f7f_7f7f_7f7f_7f7f
         bits = (bits & 0x007f_007f_007f_007f) | ((bits >> 1) & 0x3f80_3f80_3f80_3f80)
@@ -199,7 +199,7 @@ package struct WireReader {
         let terminators = ~word & 0x8080_8080_8080_8080
         guard terminators.trailingZeroBitCount >> 3 == size - 11 else { return nil }
         position = messageEnd
-        return (Self.gather(word, terminators: terminators), UInt64(littleEndian: bits))
+        return (Self.decodeVarint(word, terminators: terminators), UInt64(littleEndian: bits))
     }
 
     /// Checks the wire type of a known field.

@@ -29,23 +29,23 @@ extension CortexConversion {
             return take(related.value, as: key, from: related.setting.path, line: related.line)
         }
         guard text != related.value.text else { return }
-        leaveOut(related, "\(key) has the value of another key; processes can set their own")
+        omit(related, "\(key) has the value of another key; processes can set their own")
     }
 
     private mutating func takeDiscovery(_ related: RelatedKey) {
         guard let isOn = related.value.boolean else {
-            return leaveOut(related, "expected true or false")
+            return omit(related, "expected true or false")
         }
         guard isOn else { return }
         let key = "rules.alertmanagers"
         guard let urls = texts[key]?.split(separator: ",") else {
-            return leaveOut(related, "write `dnssrv+` before each URL of \(key)")
+            return omit(related, "write `dnssrv+` before each URL of \(key)")
         }
         let services = urls.map { url in
             let url = url.drop(while: \.isWhitespace)
             return url.lowercased().hasPrefix("http") ? "dnssrv+\(url)" : String(url)
         }
-        if let reason = set(key, services.joined(separator: ",")) { leaveOut(related, reason) }
+        if let reason = set(key, services.joined(separator: ",")) { omit(related, reason) }
     }
 
     /// Converts the client certificate setting; in Engram, client authorities always make a certificate mandatory.
@@ -56,13 +56,13 @@ extension CortexConversion {
             ("VerifyClientCertIfGiven", let hasAuthorities):
             guard hasAuthorities else { return }
             texts[key] = nil
-            leaveOut(related, "\(key) is not set, because every client would need a certificate")
+            omit(related, "\(key) is not set, because every client would need a certificate")
         case ("RequireAndVerifyClientCert", true): return
-        default: leaveOut(related, "clients need a certificate if \(key) is set, and it is checked")
+        default: omit(related, "clients need a certificate if \(key) is set, and it is checked")
         }
     }
 
-    private mutating func leaveOut(_ related: RelatedKey, _ reason: String) {
-        leaveOut(related.setting.path, related.line, reason)
+    private mutating func omit(_ related: RelatedKey, _ reason: String) {
+        omit(related.setting.path, related.line, reason)
     }
 }

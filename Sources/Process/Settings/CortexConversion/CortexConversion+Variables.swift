@@ -21,7 +21,7 @@ extension CortexConversion {
             expansion.value == nil
             ? "files have no variables; \(advice)"
             : "files have no variables, so the default is used; for another value, \(advice)"
-        leaveOut(place, entry.position.line, reason, in: file)
+        omit(place, entry.position.line, reason, in: file)
         return expansion.value
     }
 

@@ -81,13 +81,13 @@ package struct CortexConversion: Sendable {
         } else if entry.value.mapping != nil {
             take(entry.value, below: key + ".")
         } else {
-            leaveOut(key, entry.position.line, "there is no such setting")
+            omit(key, entry.position.line, "there is no such setting")
         }
     }
 
     private mutating func take(_ entry: YAMLNode.Entry, as setting: CortexSetting) {
         let line = entry.position.line
-        if case .none(let reason) = setting.fate { return leaveOut(setting.path, line, reason) }
+        if case .none(let reason) = setting.fate { return omit(setting.path, line, reason) }
         // An empty text is not set either.
         guard let value = expand(entry, at: setting.path, in: path, key: setting.fate.key),
             value.text != ""
@@ -118,15 +118,15 @@ package struct CortexConversion: Sendable {
         line: Int
     ) {
         guard let text = value.text(as: spelling.form ?? Self.key(named: key).property.form) else {
-            return leaveOut(place, line, "expected a single value")
+            return omit(place, line, "expected a single value")
         }
         // Omit 3: it is the default of a cluster, and a single `engram` would refuse it.
         if key == "ring.replicationFactor", text == "3" { return }
         guard spelling.form != .boolean || value.boolean != nil else {
-            return leaveOut(place, line, "expected true or false")
+            return omit(place, line, "expected true or false")
         }
         if let reason = set(key, spelling.ours(text)) {
-            return leaveOut(place, line, "\(key) does not accept its value: \(reason)")
+            return omit(place, line, "\(key) does not accept its value: \(reason)")
         }
         sources[key] = .file(path: path, line: line)
     }
@@ -265,7 +265,7 @@ package struct CortexConversion: Sendable {
     }
 
     /// - Parameter file: nil for the configuration.
-    mutating func leaveOut(_ key: String, _ line: Int, _ reason: String, in file: String? = nil) {
+    mutating func omit(_ key: String, _ line: Int, _ reason: String, in file: String? = nil) {
         guard leftOut.count < Self.maximumListedCount else {
             unlistedCount += 1
             return

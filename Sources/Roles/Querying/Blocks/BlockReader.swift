@@ -251,8 +251,8 @@ struct BlockReader: Sendable {
     ) async throws -> [[String]] {
         try await QueryError.translating {
             let blocks = try await locate(request)
-            func key(_ block: LocatedBlock) -> LabelAnswerCache.Question {
-                LabelAnswerCache.Question(question, request, of: block.record.id)
+            func key(_ block: LocatedBlock) -> LabelAnswerCache.Lookup {
+                LabelAnswerCache.Lookup(question, request, of: block.record.id)
             }
             func limited(_ answer: [String]) -> [String] {
                 request.limit.map { Array(answer.prefix($0)) } ?? answer

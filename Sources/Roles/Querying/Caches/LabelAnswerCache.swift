@@ -9,7 +9,7 @@ internal import Telemetry
 /// Blocks never change, so an entry is never outdated.
 struct LabelAnswerCache: Sendable {
     /// A label query on one block, used as the cache key.
-    struct Question: Sendable {
+    struct Lookup: Sendable {
         fileprivate let key: Key
         fileprivate let matchers: [LabelMatcher]
 
@@ -46,19 +46,19 @@ struct LabelAnswerCache: Sendable {
 
     private let cache: ShardedCache<Key, [String]>
 
-    /// - Parameter limit: The maximum number of bytes of all answers and questions together.
+    /// - Parameter limit: The maximum number of bytes of all keys and values together.
     init(limit: Int, in ledger: MemoryLedger? = nil) {
         cache = ShardedCache(limit: limit, metrics: CacheMetrics(cache: "labels"), in: ledger)
     }
 
-    subscript(question: Question) -> [String]? { cache[question.key] }
+    subscript(lookup: Lookup) -> [String]? { cache[lookup.key] }
 
     /// Adds an answer, unless its matchers were interrupted, which may have left it incomplete.
-    func insert(_ answer: [String], for question: Question) {
-        guard !question.matchers.contains(where: \.wasInterrupted) else { return }
-        var size = question.key.matchers.reduce(256 + answer.sizeInList) { $0 + $1.size }
-        if case .labelValues(let name) = question.key.kind { size += name.utf8.count }
-        cache.insert(answer, size: size, for: question.key, of: question.key.tenant)
+    func insert(_ answer: [String], for lookup: Lookup) {
+        guard !lookup.matchers.contains(where: \.wasInterrupted) else { return }
+        var size = lookup.key.matchers.reduce(256 + answer.sizeInList) { $0 + $1.size }
+        if case .labelValues(let name) = lookup.key.kind { size += name.utf8.count }
+        cache.insert(answer, size: size, for: lookup.key, of: lookup.key.tenant)
     }
 }
 

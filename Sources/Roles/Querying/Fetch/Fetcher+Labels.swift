@@ -142,7 +142,7 @@ extension Fetcher {
         of block: LocatedBlock,
         without expired: ExpiredSeries
     ) async throws -> [String] {
-        let key = LabelAnswerCache.Question(
+        let key = LabelAnswerCache.Lookup(
             name.map { .labelValues($0) } ?? .labelNames,
             request,
             of: block.record.id,
@@ -167,7 +167,7 @@ extension Fetcher {
         of block: LocatedBlock,
         inside range: TimeRange
     ) async throws -> [String] {
-        let key = LabelAnswerCache.Question(
+        let key = LabelAnswerCache.Lookup(
             name.map { .labelValues($0) } ?? .labelNames,
             request,
             of: block.record.id,

@@ -13,7 +13,7 @@ final class SeriesStreams: Sendable {
         /// Bytes that the memory account knows of.
         var charged = 0
         /// Whether merged series are being given to the sorter, which may write a file meanwhile.
-        var isPassingOn = false
+        var isForwarding = false
         /// Ingesters that are ahead and wait, by index.
         var waiting: [Int: CheckedContinuation<Void, Never>] = [:]
         /// Since when ingesters wait while nothing is merged, as time since the start.
@@ -25,7 +25,7 @@ final class SeriesStreams: Sendable {
 
         /// Whether an ingester is so far ahead of the others, or of the sorter, that it should wait.
         func mustWait(_ number: Int) -> Bool {
-            failure == nil && (merge.isFull(number) || isPassingOn && merge.hasFullPages)
+            failure == nil && (merge.isFull(number) || isForwarding && merge.hasFullPages)
         }
 
         /// Ends the wait of ingesters that have room again.
@@ -118,36 +118,36 @@ final class SeriesStreams: Sendable {
     private func passOn(all: Bool) throws {
         guard let sorter else { return }
         while true {
-            let pages = beginPassingOn(all: all)
+            let pages = beginForwarding(all: all)
             guard !pages.isEmpty else { return }
             do {
                 for page in pages { try sorter.add(page) }
-                endPassingOn()
+                endForwarding()
             } catch {
                 state.withLock { $0.failure = $0.failure ?? error }
                 // Ingesters that wait have to end, too.
-                endPassingOn()
+                endForwarding()
                 throw error
             }
         }
     }
 
-    /// Takes the pages for the sorter; the time until ``endPassingOn()`` does not count as waiting for slow ingesters.
-    private func beginPassingOn(all: Bool) -> [PackedSeries] {
+    /// Takes the pages for the sorter; the time until ``endForwarding()`` does not count as waiting for slow ingesters.
+    private func beginForwarding(all: Bool) -> [PackedSeries] {
         state.withLock { state in
-            guard state.failure == nil, !state.isPassingOn else { return [] }
+            guard state.failure == nil, !state.isForwarding else { return [] }
             let pages = state.merge.takePages(all: all)
             charge(&state)
             guard !pages.isEmpty else { return [] }
             endWait(&state)
-            state.isPassingOn = true
+            state.isForwarding = true
             return pages
         }
     }
 
-    private func endPassingOn() {
+    private func endForwarding() {
         let resumed = state.withLock { state in
-            state.isPassingOn = false
+            state.isForwarding = false
             let resumed = state.takeResumed()
             beginWait(&state)
             return resumed
@@ -156,7 +156,7 @@ final class SeriesStreams: Sendable {
     }
 
     private func beginWait(_ state: inout State) {
-        guard !state.waiting.isEmpty, state.waitingSince == nil, !state.isPassingOn else { return }
+        guard !state.waiting.isEmpty, state.waitingSince == nil, !state.isForwarding else { return }
         state.waitingSince = elapsed()
     }
 

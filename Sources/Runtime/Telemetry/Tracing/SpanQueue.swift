@@ -10,7 +10,7 @@ struct SpanQueue {
     private var next = 0
 
     /// The maximum number of spans taken from one lane before moving to the next.
-    private static let turnLength = 128
+    private static let spansPerRound = 128
 
     /// - Parameter maximumSize: In bytes.
     init(maximumSize: Int) { self.maximumSize = maximumSize }
@@ -41,7 +41,7 @@ struct SpanQueue {
         let rest = max(0, size - wanted)
         while size > rest {
             var count = 0
-            for span in lanes[next].prefix(Self.turnLength) where size > rest {
+            for span in lanes[next].prefix(Self.spansPerRound) where size > rest {
                 batch.append(span)
                 resize(next, by: -span.size)
                 count += 1

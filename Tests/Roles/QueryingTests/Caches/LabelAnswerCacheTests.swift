@@ -10,9 +10,9 @@ import Testing
         _ number: UInt64,
         _ question: BlockLabelQuery.Question = .labelValues("pod"),
         _ matchers: [LabelMatcher] = []
-    ) -> LabelAnswerCache.Question {
+    ) -> LabelAnswerCache.Lookup {
         let request = SelectRequest(tenant: .anonymous, matchers: matchers, range: .all)
-        return LabelAnswerCache.Question(question, request, of: BlockID(high: 0, low: number))
+        return LabelAnswerCache.Lookup(question, request, of: BlockID(high: 0, low: number))
     }
 
     @Test func `answers are cached by block and request until there is no room`() {

@@ -24,7 +24,7 @@ final class SimulatedNetwork: @unchecked Sendable {
         if cuts[key] == 0 { cuts[key] = nil }
     }
 
-    func mendAll() { cuts = [:] }
+    func healAll() { cuts = [:] }
 
     /// Calls another process.
     ///
