@@ -11,7 +11,7 @@ final class HeadTable: Sendable {
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
     private let ledger: MemoryLedger
-    private let isAside: Bool
+    private let isTemporary: Bool
     /// This ingester's share of all series, for limits on the whole cluster.
     let ringShare = Mutex(RingShare())
     private let state = Mutex(State())
@@ -26,24 +26,24 @@ final class HeadTable: Sendable {
         var flushedAt = Int64.min
     }
 
-    /// - Parameter isAside: Whether the heads are temporary ones for the time of a replay; see ``ReplayGate``.
+    /// - Parameter isTemporary: Whether the heads are temporary ones for the time of a replay; see ``ReplayGate``.
     init(
         settings: IngestionSettings,
         limits: LimitsTable,
         ledger: MemoryLedger,
-        isAside: Bool = false,
+        isTemporary: Bool = false,
         now: @escaping @Sendable () -> Int64
     ) {
         self.settings = settings
         self.ledger = ledger
-        self.isAside = isAside
+        self.isTemporary = isTemporary
         self.limits = limits
         self.now = now
     }
 
     /// An empty table for the writes that arrive during a replay.
-    func makeAside() -> HeadTable {
-        HeadTable(settings: settings, limits: limits, ledger: ledger, isAside: true, now: now)
+    func makeTemporary() -> HeadTable {
+        HeadTable(settings: settings, limits: limits, ledger: ledger, isTemporary: true, now: now)
     }
 
     func existing(_ tenant: TenantID) -> TenantHead? { state.withLock { $0.heads[tenant] } }
@@ -73,7 +73,7 @@ final class HeadTable: Sendable {
                 settings: settings,
                 limits: limits.limits(for: tenant),
                 ledger: ledger,
-                isAside: isAside,
+                isTemporary: isTemporary,
                 storedThrough: begin()
             )
             if state.isClosed { head.forget() }

@@ -175,11 +175,11 @@ public final class Ingester: IngesterClient {
             seed: first.seed,
             now: now(),
             lateWindow: limits.lateWindowMilliseconds,
-            limits: first.isAside
+            limits: first.isTemporary
                 ? .none : SeriesLimits(limits, share: heads.ringShare.withLock { $0 })
         )
         append.answer.receipt = repeated.withLock { $0.makeReceipt() }
-        if !first.isAside {
+        if !first.isTemporary {
             append.memoryRefusal = refusal(ofNewSeries: batch.tenant, weight: limits.tenantWeight)
         }
         // `watchMemory` runs only once a second, which is too slow to stop a flood of new series.

@@ -10,7 +10,7 @@ final class TenantHead: Sendable {
     let tenant: TenantID
     let seed: TenantSeed
     /// Whether the head exists only until the log is read; see ``ReplayGate``.
-    let isAside: Bool
+    let isTemporary: Bool
     let state: ReadWriteLock<State>
     let memory: HeadMemory
     /// Tells this head from earlier ones of the tenant.
@@ -78,11 +78,11 @@ final class TenantHead: Sendable {
         settings: IngestionSettings,
         limits: TenantLimits,
         ledger: MemoryLedger,
-        isAside: Bool = false,
+        isTemporary: Bool = false,
         storedThrough: Int64
     ) {
         self.tenant = tenant
-        self.isAside = isAside
+        self.isTemporary = isTemporary
         seed = TenantSeed(tenant)
         memory = HeadMemory(of: tenant, in: ledger)
         var exemplars = ExemplarRing(limit: limits.exemplars(with: RingShare()))

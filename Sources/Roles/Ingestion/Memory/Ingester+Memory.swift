@@ -8,7 +8,7 @@ internal import Synchronization
 extension Ingester {
     /// Bytes of memory of all heads, about.
     public var memorySize: Int {
-        (heads.unordered + (replayer.gate.aside?.unordered ?? [])).reduce(0) { sum, head in
+        (heads.unordered + (replayer.gate.temporaryHeads?.unordered ?? [])).reduce(0) { sum, head in
             sum + head.state.withReadLock { $0.approximateSize }
         }
     }
@@ -68,7 +68,7 @@ extension Ingester {
 
     /// - Returns: Bytes of all heads.
     private func measureMemory() -> Int {
-        let all = heads.unordered + (replayer.gate.aside?.unordered ?? [])
+        let all = heads.unordered + (replayer.gate.temporaryHeads?.unordered ?? [])
         let total = all.reduce(0) { $0 + $1.measure() }
         metrics.memory.record(total)
         return total

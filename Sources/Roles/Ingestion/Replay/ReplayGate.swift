@@ -10,7 +10,7 @@ final class ReplayGate: Sendable {
     private enum Phase {
         /// No replay: writes go to the permanent heads.
         case open
-        case aside(HeadTable)
+        case replaying(HeadTable)
         case held
         case failed(cause: String)
     }
@@ -41,12 +41,14 @@ final class ReplayGate: Sendable {
     }
 
     /// Directs writes to temporary heads from now on.
-    func begin(_ aside: HeadTable) { state.withLock { $0.phase = .aside(aside) } }
+    func begin(_ temporaryHeads: HeadTable) {
+        state.withLock { $0.phase = .replaying(temporaryHeads) }
+    }
 
     /// The temporary heads.
-    var aside: HeadTable? {
+    var temporaryHeads: HeadTable? {
         state.withLock { state in
-            guard case .aside(let heads) = state.phase else { return nil }
+            guard case .replaying(let heads) = state.phase else { return nil }
             return heads
         }
     }
@@ -58,10 +60,10 @@ final class ReplayGate: Sendable {
         while true {
             switch state.withLock({ $0.phase }) {
             case .open: return heads
-            case .aside(let aside):
+            case .replaying(let temporaryHeads):
                 // Counted before anything is appended: a round without arrivals leaves none for the next one.
                 arrivals.add(1, ordering: .sequentiallyConsistent)
-                return aside
+                return temporaryHeads
             case .held: await waitUntilChanged()
             case .failed(let cause):
                 throw .notAcceptingWrites(state: "starting, its log cannot be read: \(cause)")
@@ -82,8 +84,8 @@ final class ReplayGate: Sendable {
 
     /// Begins the next round; new writes belong to a later one, unless this is the last.
     func beginRound() -> Round {
-        let (isLast, aside) = state.withLock { state -> (Bool, HeadTable?) in
-            guard case .aside(let heads) = state.phase else { return (true, nil) }
+        let (isLast, temporaryHeads) = state.withLock { state -> (Bool, HeadTable?) in
+            guard case .replaying(let heads) = state.phase else { return (true, nil) }
             let arrived = arrivals.load(ordering: .sequentiallyConsistent)
             state.rounds += 1
             defer { state.arrivalsBefore = arrived }
@@ -95,7 +97,7 @@ final class ReplayGate: Sendable {
             return (true, heads)
         }
         // A write that already has these heads will ask for others.
-        if isLast { aside?.close() }
+        if isLast { temporaryHeads?.close() }
         let isEmpty = arrivals.load(ordering: .sequentiallyConsistent) == 0
         return Round(isLast: isLast, isEmpty: isEmpty)
     }

@@ -22,7 +22,7 @@ struct Replayer: Sendable {
 
     private var log: any SampleLog { journal.log }
 
-    func begin() { gate.begin(heads.makeAside()) }
+    func begin() { gate.begin(heads.makeTemporary()) }
 
     func restore(
         _ read: ((UnsafeRawBufferPointer) throws -> Void) throws -> Int?

@@ -74,7 +74,7 @@ extension Ingester {
             for time in removed.sorted() { _ = state.changes.note(time, number: change) }
             progress.ticket = journal.append(LogRecordEncoder.withdrawal(withdrawn, tenant: tenant))
             // A replay that lacks memory may flush the samples before it reads this record.
-            return head.isAside ? [] : removed
+            return head.isTemporary ? [] : removed
         }
     }
 }
