@@ -7,7 +7,7 @@ internal import Synchronization
 /// further death: the process may have died of something else.
 package final class CrashGuard: Sendable {
     /// The error thrown for suspended work.
-    package struct SetAside: Error, CustomStringConvertible {
+    package struct Quarantined: Error, CustomStringConvertible {
         package let description: String
     }
 
@@ -56,7 +56,7 @@ package final class CrashGuard: Sendable {
     /// Runs work, unless it is suspended.
     ///
     /// - Parameter name: Identifies the work, even across restarts; it must not contain tabs or line breaks.
-    /// - Throws: ``SetAside``, or the error of the work.
+    /// - Throws: ``Quarantined``, or the error of the work.
     package func run<Value>(_ name: String, _ work: () async throws -> Value) async throws -> Value
     {
         try begin(name)
@@ -67,14 +67,14 @@ package final class CrashGuard: Sendable {
         return value
     }
 
-    private func begin(_ name: String) throws(SetAside) {
+    private func begin(_ name: String) throws(Quarantined) {
         let now = now()
-        try entries.withLock { entries throws(SetAside) in
+        try entries.withLock { entries throws(Quarantined) in
             // A clock that was set back does not make the wait longer than the longest one.
             if let entry = entries[bytesOf: name], now < entry.notBefore,
                 entry.notBefore <= now + Self.wait.longest
             {
-                throw SetAside(
+                throw Quarantined(
                     description:
                         "the process has died \(entry.deathCount) times during the \(name), "
                         + "which is set aside until \(CalendarDate.text(milliseconds: entry.notBefore)); "

@@ -18,7 +18,7 @@ struct RuleChecks {
     }
 
     var problems: [Problem] {
-        undelivered + dropped + [failing, waiting, setAside, refusedFiles].compactMap(\.self)
+        undelivered + dropped + [failing, waiting, quarantined, refusedFiles].compactMap(\.self)
     }
 
     /// A problem for each Alertmanager or webhook that does not take alerts.
@@ -91,7 +91,7 @@ struct RuleChecks {
         ) { "\(name) postpones \($0), because ingesters or the database do not answer." }
     }
 
-    private var setAside: Problem? {
+    private var quarantined: Problem? {
         problem(
             "engram_rules_groups_set_aside",
             "rule group",

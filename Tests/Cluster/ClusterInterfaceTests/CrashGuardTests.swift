@@ -33,7 +33,7 @@ import Testing
             try await machine.die(during: "flush")
             let process = machine.start()
             machine.now.add(wait - 1, ordering: .relaxed)
-            await #expect(throws: CrashGuard.SetAside.self) { try await process.run("flush") {} }
+            await #expect(throws: CrashGuard.Quarantined.self) { try await process.run("flush") {} }
             #expect(try await process.run("other") { 1 } == 1)
             machine.now.add(1, ordering: .relaxed)
         }

@@ -83,13 +83,13 @@ import Testing
         /// Evaluates at a number of minutes.
         mutating func evaluate(
             _ time: Int64,
-            isMadeUp: Bool = false,
+            isCatchUp: Bool = false,
             sentUntil newest: Int64? = nil,
             limits: TenantLimits = TenantLimits()
         ) async throws -> [AlertNotification] {
             state.adapt(to: group)
             var options = options
-            options.isMadeUp = isMadeUp
+            options.isCatchUp = isCatchUp
             options.newestSent = newest.map { min($0, time) * minute } ?? options.newestSent
             return try await GroupEvaluator(
                 evaluator: reader ?? tenant,
@@ -277,7 +277,7 @@ import Testing
         var bench = try Bench(up: "0 0 0 1 0 0 0 0", Self.down)
         var sent: [AlertNotification] = []
         for time in 0...7 as ClosedRange<Int64> {
-            sent += try await bench.evaluate(time, isMadeUp: time < 7)
+            sent += try await bench.evaluate(time, isCatchUp: time < 7)
         }
         #expect(
             sent.map { [$0.startsAt, $0.endsAt].map { $0 / Self.minute } } == [[2, 3], [6, 11]]

@@ -159,7 +159,7 @@ extension JSONBuffer {
         evaluation(state.evaluationSeconds, state.evaluatedAt)
         for (name, count) in [
             ("samplesRead", state.samplesRead), ("evaluationsFailed", state.failureCount),
-            ("evaluationsMadeUp", group.madeUpCount), ("evaluationsMissed", group.missedCount),
+            ("evaluationsMadeUp", group.catchUpCount), ("evaluationsMissed", group.missedCount),
         ] {
             raw(",")
             string(name)

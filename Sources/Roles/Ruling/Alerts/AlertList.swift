@@ -128,12 +128,12 @@ package struct AlertList: Sendable, Equatable, Codable {
     ///
     /// - Parameters:
     ///   - delay: How long after it was sent an alert is sent again, in milliseconds.
-    ///   - isMadeUp: Whether a later evaluation follows at once. Only alerts that have just ended are due then, because
+    ///   - isCatchUp: Whether a later evaluation follows at once. Only alerts that have just ended are due then, because
     ///     the next evaluation may replace them.
-    mutating func takeDue(at time: Int64, resendDelay delay: Int64, isMadeUp: Bool) -> [Alert] {
+    mutating func takeDue(at time: Int64, resendDelay delay: Int64, isCatchUp: Bool) -> [Alert] {
         var due: [Alert] = []
         for (index, alert) in alerts.enumerated()
-        where isMadeUp ? alert.resolvedAt == time : alert.isDue(at: time, resendDelay: delay) {
+        where isCatchUp ? alert.resolvedAt == time : alert.isDue(at: time, resendDelay: delay) {
             due.append(alert)
             alerts[index].sentAt = time
         }

@@ -4,7 +4,7 @@ internal import Scheduling
 /// What the ruler knows about one evaluation of a group; the defaults give an evaluation as in Prometheus.
 package struct EvaluationOptions: Sendable {
     /// Whether a later evaluation follows at once; firing alerts are then not sent yet.
-    package var isMadeUp = false
+    package var isCatchUp = false
     /// Whether the results may be stored already, by an evaluation that was interrupted.
     package var mayBeRepeated = false
     /// Whether a rule that cannot read or write now fails alone, instead of postponing its group.

@@ -122,7 +122,7 @@ package struct GroupEvaluator: Sendable {
         let room = RuleMemory(options.memory, besides: size - (state.past?.size ?? 0))
         state.past = past.flatMap { (try? room.cover($0.size)) == nil ? nil : $0 }
         state.lastSlot = slot
-        if options.isMadeUp { state.madeUpCount += 1 }
+        if options.isCatchUp { state.catchUpCount += 1 }
         state.evaluatedAt = Int64(start * 1000)
         state.evaluationSeconds = clock() - start
         return notifications
@@ -142,7 +142,7 @@ package struct GroupEvaluator: Sendable {
         return alerts.takeDue(
             at: slot,
             resendDelay: settings.resendDelay,
-            isMadeUp: options.isMadeUp
+            isCatchUp: options.isCatchUp
         )
     }
 

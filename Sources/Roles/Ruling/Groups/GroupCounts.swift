@@ -3,7 +3,7 @@ package struct GroupCounts: Sendable, Equatable {
     package var groups = 0
     /// Groups that wait because the cluster did not answer.
     package var waiting = 0
-    package var setAside = 0
+    package var quarantined = 0
     /// Rules whose last evaluation failed or was postponed, except those of groups that are not evaluated any more.
     package var failingRules = 0
 }

@@ -35,7 +35,7 @@ package struct GroupQueue: Sendable {
     package var counts: GroupCounts {
         entries.values.reduce(into: GroupCounts()) { counts, entry in
             counts.groups += 1
-            if entry.state.isSetAside { counts.setAside += 1 }
+            if entry.state.isQuarantined { counts.quarantined += 1 }
             guard !entry.state.isStopped else { return }
             if entry.isPostponed { counts.waiting += 1 }
             counts.failingRules += entry.state.rules.count { $0.health == .failed }
@@ -99,7 +99,7 @@ package struct GroupQueue: Sendable {
     /// Begins to evaluate the groups of partitions.
     ///
     /// - Parameter states: The stored states of the groups, from whichever worker evaluated them.
-    /// - Returns: The groups that are set aside, with their states.
+    /// - Returns: The groups that are quarantined, with their states.
     @discardableResult
     package mutating func begin(
         _ new: Set<HeldPartition>,
@@ -119,7 +119,7 @@ package struct GroupQueue: Sendable {
             }
             remove(key, state, partition, settings.evaluationInterval, at: now)
         }
-        return entries.filter { new.contains($1.partition) && $1.state.isSetAside }
+        return entries.filter { new.contains($1.partition) && $1.state.isQuarantined }
             .map { ($0, $1.partition, $1.state) }.sorted { $0.key < $1.key }
     }
 

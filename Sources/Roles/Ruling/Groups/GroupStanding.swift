@@ -19,7 +19,7 @@ extension GroupState {
     package static let maximumDeathCount = 2
 
     /// Whether the group is not evaluated any more because processes died during its evaluations.
-    package var isSetAside: Bool { deathCount >= Self.maximumDeathCount }
+    package var isQuarantined: Bool { deathCount >= Self.maximumDeathCount }
 
     /// Since when the group is as it is now, in milliseconds since the Unix epoch; nil if that is not known.
     package var unchangedSince: Int64? { standing?.since }
@@ -27,7 +27,7 @@ extension GroupState {
     var deathCount: Int { standing?.deathCount ?? 0 }
 
     /// Whether the group is not evaluated until it changes.
-    var isStopped: Bool { isSetAside || standing?.isTenantDeleted == true }
+    var isStopped: Bool { isQuarantined || standing?.isTenantDeleted == true }
 
     /// Whether this state may replace a stored one, because its evaluations have got further.
     func continues(_ stored: GroupState) -> Bool {
@@ -51,7 +51,7 @@ extension GroupState {
     package mutating func resume(in process: String) {
         if let evaluator = standing?.evaluator, evaluator != process { standing?.deathCount += 1 }
         standing?.evaluator = nil
-        guard isSetAside else { return }
+        guard isQuarantined else { return }
         postpone(
             because: "the group is set aside, because \(Self.maximumDeathCount) processes in a row "
                 + "died while they evaluated it; change the group to have it evaluated again"

@@ -16,7 +16,7 @@ package struct GroupState: Sendable, Equatable, Codable {
     package internal(set) var evaluatedAt: Int64?
     package internal(set) var evaluationSeconds = 0.0
     /// Evaluations that were late by an interval or more, since the group is there.
-    package internal(set) var madeUpCount = 0
+    package internal(set) var catchUpCount = 0
     /// Evaluation times that nobody could make up for.
     package internal(set) var missedCount = 0
     /// One for each rule, in the order of the group.
@@ -34,8 +34,11 @@ package struct GroupState: Sendable, Equatable, Codable {
     /// The older counts of the group's objective; they are not stored, but counted again.
     var past: ObjectivePast?
 
-    private enum CodingKeys: CodingKey {
-        case lastSlot, evaluatedAt, evaluationSeconds, madeUpCount, missedCount, rules, abandoned,
+    private enum CodingKeys: String, CodingKey {
+        case lastSlot, evaluatedAt, evaluationSeconds
+        // Stored states have this key.
+        case catchUpCount = "madeUpCount"
+        case missedCount, rules, abandoned,
             departed, standing, arrival, deliveryError
     }
 

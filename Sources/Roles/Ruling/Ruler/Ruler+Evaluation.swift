@@ -100,7 +100,7 @@ extension Ruler {
         }
         guard mayWrite(due.partition) else { throw EvaluationPostponed(LeasedWriter.Expired()) }
         metrics.evaluations.increment()
-        if options.isMadeUp { metrics.madeUp.increment() } else { state.noteLag(at: slot) }
+        if options.isCatchUp { metrics.catchUps.increment() } else { state.noteLag(at: slot) }
         noteFailures(due, state, before: before)
         logger.note(rulesWithoutSeries: state.takeRulesWithoutSeries(), in: due.key)
         state.endEvaluation(isComplete: true)
@@ -127,7 +127,7 @@ extension Ruler {
             return claim
         }
         options.namespace = due.key.namespace
-        options.isMadeUp = slot != due.times.last
+        options.isCatchUp = slot != due.times.last
         // Without the store, another process may evaluate the group too.
         options.mayBeRepeated =
             slot <= due.interruptedAt || conditions.isStoreAway || isBorrowed(due.partition)

@@ -161,11 +161,11 @@ package final class Ruler: Sendable {
             states[key].map(own.continues) ?? numbers.contains(key.partition)
         }
         states.merge(newer) { _, own in own }
-        let setAside = queue.withLock { queue in
+        let quarantined = queue.withLock { queue in
             defer { for key in newer.keys { queue.entries[key]?.isUnsaved = true } }
             return queue.begin(partitions, with: states, at: now)
         }
-        for group in setAside {
+        for group in quarantined {
             logger.error(
                 "a rule group is set aside, because processes died while they evaluated it",
                 metadata: group.key.metadata()

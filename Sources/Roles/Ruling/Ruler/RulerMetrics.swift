@@ -11,7 +11,7 @@ struct RulerMetrics {
         label: "engram_rules_groups_waiting",
         help: "Rule groups whose evaluation waits because the cluster did not answer."
     )
-    private let setAside = Gauge(
+    private let quarantined = Gauge(
         label: "engram_rules_groups_set_aside",
         help:
             "Rule groups that are not evaluated because two processes in a row died during their evaluation."
@@ -24,7 +24,7 @@ struct RulerMetrics {
         label: "engram_rules_evaluations_total",
         help: "Evaluations of rule groups."
     )
-    let madeUp = Counter(
+    let catchUps = Counter(
         label: "engram_rules_evaluations_made_up_total",
         help: "Evaluations that were late by an interval or more, and were made up for."
     )
@@ -40,7 +40,7 @@ struct RulerMetrics {
     func record(_ counts: GroupCounts) {
         groups.record(counts.groups)
         waiting.record(counts.waiting)
-        setAside.record(counts.setAside)
+        quarantined.record(counts.quarantined)
         failing.record(counts.failingRules)
     }
 }

@@ -120,7 +120,7 @@ import Testing
         for _ in 0..<2 {
             let ruler = try await world.start(groups)
             #expect(try await world.run(ruler).joined().sorted() == ["a", "c"])
-            #expect(ruler.counts.setAside == 1 && ruler.counts.failingRules == 0)
+            #expect(ruler.counts.quarantined == 1 && ruler.counts.failingRules == 0)
             // Any querier shows what is stored.
             let row = try #require(
                 try await world.store.ruleStates(of: nil).first { $0.key.name == "bad" }
@@ -132,10 +132,10 @@ import Testing
         let ruler = try await world.start(groups)
         ruler.replaceGroups(world.groups(groups.merging(["bad": "cured"]) { $1 }), at: world.now)
         #expect(try await world.run(ruler).joined().sorted() == ["a", "bad", "c"])
-        #expect(ruler.counts.setAside == 0)
+        #expect(ruler.counts.quarantined == 0)
         let state = try #require(ruler.groups(of: .anonymous).first { $0.key.name == "bad" }).value
             .state
-        #expect(state.rules[0].health == .good && state.madeUpCount == 0)
+        #expect(state.rules[0].health == .good && state.catchUpCount == 0)
     }
 
     @Test func `processes that are killed between evaluations set nothing aside`() async throws {

@@ -421,7 +421,7 @@ import Testing
             await evaluateDue(ruler, at: start + 6 * Self.minute)
             let state = try #require(ruler.groups(of: .anonymous).values.first?.state)
             #expect(state.rules[0].lastError.contains("its tenant was deleted"))
-            #expect(ruler.counts.setAside == 0 && ruler.counts.failingRules == 0)
+            #expect(ruler.counts.quarantined == 0 && ruler.counts.failingRules == 0)
 
             let changed = try groups("  - {record: two, expr: vector(1)}\n")
             ruler.replaceGroups(changed, at: start + 20 * Self.minute)
