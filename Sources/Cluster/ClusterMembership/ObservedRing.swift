@@ -30,7 +30,7 @@ package struct ObservedRing: Sendable {
     private let quorum: Quorum
     private var silence: MemberSilence
     private var dead: DeadMembers
-    private var places: ShardHandover
+    private var handover: ShardHandover
     private var departures = RingDepartures()
     private var history: RingHistory
     private var zones = ZoneHistory()
@@ -44,7 +44,7 @@ package struct ObservedRing: Sendable {
         quorum = Quorum(replicationFactor: settings.replicationFactor)
         silence = MemberSilence(longestPause: 2 * settings.pollInterval.milliseconds)
         dead = DeadMembers(heartbeatTimeout: heartbeatTimeout, quorum: quorum)
-        places = ShardHandover(quorum: quorum, delay: settings.propagationDelay.milliseconds)
+        handover = ShardHandover(quorum: quorum, delay: settings.propagationDelay.milliseconds)
         history = RingHistory(lag: lag)
     }
 
@@ -86,7 +86,7 @@ package struct ObservedRing: Sendable {
         self.members = members
         silence.update(members, at: uptime)
         // Held members stay in their tenant shards, as dead members do.
-        let held = places.update(members, byZone: zones.countsByZone, at: uptime)
+        let held = handover.update(members, byZone: zones.countsByZone, at: uptime)
         var placed = members
         for index in placed.indices where held.contains(placed[index].instance) {
             placed[index].state = .active

@@ -12,7 +12,7 @@ public struct HashRing: Sendable {
     /// The positions on the ring, sorted by token.
     ///
     /// If two members hold the same token, it belongs to the one whose instance sorts first.
-    private let places: [Place]
+    private let points: [RingPoint]
     /// For each value of the upper bits of a token, the index at which the search starts.
     private let buckets: [UInt32]
     private let bucketShift: UInt32
@@ -82,33 +82,33 @@ public struct HashRing: Sendable {
             for token in tokens(position) { entries.append(UInt64(token) << 32 | UInt64(position)) }
         }
         entries.sort()
-        var places: [Place] = []
-        places.reserveCapacity(entries.count)
+        var points: [RingPoint] = []
+        points.reserveCapacity(entries.count)
         for entry in entries {
             let token = UInt32(truncatingIfNeeded: entry >> 32)
             let owner = UInt32(truncatingIfNeeded: entry)
-            guard places.last?.token != token else { continue }
-            places.append(
-                Place(
+            guard points.last?.token != token else { continue }
+            points.append(
+                RingPoint(
                     token: token,
                     member: owner,
-                    zone: isHealthy[Int(owner)] ? zones[Int(owner)] : Place.unhealthy
+                    zone: isHealthy[Int(owner)] ? zones[Int(owner)] : RingPoint.unhealthy
                 )
             )
         }
-        var hasPlace = [Bool](repeating: false, count: members.count)
-        for place in places { hasPlace[Int(place.member)] = true }
-        let placed = members.indices.filter { hasPlace[$0] }
+        var hasToken = [Bool](repeating: false, count: members.count)
+        for point in points { hasToken[Int(point.member)] = true }
+        let placed = members.indices.filter { hasToken[$0] }
         let eligible = placed.filter { isHealthy[$0] }
 
         self.members = members
         self.isHealthy = isHealthy
-        self.places = places
+        self.points = points
         healthyCount = eligible.count
         healthyZoneCount = Set(eligible.map { zones[$0] }).count
         self.zones = zones
         self.zoneCount = zoneCount ?? Set(placed.map { zones[$0] }).count
-        (buckets, bucketShift) = Self.makeBuckets(places)
+        (buckets, bucketShift) = Self.makeBuckets(points)
         // Shards are picked from whole rings only.
         isPart = zoneCount != nil
         membersByZone =
@@ -142,7 +142,7 @@ public struct HashRing: Sendable {
         let wanted = min(replicationFactor, healthyCount)
         guard wanted > 0 else { return replicas }
         let start = index(ofOwner: token)
-        var zones = SIMD8<UInt32>(repeating: Place.unhealthy)
+        var zones = SIMD8<UInt32>(repeating: RingPoint.unhealthy)
         walkOncePerZone(
             from: start,
             wanted: min(wanted, healthyZoneCount),
@@ -191,10 +191,10 @@ public struct HashRing: Sendable {
     /// The share of the token range that each member owns, healthy or not, from 0 to 1.
     public var ownership: [Double] {
         var owned = [UInt64](repeating: 0, count: members.count)
-        guard var previous = places.last?.token else { return owned.map { _ in 0 } }
-        for place in places {
-            owned[Int(place.member)] += RingArc.size(from: previous, to: place.token)
-            previous = place.token
+        guard var previous = points.last?.token else { return owned.map { _ in 0 } }
+        for point in points {
+            owned[Int(point.member)] += RingArc.size(from: previous, to: point.token)
+            previous = point.token
         }
         return owned.map { Double($0) / Double(RingArc.circle) }
     }
@@ -207,13 +207,13 @@ public struct HashRing: Sendable {
     ) {
         var index = start
         while replicas.count < wanted {
-            let place = places[index]
-            index = index + 1 == places.count ? 0 : index + 1
-            guard place.zone != Place.unhealthy,
-                !any(zones .== SIMD8(repeating: place.zone))
+            let point = points[index]
+            index = index + 1 == points.count ? 0 : index + 1
+            guard point.zone != RingPoint.unhealthy,
+                !any(zones .== SIMD8(repeating: point.zone))
             else { continue }
-            zones[replicas.count] = place.zone
-            replicas.append(Int(place.member))
+            zones[replicas.count] = point.zone
+            replicas.append(Int(point.member))
         }
     }
 
@@ -225,37 +225,37 @@ public struct HashRing: Sendable {
         into replicas: inout ReplicaSet
     ) {
         var index = start
-        for _ in 0..<places.count {
+        for _ in 0..<points.count {
             guard replicas.count < wanted else { return }
-            let place = places[index]
-            index = index + 1 == places.count ? 0 : index + 1
-            let member = Int(place.member)
-            guard place.zone != Place.unhealthy, !replicas.contains(member) else { continue }
-            let inZone = (0..<replicas.count).count { zones[$0] == place.zone }
+            let point = points[index]
+            index = index + 1 == points.count ? 0 : index + 1
+            let member = Int(point.member)
+            guard point.zone != RingPoint.unhealthy, !replicas.contains(member) else { continue }
+            let inZone = (0..<replicas.count).count { zones[$0] == point.zone }
             guard inZone < zoneAllowance else { continue }
-            zones[replicas.count] = place.zone
+            zones[replicas.count] = point.zone
             replicas.append(member)
         }
     }
 
-    /// The first place at or after a token.
+    /// The first point at or after a token.
     ///
-    /// After the last place the first one follows.
+    /// After the last point the first one follows.
     private func index(ofOwner token: UInt32) -> Int {
         var index = Int(buckets[Int(token >> bucketShift)])
-        while index < places.count, places[index].token < token { index += 1 }
-        return index == places.count ? 0 : index
+        while index < points.count, points[index].token < token { index += 1 }
+        return index == points.count ? 0 : index
     }
 
     /// About one bucket for each token, so that the search within a bucket is short.
-    private static func makeBuckets(_ places: [Place]) -> (buckets: [UInt32], shift: UInt32) {
+    private static func makeBuckets(_ points: [RingPoint]) -> (buckets: [UInt32], shift: UInt32) {
         var bits: UInt32 = 1
-        while bits < 24, 1 << bits < places.count { bits += 1 }
+        while bits < 24, 1 << bits < points.count { bits += 1 }
         let shift = 32 - bits
         var buckets = [UInt32](repeating: 0, count: 1 << Int(bits))
         var index = 0
         for bucket in buckets.indices {
-            while index < places.count, Int(places[index].token >> shift) < bucket { index += 1 }
+            while index < points.count, Int(points[index].token >> shift) < bucket { index += 1 }
             buckets[bucket] = UInt32(index)
         }
         return (buckets, shift)
@@ -277,7 +277,7 @@ public struct HashRing: Sendable {
 }
 
 /// One token on the ring, with everything that ``HashRing/replicas(for:replicationFactor:)`` reads side by side.
-private struct Place {
+private struct RingPoint {
     /// The zone of unhealthy members, which are skipped.
     static let unhealthy = UInt32.max
 

@@ -94,7 +94,7 @@ extension Head {
             for copy in found {
                 let record = records[copy.number]
                 write(copy, isDefined: record.pointee.introducedSegment == mark, &writer)
-                writer.copy(copy.places)
+                writer.copy(copy.labelPositions)
                 writeSamples(copy, &writer, &chains)
             }
             chains.finish(in: chunks.arena)
@@ -121,8 +121,8 @@ extension Head {
     /// A series that will be copied.
     private struct SeriesCopy {
         let number: UInt32
-        /// The labels; see `LabelIndex.places(of:)`.
-        let places: UnsafeRawBufferPointer
+        /// The labels; see `LabelIndex.labelPositions(of:)`.
+        let labelPositions: UnsafeRawBufferPointer
         /// How many of the series' closed chunks are copied.
         var chunkCount = 0
         /// Samples that are not in a closed chunk and not in the open chunk of plain floats.
@@ -139,11 +139,11 @@ extension Head {
 
     private func measure(_ number: UInt32) -> SeriesCopy {
         let record = records[number]
-        let places = labelIndex.places(of: record.pointee.serial)
+        let labelPositions = labelIndex.labelPositions(of: record.pointee.serial)
         var copy = SeriesCopy(
             number: number,
-            places: places,
-            size: SeriesCopy.fieldsSize + places.count + record.pointee.streamSize
+            labelPositions: labelPositions,
+            size: SeriesCopy.fieldsSize + labelPositions.count + record.pointee.streamSize
         )
         var next = newestChunk(of: number)
         while let (_, header) = next {

@@ -147,11 +147,11 @@ extension LoggedSamples {
         references.reserveCapacity(count)
         timestamps.reserveCapacity(count)
         values.reserveCapacity(count)
-        var place = SamplePlace()
+        var samplePosition = SamplePosition()
         for _ in 0..<count {
-            try place.advance(&scanner)
-            references.append(place.reference)
-            timestamps.append(place.timestamp)
+            try samplePosition.advance(&scanner)
+            references.append(samplePosition.reference)
+            timestamps.append(samplePosition.timestamp)
             values.append(Double(bitPattern: try scanner.fixed64()))
         }
     }
@@ -161,21 +161,21 @@ extension LoggedSamples {
     ) throws(LogRecordError) {
         let count = try scanner.count(minimumSize: RecordLayout.minimumOtherSize)
         others.reserveCapacity(count)
-        var place = SamplePlace()
+        var samplePosition = SamplePosition()
         for _ in 0..<count {
-            try place.advance(&scanner)
+            try samplePosition.advance(&scanner)
             let kindOffset = scanner.offset
             let kind = try scanner.byte()
             guard kind & ~RecordLayout.OtherKind.known == 0 else {
                 throw .unknownSampleKind(kind, offset: kindOffset)
             }
             let hasStart = kind & RecordLayout.OtherKind.hasStart != 0
-            let start = hasStart ? place.timestamp &- (try scanner.signedVarint()) : 0
+            let start = hasStart ? samplePosition.timestamp &- (try scanner.signedVarint()) : 0
             let isHistogram = kind & RecordLayout.OtherKind.isHistogram != 0
             others.append(
                 LoggedSample(
-                    reference: place.reference,
-                    timestamp: place.timestamp,
+                    reference: samplePosition.reference,
+                    timestamp: samplePosition.timestamp,
                     start: start,
                     value: isHistogram
                         ? .histogram(try scanner.histogram())
@@ -187,7 +187,7 @@ extension LoggedSamples {
 }
 
 /// Series and time of a sample, each stored as the difference from the previous sample.
-private struct SamplePlace {
+private struct SamplePosition {
     private(set) var reference: UInt32 = 0
     private(set) var timestamp: Int64 = 0
 

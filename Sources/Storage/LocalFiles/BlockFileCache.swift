@@ -71,17 +71,17 @@ package final class BlockFileCache: BlockBytesCache {
 
     package func find(_ wanted: [BlockRead]) async -> [[[UInt8]?]] {
         let records = wanted.map { one in one.ranges.map { BlockFileRecord(one.block, $0) } }
-        let places = state.withLock { state in
-            records.map { $0.map { record in Self.place(of: record, state) } }
+        let locations = state.withLock { state in
+            records.map { $0.map { record in Self.location(of: record, state) } }
         }
-        guard places.contains(where: { $0.contains { $0 != nil } }) else {
-            metrics.cache.misses.increment(by: places.reduce(0) { $0 + $1.count })
-            return places.map { [[UInt8]?](repeating: nil, count: $0.count) }
+        guard locations.contains(where: { $0.contains { $0 != nil } }) else {
+            metrics.cache.misses.increment(by: locations.reduce(0) { $0 + $1.count })
+            return locations.map { [[UInt8]?](repeating: nil, count: $0.count) }
         }
         return await withCheckedContinuation { continuation in
             readers.async {
-                let found = zip(records, places).map { records, places in
-                    zip(records, places).map { self.read($0, at: $1) }
+                let found = zip(records, locations).map { records, locations in
+                    zip(records, locations).map { self.read($0, at: $1) }
                 }
                 continuation.resume(returning: found)
             }
@@ -123,28 +123,29 @@ package final class BlockFileCache: BlockBytesCache {
     var size: Int { state.withLock { $0.index.size } }
 
     /// The position of a record and the open file that contains it.
-    private struct OpenPlace: Sendable {
-        let place: BlockFileIndex.Place
+    private struct OpenLocation: Sendable {
+        let location: BlockFileIndex.Location
         let file: BlockFile
     }
 
-    private static func place(of record: BlockFileRecord, _ state: State) -> OpenPlace? {
-        guard let place = state.index.place(of: record.key), place.size == record.storedSize,
-            let file = state.files[place.file]
+    private static func location(of record: BlockFileRecord, _ state: State) -> OpenLocation? {
+        guard let location = state.index.location(of: record.key),
+            location.size == record.storedSize,
+            let file = state.files[location.file]
         else { return nil }
-        return OpenPlace(place: place, file: file)
+        return OpenLocation(location: location, file: file)
     }
 
-    private func read(_ record: BlockFileRecord, at place: OpenPlace?) -> [UInt8]? {
-        guard let place else {
+    private func read(_ record: BlockFileRecord, at opened: OpenLocation?) -> [UInt8]? {
+        guard let opened else {
             metrics.cache.misses.increment()
             return nil
         }
-        let stored = place.file.read(place.place.offset, count: place.place.size)
+        let stored = opened.file.read(opened.location.offset, count: opened.location.size)
         guard let stored, let content = record.content(of: stored) else {
             metrics.damaged.increment()
             metrics.cache.misses.increment()
-            state.withLock { $0.index.forget(record.key, at: place.place) }
+            state.withLock { $0.index.forget(record.key, at: opened.location) }
             return nil
         }
         metrics.cache.hits.increment()
@@ -157,7 +158,8 @@ package final class BlockFileCache: BlockBytesCache {
         let (isWanted, needsFile, last) = state.withLock { state in
             let isPaused = state.notBefore.map { now() < $0 } ?? false
             return (
-                !isPaused && state.index.accepts(size) && state.index.place(of: record.key) == nil,
+                !isPaused && state.index.accepts(size)
+                    && state.index.location(of: record.key) == nil,
                 state.isLastFileTorn || state.index.needsFile(for: size),
                 state.index.fileNumbers.last
             )

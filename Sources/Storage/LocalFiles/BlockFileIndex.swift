@@ -6,7 +6,7 @@
 /// whole. So the cache never exceeds its limit and never moves data, and a crash can damage only the end of the
 /// last file. With a file for each page, 10 GB would be 300,000 files.
 struct BlockFileIndex {
-    struct Place: Equatable {
+    struct Location: Equatable {
         /// Number of the file.
         let file: UInt64
         let offset: Int
@@ -24,7 +24,7 @@ struct BlockFileIndex {
     let limit: Int
     /// The maximum size in bytes of one file.
     let fileSize: Int
-    private var places: [BlockFileKey: Place] = [:]
+    private var locations: [BlockFileKey: Location] = [:]
     /// The files, oldest first; the last one is being filled.
     private var files: [File] = []
 
@@ -35,7 +35,7 @@ struct BlockFileIndex {
         fileSize = max(min(64 << 20, limit / 8), limit / 256)
     }
 
-    var count: Int { places.count }
+    var count: Int { locations.count }
     /// Bytes of all files.
     var size: Int { files.reduce(0) { $0 + $1.size } }
     /// Bytes of the file that is being filled.
@@ -46,7 +46,7 @@ struct BlockFileIndex {
     /// Whether a record of this size can be cached.
     func accepts(_ size: Int) -> Bool { size <= fileSize && size < Int(UInt32.max) }
 
-    func place(of key: BlockFileKey) -> Place? { places[key] }
+    func location(of key: BlockFileKey) -> Location? { locations[key] }
 
     /// Whether a record of this size needs a new file.
     func needsFile(for size: Int) -> Bool {
@@ -73,14 +73,14 @@ struct BlockFileIndex {
     /// It replaces an older one with the same key.
     mutating func add(_ key: BlockFileKey, size: Int) {
         let last = files.count - 1
-        places[key] = Place(file: files[last].number, offset: files[last].size, size: size)
+        locations[key] = Location(file: files[last].number, offset: files[last].size, size: size)
         files[last].keys.append(key)
         files[last].size += size
     }
 
     /// Removes a record whose bytes are damaged, unless a newer one has replaced it.
-    mutating func forget(_ key: BlockFileKey, at place: Place) {
-        if places[key] == place { places[key] = nil }
+    mutating func forget(_ key: BlockFileKey, at location: Location) {
+        if locations[key] == location { locations[key] = nil }
     }
 
     /// Makes room on a full disk.
@@ -90,7 +90,7 @@ struct BlockFileIndex {
 
     private mutating func removeOldest() -> UInt64 {
         let file = files.removeFirst()
-        for key in file.keys where places[key]?.file == file.number { places[key] = nil }
+        for key in file.keys where locations[key]?.file == file.number { locations[key] = nil }
         return file.number
     }
 }

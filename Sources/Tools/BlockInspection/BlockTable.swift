@@ -31,8 +31,8 @@ package struct BlockTable: Sendable {
             Self.ratio(size, samples),
         ])
         if blocks.contains(where: { $0.objectKey != nil }) {
-            let places = ["IN"] + blocks.map { $0.objectKey == nil ? "database" : "bucket" }
-            for (row, place) in places.enumerated() { rows[row].append(place) }
+            let locations = ["IN"] + blocks.map { $0.objectKey == nil ? "database" : "bucket" }
+            for (row, location) in locations.enumerated() { rows[row].append(location) }
         }
         return TextTable.text(rows, leftColumns: 4)
     }

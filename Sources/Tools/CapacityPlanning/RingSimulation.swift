@@ -61,12 +61,14 @@ package struct RingSimulation: Sendable {
         var ring = HashRing(members: [], isHealthy: { _ in true })
         let build = clock.measure { ring = HashRing(members: members) { _ in true } }
 
-        let places = (0..<series).map { _ in UInt32.random(in: 0 ... .max, using: &generator) }
+        let seriesTokens = (0..<series).map { _ in UInt32.random(in: 0 ... .max, using: &generator)
+        }
         var found = 0
         // Once to warm the caches, once to measure.
         func lookUpAll() {
-            for place in places {
-                found &+= ring.replicas(for: place, replicationFactor: replicationFactor).count
+            for seriesToken in seriesTokens {
+                found &+=
+                    ring.replicas(for: seriesToken, replicationFactor: replicationFactor).count
             }
         }
         lookUpAll()
@@ -81,12 +83,12 @@ package struct RingSimulation: Sendable {
         return Report(
             secondsToJoin: join / .seconds(1),
             secondsToBuild: build / .seconds(1),
-            nanosecondsToLookUp: lookup / .nanoseconds(1) / Double(places.count),
+            nanosecondsToLookUp: lookup / .nanoseconds(1) / Double(seriesTokens.count),
             copies: Self.range(copies),
             ownership: Self.range(ownership),
-            movedByJoin: moved(from: ring, to: grown, places),
-            movedByLeave: moved(from: ring, to: shrunk, places),
-            movedByZone: moved(from: ring, to: without, places)
+            movedByJoin: moved(from: ring, to: grown, seriesTokens),
+            movedByLeave: moved(from: ring, to: shrunk, seriesTokens),
+            movedByZone: moved(from: ring, to: without, seriesTokens)
         )
     }
 
@@ -126,11 +128,11 @@ package struct RingSimulation: Sendable {
     }
 
     /// The share of copies that are on another ingester in the new ring.
-    private func moved(from old: HashRing, to new: HashRing, _ places: [UInt32]) -> Double {
+    private func moved(from old: HashRing, to new: HashRing, _ seriesTokens: [UInt32]) -> Double {
         var (all, moved) = (0, 0)
-        for place in places {
-            let before = old.replicas(for: place, replicationFactor: replicationFactor)
-            let after = new.replicas(for: place, replicationFactor: replicationFactor)
+        for seriesToken in seriesTokens {
+            let before = old.replicas(for: seriesToken, replicationFactor: replicationFactor)
+            let after = new.replicas(for: seriesToken, replicationFactor: replicationFactor)
             all += before.count
             for member in after
             where !before.contains(where: {

@@ -8,7 +8,7 @@ final class ChunkSpool {
     private let file: OutputFile
     private var pending: [UInt8] = []
     /// Where the chunks of each series are.
-    private var places: [Labels: [Range<Int>]] = [:]
+    private var byteRanges: [Labels: [Range<Int>]] = [:]
     /// About how many bytes the series take in memory, here and in the index that is made of them.
     private(set) var memorySize = 0
 
@@ -31,15 +31,15 @@ final class ChunkSpool {
             pending.appendVarint(UInt64(chunk.bytes.count))
             pending += chunk.bytes
         }
-        memorySize += places[labels] == nil ? 2 * labels.key.count + 400 : 32
-        places[labels, default: []].append(start..<file.size + pending.count)
+        memorySize += byteRanges[labels] == nil ? 2 * labels.key.count + 400 : 32
+        byteRanges[labels, default: []].append(start..<file.size + pending.count)
         if pending.count >= Self.partSize { try flush() }
     }
 
     /// Writes all chunks as a block.
     func write(_ id: ULID, to output: PrometheusBlockWriter.Output) throws {
         try flush()
-        let series = places.sorted { $0.key < $1.key }
+        let series = byteRanges.sorted { $0.key < $1.key }
         try PrometheusBlockWriter.write(
             id,
             series: series.map(\.key),

@@ -20,10 +20,10 @@ package struct RuleTestRun {
         self.file = file
         let order = file.groupOrder
         self.groups = groups.enumerated().sorted { left, right in
-            let places = [left, right].map {
+            let ranks = [left, right].map {
                 order.firstIndex(of: ByteString($0.element.name)) ?? order.count
             }
-            return (places[0], left.offset) < (places[1], right.offset)
+            return (ranks[0], left.offset) < (ranks[1], right.offset)
         }.map(\.element)
     }
 

@@ -81,10 +81,10 @@ public struct BlockExemplars: Sendable {
     public mutating func supply(_ open: [OpenPage]) {
         switch step {
         case .index:
-            guard case .exemplarIndex(let places)? = open.first?.content else {
+            guard case .exemplarIndex(let pageBounds)? = open.first?.content else {
                 preconditionFailure("\(open.count) pages in place of the index of exemplars")
             }
-            let wanted = places.indices.filter { holdsAny(places[$0]) }
+            let wanted = pageBounds.indices.filter { holdsAny(pageBounds[$0]) }
             step = wanted.isEmpty ? .done : .pages(wanted.map { directory.exemplarPages[$0] })
         case .pages(let pages):
             for page in open {
@@ -108,12 +108,12 @@ public struct BlockExemplars: Sendable {
         }
     }
 
-    private func holdsAny(_ place: ExemplarPagePlace) -> Bool {
-        guard place.times.upperBound >= range.start, place.times.lowerBound < range.end else {
+    private func holdsAny(_ bounds: ExemplarPageBounds) -> Bool {
+        guard bounds.times.upperBound >= range.start, bounds.times.lowerBound < range.end else {
             return false
         }
-        let first = firstIndex(notBefore: place.rows.lowerBound)
-        return first < rows.count && place.rows.contains(rows[first])
+        let first = firstIndex(notBefore: bounds.rows.lowerBound)
+        return first < rows.count && bounds.rows.contains(rows[first])
     }
 
     /// The position in ``rows`` of the first row that is not before the given one.

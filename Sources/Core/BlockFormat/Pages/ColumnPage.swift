@@ -55,7 +55,7 @@ struct ColumnPage: Sendable {
 /// others. So columns are found through pointers, which are valid as long as this value, because the arrays of the pages
 /// never change.
 struct ColumnPages: @unchecked Sendable {
-    private struct Place {
+    private struct PageView {
         let items: Range<Int>
         let bounds: UnsafeBufferPointer<Int>
         let bytes: UnsafeBufferPointer<UInt8>
@@ -63,25 +63,25 @@ struct ColumnPages: @unchecked Sendable {
 
     private let section: BlockSection
     private var pages: [ColumnPage] = []
-    private var places: [Place] = []
+    private var views: [PageView] = []
 
     init(_ section: BlockSection) { self.section = section }
 
     mutating func append(_ page: ColumnPage) {
         pages.append(page)
-        places.append(page.withPointers { Place(items: page.items, bounds: $0, bytes: $1) })
+        views.append(page.withPointers { PageView(items: page.items, bounds: $0, bytes: $1) })
     }
 
     /// Finds a column by binary search.
     func column(_ column: Int) throws(BlockFormatError) -> UnsafeBufferPointer<UInt8> {
         let index = index(of: column)
-        guard index < places.count, places[index].items.contains(column) else {
+        guard index < views.count, views[index].items.contains(column) else {
             throw .missingColumn(section, column: column)
         }
-        let place = places[index]
-        let position = column - place.items.lowerBound
+        let view = views[index]
+        let position = column - view.items.lowerBound
         return UnsafeBufferPointer(
-            rebasing: place.bytes[place.bounds[position]..<place.bounds[position + 1]]
+            rebasing: view.bytes[view.bounds[position]..<view.bounds[position + 1]]
         )
     }
 
@@ -94,10 +94,10 @@ struct ColumnPages: @unchecked Sendable {
 
     /// The first page that ends after a column.
     private func index(of column: Int) -> Int {
-        guard !places.isEmpty else { return 0 }
+        guard !views.isEmpty else { return 0 }
         // The search is branchless to avoid mispredictions: the mask is all ones if a page ends before the column.
-        func isBefore(_ page: Int) -> Int { (places[page].items.upperBound &- 1 &- column) >> 63 }
-        var (low, count) = (0, places.count)
+        func isBefore(_ page: Int) -> Int { (views[page].items.upperBound &- 1 &- column) >> 63 }
+        var (low, count) = (0, views.count)
         while count > 1 {
             let half = count / 2
             low &+= half & isBefore(low &+ half)

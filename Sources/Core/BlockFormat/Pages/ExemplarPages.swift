@@ -18,8 +18,8 @@ struct ExemplarPageWriter {
     private var count = 0
     private var previousRow = 0
     private var previousTimestamp: Int64 = 0
-    private var place = ExemplarPagePlace()
-    private var places: [ExemplarPagePlace] = []
+    private var bounds = ExemplarPageBounds()
+    private var pageBounds: [ExemplarPageBounds] = []
 
     /// Appends the exemplars of a row in order of time.
     ///
@@ -35,7 +35,7 @@ struct ExemplarPageWriter {
             for exemplar in rest {
                 ExemplarBytes.append(exemplar, after: previousTimestamp, to: &exemplars)
                 previousTimestamp = exemplar.timestamp
-                place.add(row: row, timestamp: exemplar.timestamp, isFirst: count == 0)
+                bounds.add(row: row, timestamp: exemplar.timestamp, isFirst: count == 0)
                 count += 1
                 taken += 1
                 if exemplars.count >= BlockLayout.pageTargetSize { break }
@@ -52,21 +52,23 @@ struct ExemplarPageWriter {
     /// Closes the last page and writes the index.
     mutating func finish(with compressor: borrowing PageCompressor) throws(BlockBuildError) {
         try closePage(with: compressor)
-        guard !places.isEmpty else { return }
+        guard !pageBounds.isEmpty else { return }
         var index: [UInt8] = []
-        index.appendVarint(places.count)
+        index.appendVarint(pageBounds.count)
         var firstRow = 0
-        for place in places {
-            index.appendVarint(place.rows.lowerBound - firstRow)
-            index.appendVarint(place.rows.upperBound - place.rows.lowerBound)
-            index.appendSignedVarint(place.times.lowerBound)
-            index.appendVarint(UInt64(bitPattern: place.times.upperBound &- place.times.lowerBound))
-            firstRow = place.rows.lowerBound
+        for bounds in pageBounds {
+            index.appendVarint(bounds.rows.lowerBound - firstRow)
+            index.appendVarint(bounds.rows.upperBound - bounds.rows.lowerBound)
+            index.appendSignedVarint(bounds.times.lowerBound)
+            index.appendVarint(
+                UInt64(bitPattern: bounds.times.upperBound &- bounds.times.lowerBound)
+            )
+            firstRow = bounds.rows.lowerBound
         }
         guard index.count <= BlockLayout.pageMaximumSize else {
             throw .exemplarIndexTooLarge(size: index.count, limit: BlockLayout.pageMaximumSize)
         }
-        try pages.append(index, itemCount: places.count, with: compressor)
+        try pages.append(index, itemCount: pageBounds.count, with: compressor)
     }
 
     private mutating func closePage(
@@ -80,7 +82,7 @@ struct ExemplarPageWriter {
         page.append(contentsOf: rows)
         page.append(contentsOf: exemplars)
         try pages.append(page, itemCount: count, with: compressor)
-        places.append(place)
+        pageBounds.append(bounds)
         rows.removeAll(keepingCapacity: true)
         exemplars.removeAll(keepingCapacity: true)
         (rowCount, count, previousRow, previousTimestamp) = (0, 0, 0, 0)
@@ -88,7 +90,7 @@ struct ExemplarPageWriter {
 }
 
 /// The rows and times in a page of exemplars.
-struct ExemplarPagePlace: Sendable {
+struct ExemplarPageBounds: Sendable {
     private(set) var rows = 0...0
     private(set) var times: ClosedRange<Int64> = 0...0
 
@@ -101,7 +103,7 @@ struct ExemplarPagePlace: Sendable {
 
     mutating func add(row: Int, timestamp: Int64, isFirst: Bool) {
         guard !isFirst else {
-            self = ExemplarPagePlace(rows: row...row, times: timestamp...timestamp)
+            self = ExemplarPageBounds(rows: row...row, times: timestamp...timestamp)
             return
         }
         rows = rows.lowerBound...row
@@ -117,20 +119,20 @@ enum ExemplarPageReader {
         stored: [UInt8],
         directory: BlockDirectory,
         with decompressor: borrowing PageDecompressor
-    ) throws(BlockFormatError) -> [ExemplarPagePlace] {
+    ) throws(BlockFormatError) -> [ExemplarPageBounds] {
         let bytes = try page.open(stored, with: decompressor)
         var reader = PageReader(bytes, section: .exemplars, page: page.index)
         // The index is the last page, so its number equals the number of pages before it.
         let count = try reader.number(.pageCount, in: page.index...page.index)
-        var places: [ExemplarPagePlace] = []
-        places.reserveCapacity(count)
+        var pageBounds: [ExemplarPageBounds] = []
+        pageBounds.reserveCapacity(count)
         var firstRow = 0
         for _ in 0..<count {
             let location = reader.location
             firstRow += try reader.number(.firstRow, in: 0...directory.seriesCount)
             let span = try reader.number(.rowCount, in: 0...directory.seriesCount)
             guard firstRow + span < directory.seriesCount,
-                firstRow >= places.last?.rows.upperBound ?? 0
+                firstRow >= pageBounds.last?.rows.upperBound ?? 0
             else { throw .invalidField(location, .firstRow, found: UInt64(firstRow)) }
             let time = reader.location
             let earliest = try reader.signedVarint()
@@ -139,12 +141,12 @@ enum ExemplarPageReader {
             guard latest >= earliest, UInt64(bitPattern: latest &- earliest) == length else {
                 throw .invalidField(time, .timeRange, found: length)
             }
-            places.append(
-                ExemplarPagePlace(rows: firstRow...firstRow + span, times: earliest...latest)
+            pageBounds.append(
+                ExemplarPageBounds(rows: firstRow...firstRow + span, times: earliest...latest)
             )
         }
         try reader.finish()
-        return places
+        return pageBounds
     }
 
     /// The exemplars of a page by row.

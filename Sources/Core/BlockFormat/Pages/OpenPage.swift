@@ -11,7 +11,7 @@ public struct OpenPage: Sendable {
     enum Content: Sendable {
         case labels([LabelTable])
         case columns(ColumnPage)
-        case exemplarIndex([ExemplarPagePlace])
+        case exemplarIndex([ExemplarPageBounds])
         case exemplars(ExemplarPage)
         case metadata([MetricMetadata])
         /// The digests of rows, beginning with this one.
@@ -67,13 +67,13 @@ public struct NeededPage: Sendable, Hashable {
             return OpenPage(page: page, content: .labels(tables))
         case .exemplars:
             if page.index == directory.exemplarPages.count - 1 {
-                let places = try ExemplarPageReader.index(
+                let pageBounds = try ExemplarPageReader.index(
                     page,
                     stored: stored,
                     directory: directory,
                     with: decompressor
                 )
-                return OpenPage(page: page, content: .exemplarIndex(places))
+                return OpenPage(page: page, content: .exemplarIndex(pageBounds))
             }
             let exemplars = try ExemplarPageReader.exemplars(
                 page,

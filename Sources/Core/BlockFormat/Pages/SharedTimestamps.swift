@@ -15,7 +15,7 @@ struct SharedTimestamps: @unchecked Sendable {
     /// The timestamps by column number, beginning with ``first``; empty if a column is not kept.
     private var decoded: [[Int64]] = []
     /// The content of the arrays in `decoded`, which do not change; see ``ColumnPages``.
-    private var places: [UnsafeBufferPointer<Int64>] = []
+    private var buffers: [UnsafeBufferPointer<Int64>] = []
     /// The lowest column number in use.
     private var first = 0
     /// Bytes of all timestamps that are kept.
@@ -70,13 +70,13 @@ struct SharedTimestamps: @unchecked Sendable {
             if !target.isEmpty { size += added }
         }
         columns = []
-        places = decoded.map { times in times.withUnsafeBufferPointer { $0 } }
+        buffers = decoded.map { times in times.withUnsafeBufferPointer { $0 } }
     }
 
     /// A column with the given number of timestamps; nil if it is not kept.
     func column(_ column: Int, count: Int) -> UnsafeBufferPointer<Int64>? {
         let index = column - first
-        guard index >= 0, index < places.count, places[index].count == count else { return nil }
-        return places[index]
+        guard index >= 0, index < buffers.count, buffers[index].count == count else { return nil }
+        return buffers[index]
     }
 }

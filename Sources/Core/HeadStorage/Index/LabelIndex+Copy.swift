@@ -45,7 +45,7 @@ extension LabelIndex {
     }
 
     /// The bytes of a series: its shape, and the place of each value among those of its name.
-    func places(of serial: UInt32) -> UnsafeRawBufferPointer {
+    func labelPositions(of serial: UInt32) -> UnsafeRawBufferPointer {
         let start = start(of: serial)
         var end = start
         for _ in shapes[Varint.read(&end)] { _ = Varint.read(&end) }
@@ -88,7 +88,7 @@ extension LabelIndex {
         }
     }
 
-    /// Adds a series that ``places(of:)`` has described, and returns its serial.
+    /// Adds a series that ``labelPositions(of:)`` has described, and returns its serial.
     mutating func restore(
         _ reader: inout ByteReader<StoredBytesError>,
         number: UInt32

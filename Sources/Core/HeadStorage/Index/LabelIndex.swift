@@ -117,12 +117,12 @@ struct LabelIndex: ~Copyable {
 
     /// Adds a series whose labels are in the tables.
     ///
-    /// - Parameter places: The label positions, as returned by ``places(of:)``.
-    mutating func append(_ places: UnsafeRawBufferPointer, number: UInt32) {
+    /// - Parameter labelPositions: The label positions, as returned by ``labelPositions(of:)``.
+    mutating func append(_ labelPositions: UnsafeRawBufferPointer, number: UInt32) {
         offsets.append(
-            series.append(run: places.count) { target in
-                UnsafeMutableRawBufferPointer(start: target, count: places.count)
-                    .copyMemory(from: places)
+            series.append(run: labelPositions.count) { target in
+                UnsafeMutableRawBufferPointer(start: target, count: labelPositions.count)
+                    .copyMemory(from: labelPositions)
             }
         )
         numbers.append(number)

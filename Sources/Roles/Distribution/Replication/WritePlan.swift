@@ -260,28 +260,28 @@ extension WritePlan.Target {
 private struct ReplicaSetNumbers {
     private var sets: [ReplicaSet] = []
     /// The group numbers plus one; 0 is a free slot.
-    private var places = [UInt32](repeating: 0, count: 256)
+    private var buckets = [UInt32](repeating: 0, count: 256)
 
     /// The number of the set; a new set gets the next number.
     mutating func number(of set: ReplicaSet) -> Int {
-        var place = Int(truncatingIfNeeded: set.mixedBits) & (places.count - 1)
-        while places[place] != 0 {
-            let number = Int(places[place]) - 1
+        var bucket = Int(truncatingIfNeeded: set.mixedBits) & (buckets.count - 1)
+        while buckets[bucket] != 0 {
+            let number = Int(buckets[bucket]) - 1
             if sets[number] == set { return number }
-            place = (place + 1) & (places.count - 1)
+            bucket = (bucket + 1) & (buckets.count - 1)
         }
         sets.append(set)
-        places[place] = UInt32(sets.count)
-        if 2 * sets.count > places.count { grow() }
+        buckets[bucket] = UInt32(sets.count)
+        if 2 * sets.count > buckets.count { grow() }
         return sets.count - 1
     }
 
     private mutating func grow() {
-        places = [UInt32](repeating: 0, count: 2 * places.count)
+        buckets = [UInt32](repeating: 0, count: 2 * buckets.count)
         for (number, set) in sets.enumerated() {
-            var place = Int(truncatingIfNeeded: set.mixedBits) & (places.count - 1)
-            while places[place] != 0 { place = (place + 1) & (places.count - 1) }
-            places[place] = UInt32(number + 1)
+            var bucket = Int(truncatingIfNeeded: set.mixedBits) & (buckets.count - 1)
+            while buckets[bucket] != 0 { bucket = (bucket + 1) & (buckets.count - 1) }
+            buckets[bucket] = UInt32(number + 1)
         }
     }
 }

@@ -161,10 +161,10 @@ extension BlockReader {
             try Task.checkCancellation()
             for (number, result) in opened.withLock({ $0 }) {
                 let page = try result.get()
-                let place = lacking[number]
-                let demand = demands[place.demand]
-                found[place.demand][place.page] = page
-                pages.insert(page, for: key(demand.block, demand.pages[place.page]))
+                let destination = lacking[number]
+                let demand = demands[destination.demand]
+                found[destination.demand][destination.page] = page
+                pages.insert(page, for: key(demand.block, demand.pages[destination.page]))
             }
             fetched.keepChecked()
         }
@@ -185,17 +185,19 @@ extension BlockReader {
         guard let nearby else { return Fetched(bytes: try await fetchFromStore(wanted)) }
         var found = await nearby.find(wanted)
         var lacking: [BlockRead] = []
-        var places: [(read: Int, ranges: [Int])] = []
+        var destinations: [(read: Int, ranges: [Int])] = []
         for (index, one) in wanted.enumerated() {
             let ranges = one.ranges.indices.filter { found[index][$0] == nil }
             guard !ranges.isEmpty else { continue }
             lacking.append(BlockRead(one.block, ranges: ranges.map { one.ranges[$0] }))
-            places.append((index, ranges))
+            destinations.append((index, ranges))
         }
         guard !lacking.isEmpty else { return Fetched(bytes: found.map { $0.compactMap(\.self) }) }
         let fetched = try await fetchFromStore(lacking)
-        for (place, parts) in zip(places, fetched) {
-            for (range, bytes) in zip(place.ranges, parts) { found[place.read][range] = bytes }
+        for (destination, parts) in zip(destinations, fetched) {
+            for (range, bytes) in zip(destination.ranges, parts) {
+                found[destination.read][range] = bytes
+            }
         }
         return Fetched(bytes: found.map { $0.compactMap(\.self) }) { nearby.keep(lacking, fetched) }
     }

@@ -44,23 +44,23 @@ struct CardinalityTally {
         tenant: TenantID? = nil,
         onNew: (Int) throws -> Void = { _ in }
     ) throws {
-        var places = [Place?](repeating: nil, count: columns.labelCount)
-        var tenantPlace: Place?
+        var positions = [Position?](repeating: nil, count: columns.labelCount)
+        var tenantPosition: Position?
         for series in 0..<columns.seriesCount
         where known.insert(columns.fingerprints[series]).inserted {
             guard known.count <= maximumSeries else { throw tooManySeries }
             uncharged += Self.seriesSize
             for number in columns.labelNumbers[columns.labels(of: series)] {
                 let label = Int(number)
-                let place = places[label] ?? find(label, in: columns, renaming: tenant != nil)
-                places[label] = place
-                names[place.name].counts[place.value] += 1
+                let position = positions[label] ?? find(label, in: columns, renaming: tenant != nil)
+                positions[label] = position
+                names[position.name].counts[position.value] += 1
             }
             if let tenant {
-                let place =
-                    tenantPlace ?? find(Array(TenantSet.label.utf8), Array(tenant.name.utf8))
-                tenantPlace = place
-                names[place.name].counts[place.value] += 1
+                let position =
+                    tenantPosition ?? find(Array(TenantSet.label.utf8), Array(tenant.name.utf8))
+                tenantPosition = position
+                names[position.name].counts[position.value] += 1
             }
             if uncharged >= Self.chargeSize {
                 try memory.charge(uncharged)
@@ -85,7 +85,7 @@ struct CardinalityTally {
         _ label: Int,
         in columns: LabelColumns,
         renaming: Bool
-    ) -> Place {
+    ) -> Position {
         var name = Array(columns.name(of: label))
         if renaming, name.elementsEqual(TenantSet.label.utf8) {
             name = Array(TenantSet.originalLabel.utf8)
@@ -93,7 +93,7 @@ struct CardinalityTally {
         return find(name, Array(columns.value(of: label)))
     }
 
-    private mutating func find(_ name: [UInt8], _ value: [UInt8]) -> Place {
+    private mutating func find(_ name: [UInt8], _ value: [UInt8]) -> Position {
         let number: Int
         if let known = nameNumbers[name] {
             number = known
@@ -103,16 +103,16 @@ struct CardinalityTally {
             names.append(CountedName(name: name))
             uncharged += Self.valueSize + name.count * 2
         }
-        if let known = names[number].numbers[value] { return Place(name: number, value: known) }
-        let place = names[number].counts.count
-        names[number].numbers[value] = place
+        if let known = names[number].numbers[value] { return Position(name: number, value: known) }
+        let position = names[number].counts.count
+        names[number].numbers[value] = position
         names[number].values.append(value)
         names[number].counts.append(0)
         uncharged += Self.valueSize + value.count
-        return Place(name: number, value: place)
+        return Position(name: number, value: position)
     }
 
-    private struct Place {
+    private struct Position {
         let name: Int
         let value: Int
     }

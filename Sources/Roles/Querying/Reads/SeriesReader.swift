@@ -137,13 +137,13 @@ package struct SeriesReader: Sendable {
         _ take: @escaping TakeSamples
     ) async throws {
         // Series that share long values take far more as label sets than in their pages.
-        var places = try (0..<series.count).map { index in
+        var entries = try (0..<series.count).map { index in
             let labels = series.labels(at: index)
             try memory.charge(labels.key.count + 64)
             return (labels: labels, index: index)
         }
-        places.sort { $0.labels < $1.labels }
-        var rest = places[...]
+        entries.sort { $0.labels < $1.labels }
+        var rest = entries[...]
         while !rest.isEmpty {
             let part = part(of: rest, series)
             rest = rest[part.endIndex...]
@@ -159,11 +159,11 @@ package struct SeriesReader: Sendable {
             }
             try await read.running.compute(size: read.running.samples) { [loaded] in
                 var samples = SampleColumns()
-                for place in part {
+                for entry in part {
                     try read.running.giveWay()
-                    try loaded.read(place.index, into: &samples)
+                    try loaded.read(entry.index, into: &samples)
                     samples.keep(read.range)
-                    if !samples.isEmpty { try take(place.labels, samples) }
+                    if !samples.isEmpty { try take(entry.labels, samples) }
                 }
             }
             withExtendedLifetime(memory) {}
@@ -173,16 +173,16 @@ package struct SeriesReader: Sendable {
     /// The first series that are read together: those whose samples in blocks have about ``QueryingSettings/readPartSize``
     /// bytes.
     private func part(
-        of places: ArraySlice<(labels: Labels, index: Int)>,
+        of entries: ArraySlice<(labels: Labels, index: Int)>,
         _ series: FetchedSeries
     ) -> ArraySlice<(labels: Labels, index: Int)> {
         var size = 0
-        let end = places.firstIndex { place in
+        let end = entries.firstIndex { entry in
             // A sample has at most 16 bytes, mostly far less.
-            size += 4 * series.storedSize(at: place.index)
+            size += 4 * series.storedSize(at: entry.index)
             return size > settings.readPartSize
         }
-        return places[..<max(end ?? places.endIndex, places.startIndex + 1)]
+        return entries[..<max(end ?? entries.endIndex, entries.startIndex + 1)]
     }
 }
 

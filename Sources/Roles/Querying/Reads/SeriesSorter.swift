@@ -102,16 +102,16 @@ final class SeriesSorter: Sendable {
         _ pages: [PackedSeries],
         to file: (any ScratchFile)?
     ) throws -> SeriesRun {
-        var places: [(labels: Labels, page: Int, index: Int)] = []
-        places.reserveCapacity(pages.reduce(0) { $0 + $1.count })
+        var entries: [(labels: Labels, page: Int, index: Int)] = []
+        entries.reserveCapacity(pages.reduce(0) { $0 + $1.count })
         for (number, page) in pages.enumerated() {
-            for index in 0..<page.count { places.append((page.labels(at: index), number, index)) }
+            for index in 0..<page.count { entries.append((page.labels(at: index), number, index)) }
         }
-        places.sort { $0.labels < $1.labels }
+        entries.sort { $0.labels < $1.labels }
         var run = SeriesRun.Writer(to: file)
-        for place in places {
-            let chunks = try pages[place.page].encodedChunks(at: place.index)
-            try run.add(SelectedSeries(labels: place.labels, chunks: chunks))
+        for entry in entries {
+            let chunks = try pages[entry.page].encodedChunks(at: entry.index)
+            try run.add(SelectedSeries(labels: entry.labels, chunks: chunks))
         }
         return try run.finish()
     }

@@ -5,7 +5,7 @@ internal import PromQL
 struct JoinedResult {
     private var series: [QueryResult.ResultSeries] = []
     /// The index of each series; nil as long as all parts have their series in the same positions.
-    private var places: [Labels: Int]?
+    private var indexByLabels: [Labels: Int]?
     private var warnings: [ByteString] = []
     private var infos: [ByteString] = []
     /// The latest info of each subject that contains numbers; these numbers cover only some of the steps.
@@ -98,12 +98,12 @@ struct JoinedResult {
 
     /// The index of a series; a new series is appended.
     private mutating func place(of labels: Labels) -> Int {
-        var places =
-            places.take()
+        var indexByLabels =
+            indexByLabels.take()
             ?? Dictionary(series.indices.map { (series[$0].labels, $0) }) { first, _ in first }
-        let place = places[labels] ?? series.count
-        places[labels] = place
-        self.places = places
+        let place = indexByLabels[labels] ?? series.count
+        indexByLabels[labels] = place
+        self.indexByLabels = indexByLabels
         return place
     }
 

@@ -80,8 +80,9 @@ package struct GroupState: Sendable, Equatable, Codable {
     package mutating func takeOver(_ departed: [DepartedRule]) {
         var departed = departed.sorted { $0.lastSlot > $1.lastSlot }
         for (index, rule) in rules.enumerated() where rule.mayHaveEarlierAlerts {
-            let places = departed.indices.filter { departed[$0].state.isSameRule(as: rule) }
-            let place = places.first { departed[$0].state.digest == rule.digest } ?? places.first
+            let candidates = departed.indices.filter { departed[$0].state.isSameRule(as: rule) }
+            let place =
+                candidates.first { departed[$0].state.digest == rule.digest } ?? candidates.first
             if let place { rules[index] = departed.remove(at: place).state }
         }
     }

@@ -23,7 +23,7 @@ final class LocalTrace: Sendable {
 }
 
 /// The position of a span in its trace, stored in its context so that child spans can find their parent.
-struct SpanPlace: Sendable, ServiceContextKey {
+struct SpanPosition: Sendable, ServiceContextKey {
     typealias Value = Self
 
     let trace: LocalTrace
@@ -50,7 +50,7 @@ package final class ProcessSpan: Tracing.Span {
 
     init(_ span: FinishedSpan, in trace: LocalTrace, isFirst: Bool) {
         var context = ServiceContext.topLevel
-        context[SpanPlace.self] = SpanPlace(trace: trace, id: span.id)
+        context[SpanPosition.self] = SpanPosition(trace: trace, id: span.id)
         self.context = context
         self.trace = trace
         self.isFirst = isFirst

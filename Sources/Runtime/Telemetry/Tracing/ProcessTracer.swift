@@ -69,7 +69,7 @@ package final class ProcessTracer: Tracer {
         line: UInt
     ) -> ProcessSpan {
         let (context, now) = (context(), instant().nanosecondsSinceEpoch)
-        let (parent, caller) = (context[SpanPlace.self], context[CallerTrace.self])
+        let (parent, caller) = (context[SpanPosition.self], context[CallerTrace.self])
         let span = FinishedSpan(
             trace: parent?.trace.id ?? caller?.id ?? newTraceID(),
             id: newID(),
@@ -105,9 +105,9 @@ package final class ProcessTracer: Tracer {
         into carrier: inout Carrier,
         using injector: Inject
     ) where Inject.Carrier == Carrier {
-        guard let place = context[SpanPlace.self] else { return }
-        let trace = place.trace
-        let told = CallerTrace(id: trace.id, span: place.id, isSampled: true, state: trace.state)
+        guard let position = context[SpanPosition.self] else { return }
+        let trace = position.trace
+        let told = CallerTrace(id: trace.id, span: position.id, isSampled: true, state: trace.state)
         for (name, value) in told.headers.fields {
             injector.inject(value, forKey: name.rawValue, into: &carrier)
         }
@@ -118,7 +118,7 @@ package final class ProcessTracer: Tracer {
 
     // MARK: Spans
 
-    private func child(_ span: FinishedSpan, of parent: SpanPlace) -> ProcessSpan? {
+    private func child(_ span: FinishedSpan, of parent: SpanPosition) -> ProcessSpan? {
         let count = parent.trace.spanCount.add(1, ordering: .relaxed).newValue
         guard count <= LocalTrace.maximumSpans else {
             losses.count(spans: 1, .traceTooLong)

@@ -21,7 +21,7 @@ package struct TraceID: Sendable, Hashable, CustomStringConvertible {
     }
 
     /// The trace that the current task records spans for.
-    package static var current: TraceID? { ServiceContext.current?[SpanPlace.self]?.trace.id }
+    package static var current: TraceID? { ServiceContext.current?[SpanPosition.self]?.trace.id }
 
     /// 32 hexadecimal digits.
     package var description: String { high.sixteenDigits + low.sixteenDigits }

@@ -17,7 +17,7 @@ package final class WorkQueue<Worker>: Sendable {
         var fail: @Sendable (any Error) -> Void
     }
 
-    private enum Place {
+    private enum JobState {
         case reserved
         case waiting(Job)
         case preparing(Job)
@@ -25,7 +25,7 @@ package final class WorkQueue<Worker>: Sendable {
     }
 
     private struct State {
-        var places: [UInt64: Place] = [:]
+        var jobStates: [UInt64: JobState] = [:]
         /// The IDs of slots in the order in which their work was submitted; released slots are skipped.
         var order: [UInt64] = []
         var lastID: UInt64 = 0
@@ -45,27 +45,27 @@ package final class WorkQueue<Worker>: Sendable {
     func reserve() throws -> UInt64 {
         try state.withLock { state in
             guard !state.isClosed else { throw Self.closedError }
-            guard state.places.count < Self.maximumWaiting else {
+            guard state.jobStates.count < Self.maximumWaiting else {
                 throw StoreError.unavailable("\(Self.maximumWaiting) calls wait for a connection")
             }
             state.lastID += 1
-            state.places[state.lastID] = .reserved
+            state.jobStates[state.lastID] = .reserved
             return state.lastID
         }
     }
 
     func handIn(_ job: Job, for id: UInt64) {
         let refusal: (any Error)? = state.withLock { state in
-            switch state.places[id] {
+            switch state.jobStates[id] {
             case .reserved:
-                state.places[id] = .waiting(job)
+                state.jobStates[id] = .waiting(job)
                 state.order.append(id)
                 return nil
             case .givenUp(let error):
-                state.places[id] = nil
+                state.jobStates[id] = nil
                 return error
             case .waiting, .preparing, nil:
-                preconditionFailure("place \(id) has been used before")
+                preconditionFailure("job \(id) has been used before")
             }
         }
         if let refusal { job.fail(refusal) } else { signals.signal() }
@@ -79,7 +79,7 @@ package final class WorkQueue<Worker>: Sendable {
     /// Fails all work that has not begun yet.
     package func giveUpAll(_ error: any Error) {
         let jobs = state.withLock { state in
-            Array(state.places.keys).compactMap { Self.giveUp($0, error, &state) }
+            Array(state.jobStates.keys).compactMap { Self.giveUp($0, error, &state) }
         }
         for job in jobs { job.fail(error) }
     }
@@ -93,7 +93,7 @@ package final class WorkQueue<Worker>: Sendable {
             giveUp(id, error)
             return true
         }
-        let isWanted = state.withLock { $0.places.removeValue(forKey: id) != nil }
+        let isWanted = state.withLock { $0.jobStates.removeValue(forKey: id) != nil }
         if isWanted { job.run(worker) }
         return true
     }
@@ -115,13 +115,13 @@ package final class WorkQueue<Worker>: Sendable {
             guard !state.isClosed else { return [] }
             state.isClosed = true
             var jobs: [Job] = []
-            for (id, place) in state.places {
-                switch place {
+            for (id, jobState) in state.jobStates {
+                switch jobState {
                 case .waiting(let job):
                     guard !finishesWaiting else { continue }
                     jobs.append(job)
-                    state.places[id] = nil
-                case .reserved: state.places[id] = .givenUp(Self.closedError)
+                    state.jobStates[id] = nil
+                case .reserved: state.jobStates[id] = .givenUp(Self.closedError)
                 case .preparing, .givenUp: break
                 }
             }
@@ -139,8 +139,8 @@ package final class WorkQueue<Worker>: Sendable {
             let (next, isClosed): ((id: UInt64, job: Job)?, Bool) = state.withLock { state in
                 while !state.order.isEmpty {
                     let id = state.order.removeFirst()
-                    guard case .waiting(let job) = state.places[id] else { continue }
-                    state.places[id] = .preparing(job)
+                    guard case .waiting(let job) = state.jobStates[id] else { continue }
+                    state.jobStates[id] = .preparing(job)
                     return ((id, job), false)
                 }
                 return (nil, state.isClosed)
@@ -152,12 +152,12 @@ package final class WorkQueue<Worker>: Sendable {
 
     /// - Returns: The job to fail.
     private static func giveUp(_ id: UInt64, _ error: any Error, _ state: inout State) -> Job? {
-        switch state.places[id] {
+        switch state.jobStates[id] {
         case .reserved:
-            state.places[id] = .givenUp(error)
+            state.jobStates[id] = .givenUp(error)
             return nil
         case .waiting(let job), .preparing(let job):
-            state.places[id] = nil
+            state.jobStates[id] = nil
             return job
         case .givenUp, nil:
             return nil

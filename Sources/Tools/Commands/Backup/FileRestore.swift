@@ -16,10 +16,10 @@ struct FileRestore {
     /// - Parameter replaces: Whether data that is there may be set aside.
     /// - Returns: The new paths of that data.
     func run(replaces: Bool) throws -> [String] {
-        let places = [folder, Self.parent(of: path), Self.parent(of: logDirectory)].map {
+        let directories = [folder, Self.parent(of: path), Self.parent(of: logDirectory)].map {
             URL(fileURLWithPath: $0).resolvingSymlinksInPath().path
         }
-        guard !places.dropFirst().contains(places[0]) else {
+        guard !directories.dropFirst().contains(directories[0]) else {
             throw CommandFailure(
                 "\(folder) is the backup itself; restore into another data directory"
             )

@@ -161,15 +161,15 @@ package final class SampleSpill {
 
     /// A counting sort: the indexes of the floats by series, and where those of each series end.
     private func floatsBySeries() -> (order: [Int32], ends: [Int]) {
-        var places = [Int](repeating: 0, count: labels.count)
-        for owner in owners { places[Int(owner)] += 1 }
+        var offsets = [Int](repeating: 0, count: labels.count)
+        for owner in owners { offsets[Int(owner)] += 1 }
         var total = 0
-        for index in places.indices { (places[index], total) = (total, total + places[index]) }
+        for index in offsets.indices { (offsets[index], total) = (total, total + offsets[index]) }
         var order = [Int32](repeating: 0, count: total)
         for (index, owner) in owners.enumerated() {
-            order[places[Int(owner)]] = Int32(truncatingIfNeeded: index)
-            places[Int(owner)] += 1
+            order[offsets[Int(owner)]] = Int32(truncatingIfNeeded: index)
+            offsets[Int(owner)] += 1
         }
-        return (order, places)
+        return (order, offsets)
     }
 }

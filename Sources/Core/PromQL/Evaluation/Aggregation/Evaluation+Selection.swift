@@ -82,7 +82,7 @@ extension Evaluation {
         _ choose: (_ step: Int, _ candidates: inout [(value: Double, member: Int)]) -> Void
     ) throws(EvaluationError) -> [SeriesColumn] {
         // For each element its position in `chosen`; -1 if it was not chosen yet.
-        var places = [Int32](repeating: -1, count: columns.count)
+        var chosenIndices = [Int32](repeating: -1, count: columns.count)
         var chosen: [(member: Int, builder: ColumnBuilder)] = []
         var candidates: [(value: Double, member: Int)] = []
         var stop = StopCheck(control)
@@ -100,11 +100,11 @@ extension Evaluation {
                 choose(step, &candidates)
                 for (_, member) in candidates {
                     guard let sample = columns[member].sample(at: step) else { continue }
-                    if places[member] < 0 {
-                        places[member] = Int32(chosen.count)
+                    if chosenIndices[member] < 0 {
+                        chosenIndices[member] = Int32(chosen.count)
                         chosen.append((member, ColumnBuilder()))
                     }
-                    chosen[Int(places[member])].builder.append(sample, at: step)
+                    chosen[Int(chosenIndices[member])].builder.append(sample, at: step)
                 }
             }
         }
