@@ -11,20 +11,20 @@ internal import ObjectStorage
 package import Settings
 
 /// The way every executable starts: configuration, telemetry, services, exit status.
-public enum ServiceMain {
+package enum ServiceMain {
     /// Runs the distributor until the process is stopped; does not return.
-    public static func distributor() async -> Never { await run(.distributor, arguments) }
+    package static func distributor() async -> Never { await run(.distributor, arguments) }
 
     /// Runs the ingester until the process is stopped; does not return.
-    public static func ingester() async -> Never { await run(.ingester, arguments) }
+    package static func ingester() async -> Never { await run(.ingester, arguments) }
 
     /// Runs the querier until the process is stopped; does not return.
-    public static func querier() async -> Never { await run(.querier, arguments) }
+    package static func querier() async -> Never { await run(.querier, arguments) }
 
     /// Runs all roles in one process until it is stopped; does not return.
     ///
     /// - Parameter arguments: Flags of the configuration.
-    public static func engram(_ arguments: [String]) async -> Never {
+    package static func engram(_ arguments: [String]) async -> Never {
         await run(.engram, arguments)
     }
 

@@ -1,11 +1,11 @@
-public import ArgumentParser
+package import ArgumentParser
 internal import ConfigurationText
 internal import Glibc
 internal import Machine
 
 /// The command line of `engram`: the server, and the commands that operators run beside it.
-public struct EngramCommand: AsyncParsableCommand {
-    public static let configuration = CommandConfiguration(
+package struct EngramCommand: AsyncParsableCommand {
+    package static let configuration = CommandConfiguration(
         commandName: "engram",
         subcommands: [
             ServeCommand.self, DemoCommand.self, QueryCommand.self, ServicesCommand.self,
@@ -24,10 +24,10 @@ public struct EngramCommand: AsyncParsableCommand {
         helpNames: [.customLong("h", withSingleDash: true), .long]
     )
 
-    public init() {}
+    package init() {}
 
     /// Runs the command in the arguments of the process, and ends the process.
-    public static func start() async -> Never {
+    package static func start() async -> Never {
         // A server takes it as the signal to reload, also in its first moments; it ends any other command.
         let hangup = signal(SIGHUP, SIG_IGN)
         do {

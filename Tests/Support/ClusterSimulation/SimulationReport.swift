@@ -1,24 +1,24 @@
 /// The result of one run.
-public struct SimulationReport: Sendable {
-    public var seed: UInt64
+package struct SimulationReport: Sendable {
+    package var seed: UInt64
     /// The checks that failed.
-    public var failures: [String] = []
+    package var failures: [String] = []
     /// The last lines of the trace, or all of them.
-    public var trace: [String] = []
+    package var trace: [String] = []
     /// A hash of everything that happened.
-    public var traceHash: UInt64 = 0
-    public var figures = SimulationFigures()
+    package var traceHash: UInt64 = 0
+    package var figures = SimulationFigures()
     /// The cluster and the faults of the run, as text.
-    public var scene = ""
+    package var scene = ""
     /// The variables of `make simulate` that repeat the run, each after a space.
     var variables = ""
 
-    public init(seed: UInt64) { self.seed = seed }
+    package init(seed: UInt64) { self.seed = seed }
 
-    public var isGood: Bool { failures.isEmpty }
+    package var isGood: Bool { failures.isEmpty }
 
     /// What failed, what happened before, and how to repeat the run.
-    public var text: String {
+    package var text: String {
         var lines = ["seed \(seed) failed: \(scene)"]
         lines += failures.map { "  " + $0 }
         lines.append("What happened last (seconds of virtual time):")
@@ -31,28 +31,28 @@ public struct SimulationReport: Sendable {
 }
 
 /// How much happened in a run.
-public struct SimulationFigures: Sendable, Equatable {
-    public var writesAcknowledged = 0
-    public var writesFailed = 0
-    public var samplesAcknowledged = 0
-    public var queriesAnswered = 0
-    public var queriesFailed = 0
+package struct SimulationFigures: Sendable, Equatable {
+    package var writesAcknowledged = 0
+    package var writesFailed = 0
+    package var samplesAcknowledged = 0
+    package var queriesAnswered = 0
+    package var queriesFailed = 0
     /// Parts of queries that another querier computed.
-    public var partsDelivered = 0
-    public var deletions = 0
-    public var crashes = 0
-    public var faults = 0
-    public var blocksStored = 0
-    public var merges = 0
+    package var partsDelivered = 0
+    package var deletions = 0
+    package var crashes = 0
+    package var faults = 0
+    package var blocksStored = 0
+    package var merges = 0
     /// Into the bucket, or back.
-    public var blocksMoved = 0
-    public var steps = 0
+    package var blocksMoved = 0
+    package var steps = 0
     /// How often each check applied.
     package var checks: [Check: Int] = [:]
 
-    public init() {}
+    package init() {}
 
-    public mutating func add(_ other: SimulationFigures) {
+    package mutating func add(_ other: SimulationFigures) {
         writesAcknowledged += other.writesAcknowledged
         writesFailed += other.writesFailed
         samplesAcknowledged += other.samplesAcknowledged

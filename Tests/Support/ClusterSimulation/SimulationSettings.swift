@@ -7,23 +7,23 @@ internal import Machine
 internal import Querying
 
 /// The settings of a run besides its seed.
-public struct SimulationSettings: Sendable {
+package struct SimulationSettings: Sendable {
     /// Kinds of faults that may occur.
-    public var faults = FaultKinds.all
+    package var faults = FaultKinds.all
     /// A bug to plant, which the checks must find.
-    public var plantedBug: PlantedBug?
+    package var plantedBug: PlantedBug?
     /// How long clients are active and faults occur, in seconds of virtual time.
-    public var stormSeconds: Int64 = 750
+    package var stormSeconds: Int64 = 750
     /// Whether ``run(seed:)`` leaves out the simulation of the cluster.
-    public var hasOnlyRules = false
+    package var hasOnlyRules = false
     /// Whether to keep the whole trace, not only its last lines.
-    public var keepsWholeTrace = false
+    package var keepsWholeTrace = false
 
     /// Whether ingesters are restarted and scaled as by Kubernetes, instead of all faults; no request may fail then.
-    public var hasRollouts = false
+    package var hasRollouts = false
 
     /// Whether blocks move into a bucket, which has faults of its own unless ``faults`` is empty.
-    public var hasBucket = false
+    package var hasBucket = false
 
     /// Whether it is a run of ``SimulatedRules``, in which ingesters flush as rarely as real ones.
     var hasRules = false
@@ -37,7 +37,7 @@ public struct SimulationSettings: Sendable {
     /// This is far longer than in a real cluster, so that flushes happen meanwhile.
     static let catalogCacheTime = Duration.seconds(8)
 
-    public init() {}
+    package init() {}
 
     var replicationFactor: Int { 3 }
     var limits: TenantLimits { hasRules ? RuleWorkload.limits : TenantLimits() }

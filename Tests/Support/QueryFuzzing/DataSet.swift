@@ -1,19 +1,19 @@
 internal import MetricsModel
-public import PromQL
+package import PromQL
 
 /// The series that generated queries run over.
-public struct DataSet: Sendable {
+package struct DataSet: Sendable {
     /// Sorted by labels, without duplicates.
     ///
     /// Each has samples.
-    public var series: [SeriesSamples]
+    package var series: [SeriesSamples]
 
-    public init(series: [SeriesSamples]) {
+    package init(series: [SeriesSamples]) {
         self.series = series
     }
 
     /// For each selector of a plan the matching series, with only the samples in its range.
-    public func data(for plan: QueryPlan) -> [[SeriesSamples]] {
+    package func data(for plan: QueryPlan) -> [[SeriesSamples]] {
         plan.selectors.map { selector in
             series.filter { selector.matchers.allMatch($0.labels) }.compactMap { series in
                 let times = series.samples.timestamps
@@ -30,7 +30,7 @@ public struct DataSet: Sendable {
     }
 
     /// The data as a `load` block of the PromQL test language.
-    public var script: String {
+    package var script: String {
         var text = "load 1ms\n"
         for one in series {
             text += "    " + Self.metric(one.labels)
@@ -61,7 +61,7 @@ public struct DataSet: Sendable {
 
 extension DataSet {
     /// Smaller data sets to try: first halves, then without one series, then with fewer samples.
-    public var reductions: [DataSet] {
+    package var reductions: [DataSet] {
         var result: [DataSet] = []
         let middle = series.count / 2
         if series.count > 1 {

@@ -11,21 +11,21 @@ internal import PromQL
 /// Values are multiples of 1/4 with few digits, so that sums are exact in any order. Counters fall to at most
 /// half when they are reset, and otherwise increase slowly. So it does not matter either how extrapolation
 /// treats the zero of a counter, except close to a reset in ``requests_total``.
-public struct DataSetGenerator<Random: RandomNumberGenerator> {
-    public var random: Random
+package struct DataSetGenerator<Random: RandomNumberGenerator> {
+    package var random: Random
 
-    public init(random: Random) {
+    package init(random: Random) {
         self.random = random
     }
 
     /// The time of the first scrape, in milliseconds.
-    public static var start: Int64 { 600_000 }
+    package static var start: Int64 { 600_000 }
     /// The latest possible time of a scrape.
-    public static var end: Int64 { 2_700_000 }
+    package static var end: Int64 { 2_700_000 }
     /// The millisecond within a second at which no border of a window coincides with a sample.
-    public static var queryMillisecond: Int64 { 517 }
+    package static var queryMillisecond: Int64 { 517 }
 
-    public mutating func dataSet() -> DataSet {
+    package mutating func dataSet() -> DataSet {
         let series =
             requests() + irregularCounters() + temperatures() + memory() + oddValues() + latencies()
             + shortLived() + information()

@@ -3,8 +3,8 @@ internal import PromQL
 /// Generates random queries over the data of ``DataSetGenerator``.
 ///
 /// Nearly all have the right types.
-public struct ExpressionGenerator<Random: RandomNumberGenerator> {
-    public var random: Random
+package struct ExpressionGenerator<Random: RandomNumberGenerator> {
+    package var random: Random
     let scope: QueryScope
     /// Whether values may be generated whose last digits depend on the implementation.
     var allowsApproximate = true
@@ -13,7 +13,7 @@ public struct ExpressionGenerator<Random: RandomNumberGenerator> {
     /// Only at the top of a query can a comparison accept several results.
     var isTop = true
 
-    public init(_ scope: QueryScope, random: Random) {
+    package init(_ scope: QueryScope, random: Random) {
         self.scope = scope
         self.random = random
     }
@@ -23,7 +23,7 @@ public struct ExpressionGenerator<Random: RandomNumberGenerator> {
     /// Generates a query.
     ///
     /// - Parameter isInstant: Whether the query may return range vectors and strings.
-    public mutating func query(isInstant: Bool) -> QueryTree {
+    package mutating func query(isInstant: Bool) -> QueryTree {
         isTop = true
         allowsApproximate = true
         let depth = Int.random(in: 0...4, using: &random)

@@ -1,5 +1,5 @@
 /// Which part of the language is generated.
-public enum QueryScope: Sendable {
+package enum QueryScope: Sendable {
     /// The whole language, with parameters at and beyond their limits.
     case everything
     /// What Prometheus 2.42 supports with the same meaning as Prometheus 3.

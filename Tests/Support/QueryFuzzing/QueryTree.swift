@@ -1,9 +1,9 @@
-public import PromQL
+package import PromQL
 
 /// A generated query that knows how it was built, so that it can be made smaller.
-public struct QueryTree: Sendable {
+package struct QueryTree: Sendable {
     /// A part of the text.
-    public enum Part: Sendable {
+    package enum Part: Sendable {
         case text(String)
         /// A part that can be replaced by simpler ones.
         case reducible(String, simpler: [String])
@@ -12,31 +12,31 @@ public struct QueryTree: Sendable {
         case child(QueryTree)
     }
 
-    public var type: ValueType
-    public var parts: [Part]
+    package var type: ValueType
+    package var parts: [Part]
     /// The traits of this node without its children.
-    public var ownTraits: QueryTraits
+    package var ownTraits: QueryTraits
 
-    public init(_ type: ValueType, _ parts: [Part], traits: QueryTraits = []) {
+    package init(_ type: ValueType, _ parts: [Part], traits: QueryTraits = []) {
         self.type = type
         self.parts = parts
         ownTraits = traits
     }
 
     /// A node without children.
-    public init(_ type: ValueType, _ text: String, traits: QueryTraits = []) {
+    package init(_ type: ValueType, _ text: String, traits: QueryTraits = []) {
         self.init(type, [.text(text)], traits: traits)
     }
 
     /// The query.
-    public var text: String {
+    package var text: String {
         var text = ""
         append(to: &text)
         return text
     }
 
     /// The traits of this node and all nodes below it.
-    public var traits: QueryTraits {
+    package var traits: QueryTraits {
         children.reduce(ownTraits) { $0.union($1.traits) }
     }
 
@@ -45,7 +45,7 @@ public struct QueryTree: Sendable {
     }
 
     /// All trees that are one step smaller; the largest steps come first.
-    public var reductions: [QueryTree] {
+    package var reductions: [QueryTree] {
         descendants.filter { $0.type == type } + localReductions + childReductions
     }
 

@@ -1,10 +1,10 @@
 /// Makes a failing case small: it applies reductions as long as the case still fails.
-public enum Shrinker {
+package enum Shrinker {
     /// - Parameters:
     ///   - attempts: The most candidates to try.
     ///   - fails: Whether a candidate still fails.
     /// - Returns: The smallest failing case that was found, or the given one.
-    public static func shrink<Case>(
+    package static func shrink<Case>(
         _ first: Case,
         attempts: Int,
         reductions: (Case) -> [Case],
@@ -31,7 +31,7 @@ public enum Shrinker {
     /// Shrinks a query.
     ///
     /// Shorter candidates are tried first.
-    public static func shrink(
+    package static func shrink(
         _ query: QueryTree,
         attempts: Int = 2000,
         fails: (QueryTree) throws -> Bool
@@ -50,7 +50,7 @@ public enum Shrinker {
     }
 
     /// Shrinks the data with which a query fails.
-    public static func shrink(
+    package static func shrink(
         _ data: DataSet,
         attempts: Int = 2000,
         fails: (DataSet) throws -> Bool

@@ -1,13 +1,13 @@
 /// Damages the text of queries: changes bytes, tokens and nesting.
-public struct TextMutator<Random: RandomNumberGenerator> {
-    public var random: Random
+package struct TextMutator<Random: RandomNumberGenerator> {
+    package var random: Random
 
-    public init(random: Random) {
+    package init(random: Random) {
         self.random = random
     }
 
     /// The text with one to four changes.
-    public mutating func mutate(_ text: String) -> String {
+    package mutating func mutate(_ text: String) -> String {
         var bytes = Array(text.utf8)
         for _ in 0..<Int.random(in: 1...4, using: &random) { change(&bytes) }
         return String(decoding: bytes, as: UTF8.self)

@@ -1,10 +1,10 @@
-public import Foundation
+package import Foundation
 
 /// The files of this repository, for tests that read documents, scripts or the data of other tests.
-public enum Checkout {
+package enum Checkout {
     private static let root = URL(filePath: #filePath).deletingLastPathComponent()
         .appending(path: "../../..").standardized
 
     /// - Parameter path: From the folder that has `Package.swift`.
-    public static func file(_ path: String) -> URL { root.appending(path: path).standardized }
+    package static func file(_ path: String) -> URL { root.appending(path: path).standardized }
 }

@@ -1,12 +1,12 @@
 import Foundation
 
 /// A program that a test runs to its end.
-public enum Command {
+package enum Command {
     /// What the program wrote to its standard output.
     ///
     /// - Throws: ``TestSupportError`` with what it wrote to its standard error, where it failed.
     @discardableResult
-    public static func run(_ command: [String]) throws -> String {
+    package static func run(_ command: [String]) throws -> String {
         let process = Process()
         let output = Pipe()
         let errors = FileManager.default.temporaryDirectory
@@ -33,7 +33,7 @@ public enum Command {
     }
 
     /// Where the program is, or nil where it is not installed.
-    public static func find(_ name: String) -> String? {
+    package static func find(_ name: String) -> String? {
         let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
         let folders =
             path.split(separator: ":").map(String.init) + ["/usr/sbin", "/usr/local/sbin"]

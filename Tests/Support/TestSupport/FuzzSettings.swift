@@ -1,13 +1,13 @@
 import Foundation
 
 /// How long random tests run and from which seed: `ENGRAM_FUZZ_SECONDS` and `ENGRAM_FUZZ_SEED`.
-public struct FuzzSettings: Sendable {
-    public var seed: UInt64
+package struct FuzzSettings: Sendable {
+    package var seed: UInt64
     /// Runs for this long; nil where a fixed number of cases is run.
-    public var seconds: Double?
+    package var seconds: Double?
 
     /// - Parameter seed: where the environment names none.
-    public static func current(seed: UInt64) -> FuzzSettings {
+    package static func current(seed: UInt64) -> FuzzSettings {
         let environment = ProcessInfo.processInfo.environment
         return FuzzSettings(
             seed: environment["ENGRAM_FUZZ_SEED"].flatMap { UInt64($0) } ?? seed,
@@ -20,7 +20,7 @@ public struct FuzzSettings: Sendable {
     /// - Parameter cases: How many a thorough run has if the environment names no seconds; other runs have a tenth.
     /// - Returns: how many were run.
     @discardableResult
-    public func run(
+    package func run(
         _ name: String,
         cases: Int,
         _ body: (Int) throws -> Bool

@@ -2,13 +2,13 @@ import Glibc
 import Synchronization
 
 /// A network namespace that is connected to this machine by a virtual cable, which can be cut.
-public final class IsolatedHost: Sendable {
+package final class IsolatedHost: Sendable {
     private let name: String
     private let cable: String
     /// The address of this machine for the host.
-    public let outerAddress: String
+    package let outerAddress: String
     /// The address of the host.
-    public let address: String
+    package let address: String
 
     private static let count = Atomic(0)
     private static let outerHardware = "02:00:00:00:00:01"
@@ -17,7 +17,7 @@ public final class IsolatedHost: Sendable {
     private static let nobody = "02:00:00:00:00:03"
 
     /// - Throws: If the machine allows no network namespaces.
-    public init() throws {
+    package init() throws {
         guard geteuid() == 0 else { throw TestSupportError("only root may make networks") }
         guard Command.find("ip") != nil else { throw TestSupportError("iproute2 is not installed") }
         let process = Int(getpid())
@@ -48,14 +48,14 @@ public final class IsolatedHost: Sendable {
     deinit { remove() }
 
     /// The words before a command that runs a program on the host.
-    public var prefix: [String] { ["ip", "netns", "exec", name] }
+    package var prefix: [String] { ["ip", "netns", "exec", name] }
 
     /// Loses all packets in both directions, without an error.
     ///
     /// They are sent to a wrong hardware address. If the cable were down, they would take another route.
-    public func cutOff() throws { try setNeighbours(inner: Self.nobody, outer: Self.nobody) }
+    package func cutOff() throws { try setNeighbours(inner: Self.nobody, outer: Self.nobody) }
 
-    public func connect() throws {
+    package func connect() throws {
         try setNeighbours(inner: Self.hardware, outer: Self.outerHardware)
     }
 

@@ -1,11 +1,11 @@
 import Foundation
 
 /// A file with the input that a random test works on; where the process dies, it is what killed it.
-public final class LastCase {
+package final class LastCase {
     /// Below the folder for temporary files.
-    public let path: String
+    package let path: String
 
-    public init(_ name: String) {
+    package init(_ name: String) {
         path =
             FileManager.default.temporaryDirectory
             .appendingPathComponent(
@@ -17,7 +17,7 @@ public final class LastCase {
 
     deinit { try? FileManager.default.removeItem(atPath: path) }
 
-    public func record(_ text: String) {
+    package func record(_ text: String) {
         try? Data(text.utf8).write(to: URL(fileURLWithPath: path))
     }
 }

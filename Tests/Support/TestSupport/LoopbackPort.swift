@@ -2,7 +2,7 @@ import Glibc
 import Synchronization
 
 /// Ports of 127.0.0.1 for servers that cannot bind port 0, or that have to come back on their port.
-public enum LoopbackPort {
+package enum LoopbackPort {
     /// These ports are below those that Linux gives to clients and to servers that bind port 0.
     private static let range = 12_000..<32_000
     private static let blockSize = 100
@@ -12,7 +12,7 @@ public enum LoopbackPort {
     /// Returns a port that nothing listens on.
     ///
     /// No other call returns it while this process lives, not even in another test process.
-    public static func free() throws -> Int {
+    package static func free() throws -> Int {
         try reserved.withLock { ports in
             while true {
                 guard let port = ports.popFirst() else {
@@ -29,7 +29,7 @@ public enum LoopbackPort {
     /// Listens on a port of 127.0.0.1.
     ///
     /// - Returns: A socket that child processes do not inherit.
-    public static func listen(_ port: Int) throws -> Int32 {
+    package static func listen(_ port: Int) throws -> Int32 {
         let descriptor = try bind(port)
         guard Glibc.listen(descriptor, 64) == 0 else {
             let error = errno

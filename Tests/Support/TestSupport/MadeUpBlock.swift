@@ -1,20 +1,20 @@
-public import Foundation
+package import Foundation
 
 /// The files of a block of Prometheus, also with what no sound writer produces.
-public struct MadeUpBlock {
-    public struct Chunk {
-        public var times: ClosedRange<Int64>
-        public var encoding: UInt8
-        public var bytes: [UInt8]
+package struct MadeUpBlock {
+    package struct Chunk {
+        package var times: ClosedRange<Int64>
+        package var encoding: UInt8
+        package var bytes: [UInt8]
 
-        public init(times: ClosedRange<Int64>, encoding: UInt8, bytes: [UInt8]) {
+        package init(times: ClosedRange<Int64>, encoding: UInt8, bytes: [UInt8]) {
             self.times = times
             self.encoding = encoding
             self.bytes = bytes
         }
 
         /// One float, in the encoding XOR.
-        public init(at time: Int64, _ value: Double) {
+        package init(at time: Int64, _ value: Double) {
             let bytes = PrometheusBytes.make {
                 $0.fixed(UInt16(1))
                 $0.signed(time)
@@ -24,12 +24,12 @@ public struct MadeUpBlock {
         }
     }
 
-    public struct Series {
-        public var labels: [(String, String)]
-        public var chunks: [Chunk]
-        public var deleted: [ClosedRange<Int64>]
+    package struct Series {
+        package var labels: [(String, String)]
+        package var chunks: [Chunk]
+        package var deleted: [ClosedRange<Int64>]
 
-        public init(
+        package init(
             _ labels: [(String, String)],
             _ chunks: [Chunk],
             deleted: [ClosedRange<Int64>] = []
@@ -40,14 +40,14 @@ public struct MadeUpBlock {
         }
     }
 
-    public var index: [UInt8]
-    public var chunkFiles: [[UInt8]] = []
-    public var tombstones: [UInt8]
+    package var index: [UInt8]
+    package var chunkFiles: [[UInt8]] = []
+    package var tombstones: [UInt8]
     /// From the first sample to the millisecond after the last.
-    public var range: (start: Int64, end: Int64)
+    package var range: (start: Int64, end: Int64)
 
     /// - Parameter seriesPerFile: How many series have their chunks in one file.
-    public init(_ series: [Series], version: UInt8 = 2, seriesPerFile: Int = .max) {
+    package init(_ series: [Series], version: UInt8 = 2, seriesPerFile: Int = .max) {
         var index = PrometheusBytes()
         index.fixed(UInt32(0xBAAA_D700))
         index.fixed(version)
@@ -83,13 +83,13 @@ public struct MadeUpBlock {
     }
 
     /// The name of a block that a number stands for.
-    public static func id(_ number: Int) -> String { "01HZZZZZZZZZZZZZZZZZZZ\(1000 + number)" }
+    package static func id(_ number: Int) -> String { "01HZZZZZZZZZZZZZZZZZZZ\(1000 + number)" }
 
     /// Writes the block into a folder, and returns its own.
     ///
     /// - Parameter meta: More members of `meta.json`, each with a comma in front.
     @discardableResult
-    public func write(_ number: Int, to parent: URL, meta: String = "") throws -> URL {
+    package func write(_ number: Int, to parent: URL, meta: String = "") throws -> URL {
         let folder = parent.appending(path: Self.id(number))
         let chunks = folder.appending(path: "chunks")
         try FileManager.default.createDirectory(at: chunks, withIntermediateDirectories: true)

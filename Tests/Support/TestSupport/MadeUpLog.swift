@@ -1,9 +1,9 @@
 /// Records and segments of Prometheus' log.
-public enum MadeUpLog {
-    public static let pageSize = 32 << 10
+package enum MadeUpLog {
+    package static let pageSize = 32 << 10
 
     /// - Parameter flags: The bits for the compression that the records already have.
-    public static func segment(_ records: [[UInt8]], flags: UInt8 = 0) -> [UInt8] {
+    package static func segment(_ records: [[UInt8]], flags: UInt8 = 0) -> [UInt8] {
         PrometheusBytes.make { segment in
             for record in records {
                 var rest = record[...]
@@ -23,14 +23,14 @@ public enum MadeUpLog {
         }
     }
 
-    public static func series(_ reference: UInt64, _ labels: [(String, String)]) -> [UInt8] {
+    package static func series(_ reference: UInt64, _ labels: [(String, String)]) -> [UInt8] {
         record(1) {
             $0.fixed(reference)
             $0.labels(labels)
         }
     }
 
-    public static func floats(
+    package static func floats(
         _ samples: [(reference: Int64, time: Int64, value: Double)]
     ) -> [UInt8] {
         record(2) { record in
@@ -45,7 +45,7 @@ public enum MadeUpLog {
         }
     }
 
-    public static func deletion(_ reference: UInt64, _ times: ClosedRange<Int64>) -> [UInt8] {
+    package static func deletion(_ reference: UInt64, _ times: ClosedRange<Int64>) -> [UInt8] {
         record(3) {
             $0.fixed(reference)
             $0.signed(times.lowerBound)
@@ -53,7 +53,7 @@ public enum MadeUpLog {
         }
     }
 
-    public static func exemplar(
+    package static func exemplar(
         _ reference: Int64,
         at time: Int64,
         _ value: Double,
@@ -63,7 +63,7 @@ public enum MadeUpLog {
             + PrometheusBytes.make { $0.labels([("trace_id", trace)]) }
     }
 
-    public static func metadata(
+    package static func metadata(
         _ reference: UInt64,
         kind: UInt8,
         help: String,
@@ -77,7 +77,7 @@ public enum MadeUpLog {
     }
 
     /// An integer histogram with a start timestamp, whose buckets from index 1 on have the counts 2, 3 and 1.
-    public static func histogram(
+    package static func histogram(
         _ reference: Int64,
         at time: Int64,
         start: Int64,
@@ -95,7 +95,7 @@ public enum MadeUpLog {
         }
     }
 
-    public static func record(_ type: UInt8, _ write: (inout PrometheusBytes) -> Void) -> [UInt8] {
+    package static func record(_ type: UInt8, _ write: (inout PrometheusBytes) -> Void) -> [UInt8] {
         [type] + PrometheusBytes.make(write)
     }
 }

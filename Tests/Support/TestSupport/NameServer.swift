@@ -3,7 +3,7 @@ import Glibc
 import Synchronization
 
 /// A name server on 127.0.0.1 that answers every question with the servers of one service on this machine.
-public final class NameServer: Sendable {
+package final class NameServer: Sendable {
     private final class State: Sendable {
         /// Ports of the servers; the service does not exist without any.
         let servers: Mutex<[Int]>
@@ -31,12 +31,12 @@ public final class NameServer: Sendable {
         }
     }
 
-    public let port: Int
+    package let port: Int
     private let descriptor: Int32
     private let state: State
 
     /// - Parameter servers: Their ports.
-    public init(servers: [Int]) throws {
+    package init(servers: [Int]) throws {
         let descriptor = socket(AF_INET, Int32(SOCK_DGRAM.rawValue), 0)
         var address = sockaddr_in()
         address.sin_family = sa_family_t(AF_INET)
@@ -62,7 +62,7 @@ public final class NameServer: Sendable {
     deinit { shutdown(descriptor, Int32(SHUT_RDWR)) }
 
     /// - Parameter ports: None if the service is gone.
-    public func setServers(_ ports: [Int]) { state.servers.withLock { $0 = ports } }
+    package func setServers(_ ports: [Int]) { state.servers.withLock { $0 = ports } }
 
     /// - Returns: Whether the socket is still open.
     private static func answerNext(_ descriptor: Int32, _ state: State) -> Bool {

@@ -1,6 +1,6 @@
 /// A field of an OTLP message, which can be written as protobuf and as JSON.
-public struct OTLPField: Sendable {
-    public enum Value: Sendable {
+package struct OTLPField: Sendable {
+    package enum Value: Sendable {
         /// Without characters that JSON has to escape.
         case string(String)
         case bool(Bool)
@@ -18,21 +18,21 @@ public struct OTLPField: Sendable {
     private let number: Int
     private let value: Value
 
-    public init(_ name: String, _ number: Int, _ value: Value) {
+    package init(_ name: String, _ number: Int, _ value: Value) {
         (self.name, self.number, self.value) = (name, number, value)
     }
 
-    public init(_ name: String, _ number: Int, messages: [[OTLPField]]) {
+    package init(_ name: String, _ number: Int, messages: [[OTLPField]]) {
         self.init(name, number, .list(messages.map(Value.message)))
     }
 
-    public static func protobuf(_ message: [OTLPField]) -> [UInt8] {
+    package static func protobuf(_ message: [OTLPField]) -> [UInt8] {
         var writer = WireWriter()
         for field in message { write(field.value, as: field.number, to: &writer) }
         return writer.bytes
     }
 
-    public static func json(_ message: [OTLPField]) -> [UInt8] {
+    package static func json(_ message: [OTLPField]) -> [UInt8] {
         Array(text(.message(message)).utf8)
     }
 

@@ -1,6 +1,6 @@
 /// Makes random requests of OTLP with metrics of all kinds, colliding names, and fields in any order.
-public struct OTLPGenerator {
-    public typealias Message = [OTLPField]
+package struct OTLPGenerator {
+    package typealias Message = [OTLPField]
 
     private static let kinds = [
         ("gauge", 5), ("sum", 7), ("histogram", 9), ("exponentialHistogram", 10), ("summary", 11),
@@ -14,10 +14,10 @@ public struct OTLPGenerator {
     /// In nanoseconds; no two points have the same time.
     private var time: UInt64 = 1_700_000_000_000_000_000
 
-    public init(seed: UInt64) { random = SeededGenerator(seed: seed) }
+    package init(seed: UInt64) { random = SeededGenerator(seed: seed) }
 
     /// A request, and for each of its points a request that has only this point.
-    public mutating func request() -> (whole: Message, single: [Message]) {
+    package mutating func request() -> (whole: Message, single: [Message]) {
         var (resources, single) = ([Message](), [Message]())
         for _ in 0..<pick([1, 2, 3]) {
             let resource = OTLPField("resource", 1, .message([attributes(1)]))

@@ -1,18 +1,18 @@
 /// Writes the fields of Prometheus' files, without any code of the readers under test.
-public struct PrometheusBytes {
-    public var bytes: [UInt8] = []
+package struct PrometheusBytes {
+    package var bytes: [UInt8] = []
 
-    public static func make(_ write: (inout PrometheusBytes) -> Void) -> [UInt8] {
+    package static func make(_ write: (inout PrometheusBytes) -> Void) -> [UInt8] {
         var writer = PrometheusBytes()
         write(&writer)
         return writer.bytes
     }
 
-    public mutating func fixed(_ number: some FixedWidthInteger) {
+    package mutating func fixed(_ number: some FixedWidthInteger) {
         withUnsafeBytes(of: number.bigEndian) { bytes += $0 }
     }
 
-    public mutating func unsigned(_ number: some BinaryInteger) {
+    package mutating func unsigned(_ number: some BinaryInteger) {
         var rest = UInt64(truncatingIfNeeded: number)
         while rest >= 0x80 {
             bytes.append(UInt8(rest & 0x7f) | 0x80)
@@ -21,14 +21,14 @@ public struct PrometheusBytes {
         bytes.append(UInt8(rest))
     }
 
-    public mutating func signed(_ number: Int64) { unsigned(number << 1 ^ number >> 63) }
+    package mutating func signed(_ number: Int64) { unsigned(number << 1 ^ number >> 63) }
 
-    public mutating func text(_ text: String) {
+    package mutating func text(_ text: String) {
         unsigned(text.utf8.count)
         bytes += text.utf8
     }
 
-    public mutating func labels(_ labels: [(String, String)]) {
+    package mutating func labels(_ labels: [(String, String)]) {
         unsigned(labels.count)
         for (name, value) in labels {
             text(name)
@@ -37,20 +37,20 @@ public struct PrometheusBytes {
     }
 
     /// Writes bytes and their checksum.
-    public mutating func checked(_ content: [UInt8]) {
+    package mutating func checked(_ content: [UInt8]) {
         bytes += content
         fixed(Self.checksum(content))
     }
 
     /// Writes a section of an index, and returns its offset.
-    public mutating func section(_ write: (inout PrometheusBytes) -> Void) -> Int {
+    package mutating func section(_ write: (inout PrometheusBytes) -> Void) -> Int {
         let (offset, content) = (bytes.count, Self.make(write))
         fixed(UInt32(content.count))
         checked(content)
         return offset
     }
 
-    public static func checksum(_ bytes: [UInt8]) -> UInt32 {
+    package static func checksum(_ bytes: [UInt8]) -> UInt32 {
         var rest = UInt32.max
         for byte in bytes { rest = rest >> 8 ^ table[Int(UInt8(rest & 0xff) ^ byte)] }
         return ~rest

@@ -1,16 +1,16 @@
 /// Writes remote-write 2.0 requests by hand: series whose texts are numbers of symbols.
-public struct SymbolWriter: Sendable {
+package struct SymbolWriter: Sendable {
     /// One sample; a start of 0 is not written.
-    public typealias StartedSample = (time: Int64, value: Double, start: Int64)
+    package typealias StartedSample = (time: Int64, value: Double, start: Int64)
 
     private var numbers: [String: UInt64] = [:]
     private var symbols = WireWriter()
     private var series = WireWriter()
 
-    public init() { _ = number(of: "") }
+    package init() { _ = number(of: "") }
 
     /// The number of a text, which becomes a symbol where it is none yet.
-    public mutating func number(of text: String) -> UInt64 {
+    package mutating func number(of text: String) -> UInt64 {
         if let number = numbers[text] { return number }
         let number = UInt64(numbers.count)
         numbers[text] = number
@@ -19,12 +19,12 @@ public struct SymbolWriter: Sendable {
     }
 
     /// Numbers of labels, names and values in turn.
-    public mutating func numbers(of labels: [(String, String)]) -> [UInt64] {
+    package mutating func numbers(of labels: [(String, String)]) -> [UInt64] {
         labels.flatMap { name, value in [number(of: name), number(of: value)] }
     }
 
     /// Adds a series whose fields the body writes behind its labels.
-    public mutating func series(
+    package mutating func series(
         _ labels: [(String, String)],
         _ write: (inout WireWriter) -> Void
     ) {
@@ -36,14 +36,14 @@ public struct SymbolWriter: Sendable {
     }
 
     /// Adds a series of floats.
-    public mutating func series(_ labels: [(String, String)], _ samples: [StartedSample]) {
+    package mutating func series(_ labels: [(String, String)], _ samples: [StartedSample]) {
         series(labels) { series in
             for sample in samples { series.started(sample.time, sample.value, sample.start) }
         }
     }
 
     /// Adds a series with metadata.
-    public mutating func series(
+    package mutating func series(
         _ labels: [(String, String)],
         _ samples: [StartedSample],
         kind: UInt64,
@@ -58,26 +58,26 @@ public struct SymbolWriter: Sendable {
     }
 
     /// Symbols first, as senders write them.
-    public var bytes: [UInt8] { symbols.bytes + series.bytes }
+    package var bytes: [UInt8] { symbols.bytes + series.bytes }
 
     /// Series first: as good a message.
-    public var bytesWithSymbolsLast: [UInt8] { series.bytes + symbols.bytes }
+    package var bytesWithSymbolsLast: [UInt8] { series.bytes + symbols.bytes }
 
     /// The bytes as a snappy block.
-    public var compressed: [UInt8] { WireWriter(bytes).compressed }
+    package var compressed: [UInt8] { WireWriter(bytes).compressed }
 }
 
 /// Fields of remote write 2.0.
 extension WireWriter {
     /// Packed numbers.
-    public mutating func references(_ field: Int, _ numbers: [UInt64]) {
+    package mutating func references(_ field: Int, _ numbers: [UInt64]) {
         var packed = WireWriter()
         for number in numbers { packed.varint(number) }
         message(field, packed.bytes)
     }
 
     /// A sample with a start, which is left out where it is 0.
-    public mutating func started(_ timestamp: Int64, _ value: Double, _ start: Int64) {
+    package mutating func started(_ timestamp: Int64, _ value: Double, _ start: Int64) {
         message(2) { sample in
             sample.double(1, value)
             sample.number(2, UInt64(bitPattern: timestamp))
@@ -86,7 +86,7 @@ extension WireWriter {
     }
 
     /// An integer histogram with one positive bucket, of schema 0, as a field of a series.
-    public mutating func startedHistogram(_ timestamp: Int64, count: UInt64, start: Int64 = 0) {
+    package mutating func startedHistogram(_ timestamp: Int64, count: UInt64, start: Int64 = 0) {
         message(3) { histogram in
             histogram.number(1, count)
             histogram.double(3, Double(count))
@@ -98,7 +98,7 @@ extension WireWriter {
     }
 
     /// An exemplar whose labels are numbers.
-    public mutating func exemplar(references: [UInt64], _ timestamp: Int64, _ value: Double) {
+    package mutating func exemplar(references: [UInt64], _ timestamp: Int64, _ value: Double) {
         message(4) { exemplar in
             exemplar.references(1, references)
             exemplar.double(2, value)
@@ -107,7 +107,7 @@ extension WireWriter {
     }
 
     /// Metadata of a series; zeros are left out.
-    public mutating func seriesMetadata(kind: UInt64, help: UInt64 = 0, unit: UInt64 = 0) {
+    package mutating func seriesMetadata(kind: UInt64, help: UInt64 = 0, unit: UInt64 = 0) {
         message(5) { metadata in
             if kind != 0 { metadata.number(1, kind) }
             if help != 0 { metadata.number(3, help) }

@@ -1,24 +1,24 @@
 import Foundation
 
 /// An authority that issues certificates for one test, by `openssl`; all of it goes with the object.
-public final class TestAuthority: Sendable {
+package final class TestAuthority: Sendable {
     /// The folder of all files.
-    public let path: String
+    package let path: String
 
     /// A certificate that was issued.
-    public struct Issued: Sendable {
-        public var certificate: String
-        public var key: String
+    package struct Issued: Sendable {
+        package var certificate: String
+        package var key: String
         /// In hexadecimal digits.
-        public var serialNumber: String
+        package var serialNumber: String
     }
 
     /// Why the tests that need it cannot run, or nil.
-    public static var unavailableReason: String? {
+    package static var unavailableReason: String? {
         Command.find("openssl") == nil ? "openssl is not installed" : nil
     }
 
-    public init(_ name: String = "authority") throws {
+    package init(_ name: String = "authority") throws {
         path =
             FileManager.default.temporaryDirectory
             .appendingPathComponent("engram-tls-\(UUID().uuidString.prefix(13))").path
@@ -38,9 +38,9 @@ public final class TestAuthority: Sendable {
     deinit { try? FileManager.default.removeItem(atPath: path) }
 
     /// The certificate of the authority.
-    public var trustRoots: String { path + "/authority.pem" }
+    package var trustRoots: String { path + "/authority.pem" }
 
-    public func file(_ name: String) -> String { path + "/" + name }
+    package func file(_ name: String) -> String { path + "/" + name }
 
     /// Issues a certificate into two files of this name.
     ///
@@ -49,7 +49,7 @@ public final class TestAuthority: Sendable {
     ///   - days: How long it is valid from now on.
     ///   - hasEnded: Whether the certificate was valid for a day long ago.
     ///   - isOld: Whether it is valid since long ago, and ends within two days.
-    public func issue(
+    package func issue(
         _ name: String,
         alternativeNames: String = "IP:127.0.0.1",
         days: Int = 1,
@@ -134,7 +134,7 @@ public final class TestAuthority: Sendable {
 
 extension TestAuthority.Issued {
     /// Replaces the files of another certificate by these, each by renaming, as careful operators do.
-    public func replace(_ other: Self) throws {
+    package func replace(_ other: Self) throws {
         for (source, target) in [(key, other.key), (certificate, other.certificate)] {
             let staged = target + ".new"
             try FileManager.default.copyItem(atPath: source, toPath: staged)

@@ -1,20 +1,20 @@
 import Foundation
 
 /// An issuer that signs JSON Web Tokens with one key, by `openssl`; its files go with the object.
-public final class TestIssuer: Sendable {
-    public let algorithm: String
-    public let keyID: String
+package final class TestIssuer: Sendable {
+    package let algorithm: String
+    package let keyID: String
     /// The public key as a JSON Web Key.
-    public let key: String
+    package let key: String
     private let folder: String
 
     /// Names of all algorithms that it knows.
-    public static let algorithms = [
+    package static let algorithms = [
         "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA",
         "Ed25519",
     ]
 
-    public init(_ algorithm: String = "ES256", keyID: String = "key") throws {
+    package init(_ algorithm: String = "ES256", keyID: String = "key") throws {
         (self.algorithm, self.keyID) = (algorithm, keyID)
         folder =
             FileManager.default.temporaryDirectory
@@ -39,14 +39,14 @@ public final class TestIssuer: Sendable {
     deinit { try? FileManager.default.removeItem(atPath: folder) }
 
     /// A key set with the keys of some issuers.
-    public static func keySet(_ issuers: TestIssuer...) -> String {
+    package static func keySet(_ issuers: TestIssuer...) -> String {
         #"{"keys":[\#(issuers.map(\.key).joined(separator: ","))]}"#
     }
 
     /// A token with these claims.
     ///
     /// - Parameter header: In place of one with `alg` and `kid`.
-    public func token(_ claims: String, header: String? = nil) throws -> String {
+    package func token(_ claims: String, header: String? = nil) throws -> String {
         let header = header ?? #"{"alg":"\#(algorithm)","kid":"\#(keyID)"}"#
         let message = Self.encode(Data(header.utf8)) + "." + Self.encode(Data(claims.utf8))
         let name = folder + "/" + UUID().uuidString

@@ -1,13 +1,13 @@
-public import Foundation
+package import Foundation
 import Synchronization
 
 /// A server that a test starts, and that ends with the test process, however that ends.
 ///
 /// A shell stands between. It waits for the end of its standard input, which comes when this process dies,
 /// stops the server by its process ID, and removes the server's folder.
-public final class TetheredProcess: Sendable {
+package final class TetheredProcess: Sendable {
     /// Of the server, not of the shell.
-    public let processID: Int32
+    package let processID: Int32
     private let state: Mutex<State>
 
     private struct State {
@@ -27,7 +27,7 @@ public final class TetheredProcess: Sendable {
     /// - Parameters:
     ///   - folder: removed when the process has ended.
     ///   - stopSignal: without `SIG`.
-    public init(command: [String], folder: URL, stopSignal: String) throws {
+    package init(command: [String], folder: URL, stopSignal: String) throws {
         let shell = Process()
         let input = Pipe()
         let output = Pipe()
@@ -50,7 +50,7 @@ public final class TetheredProcess: Sendable {
     }
 
     /// Stops the server with `signal`, or with the one given at the start, and waits for its end.
-    public func stop(signal: Int32? = nil, keepingFolder: Bool = false) {
+    package func stop(signal: Int32? = nil, keepingFolder: Bool = false) {
         state.withLock { state in
             guard let input = state.input else { return }
             if let signal { kill(processID, signal) }
@@ -78,8 +78,8 @@ extension Process {
 }
 
 /// What a test needs and cannot have.
-public struct TestSupportError: Error, CustomStringConvertible {
-    public var description: String
+package struct TestSupportError: Error, CustomStringConvertible {
+    package var description: String
 
-    public init(_ description: String) { self.description = description }
+    package init(_ description: String) { self.description = description }
 }

@@ -1,5 +1,5 @@
 /// A bug that is built into a simulation on purpose, to prove that the checks find it.
-public enum PlantedBug: String, Sendable, CaseIterable {
+package enum PlantedBug: String, Sendable, CaseIterable {
     /// Distributors acknowledge a write that one ingester has, while queries rely on two.
     case quorumOfOne
     /// Ingesters take a block for stored before it is.
@@ -82,7 +82,7 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     case ruleLeasesIgnored
 
     /// Whether only a run with a bucket can find it.
-    public var isOfBucket: Bool {
+    package var isOfBucket: Bool {
         [
             .uploadNotVerified, .objectsNotKept, .missingRowsTrusted, .copiesOwnBucket,
             .deletionsNotDescribed, .oldRecordsTrusted,
@@ -92,7 +92,7 @@ public enum PlantedBug: String, Sendable, CaseIterable {
     }
 
     /// Whether ``SimulatedRules`` has to find it, instead of ``SimulatedCluster``.
-    public var isOfRules: Bool {
+    package var isOfRules: Bool {
         switch self {
         case .alertQueueShared, .tenantLabelMissing, .receiptsLost, .sendersIgnored,
             .alertsNeedDatabase, .ruleLeasesIgnored:

@@ -6,7 +6,7 @@ internal import ServerAssembly
 /// One cluster with its clients, faults and checks, from its start to the last check.
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
-public final class SimulatedCluster: @unchecked Sendable {
+package final class SimulatedCluster: @unchecked Sendable {
     let seed: UInt64
     let settings: SimulationSettings
     let simulator: Simulator
@@ -46,7 +46,7 @@ public final class SimulatedCluster: @unchecked Sendable {
     /// Midnight is in the middle of a run, so that a day is merged.
     private static let day: Int64 = 20_000 * 86_400_000
 
-    public init(seed: UInt64, settings: SimulationSettings = SimulationSettings()) {
+    package init(seed: UInt64, settings: SimulationSettings = SimulationSettings()) {
         self.seed = seed
         self.settings = settings
         simulator = Simulator(
@@ -98,7 +98,7 @@ public final class SimulatedCluster: @unchecked Sendable {
     // MARK: Run
 
     /// Runs it from the beginning to the end.
-    public func run() -> SimulationReport {
+    package func run() -> SimulationReport {
         let scene = "\(machines.count) ingesters\(hasZones ? " in 3 zones" : ""), faults: \(faults)"
         simulator.trace.note(scene, at: 0)
         start()

@@ -8,7 +8,7 @@ internal import ServerAssembly
 /// A cluster whose queriers evaluate rules and send alerts, with its senders, receivers, faults and checks.
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
-public final class SimulatedRules: @unchecked Sendable {
+package final class SimulatedRules: @unchecked Sendable {
     let cluster: SimulatedCluster
     let senders: [SampleSender]
     let history: FaultHistory
@@ -19,7 +19,7 @@ public final class SimulatedRules: @unchecked Sendable {
     /// How long conditions change and faults occur, in seconds.
     private static let stormSeconds: Int64 = 900
 
-    public init(seed: UInt64, settings: SimulationSettings = SimulationSettings()) {
+    package init(seed: UInt64, settings: SimulationSettings = SimulationSettings()) {
         var own = settings
         own.faults = []
         own.hasRules = true
@@ -30,7 +30,7 @@ public final class SimulatedRules: @unchecked Sendable {
     }
 
     /// Runs it from the beginning to the end.
-    public func run() -> SimulationReport {
+    package func run() -> SimulationReport {
         let director = RuleFaultDirector(self)
         let scene = "rules on \(cluster.machines.count) ingesters, faults: \(director.description)"
         simulator.trace.note(scene, at: 0)
@@ -104,7 +104,7 @@ extension SimulationSettings {
     /// Runs the simulations of one seed: of the cluster, and of its rules.
     ///
     /// A planted bug or chosen faults leave out the one that they do not concern.
-    public func run(seed: UInt64) -> [SimulationReport] {
+    package func run(seed: UInt64) -> [SimulationReport] {
         let runsRules = plantedBug?.isOfRules ?? (faults == .all && !hasRollouts && !hasBucket)
         return
             (plantedBug?.isOfRules ?? hasOnlyRules

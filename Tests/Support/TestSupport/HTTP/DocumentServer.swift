@@ -3,7 +3,7 @@ import Glibc
 import Synchronization
 
 /// An HTTP server on 127.0.0.1 that answers every request with the same document.
-public final class DocumentServer: Sendable {
+package final class DocumentServer: Sendable {
     private final class State: Sendable {
         let answer: Mutex<(status: Int, body: String)>
         let requests = Atomic(0)
@@ -29,11 +29,11 @@ public final class DocumentServer: Sendable {
         }
     }
 
-    public let port: Int
+    package let port: Int
     private let listener: Int32
     private let state: State
 
-    public init(_ body: String) throws {
+    package init(_ body: String) throws {
         port = try LoopbackPort.free()
         let listener = try LoopbackPort.listen(port)
         let state = State(body)
@@ -52,17 +52,17 @@ public final class DocumentServer: Sendable {
     deinit { shutdown(listener, Int32(SHUT_RDWR)) }
 
     /// The number of requests so far.
-    public var requests: Int { state.requests.load(ordering: .relaxed) }
+    package var requests: Int { state.requests.load(ordering: .relaxed) }
 
     /// The body of the last request.
-    public var lastBody: String { state.last.withLock { $0.body } }
+    package var lastBody: String { state.last.withLock { $0.body } }
 
     /// The headers of the last request, with names in lower case.
-    public var lastHeaders: [String: String] { state.last.withLock { $0.headers } }
+    package var lastHeaders: [String: String] { state.last.withLock { $0.headers } }
 
     /// - Returns: The number of requests that got an earlier answer.
     @discardableResult
-    public func answer(_ body: String, status: Int = 200) -> Int {
+    package func answer(_ body: String, status: Int = 200) -> Int {
         state.answer.withLock { answer in
             answer = (status, body)
             return requests

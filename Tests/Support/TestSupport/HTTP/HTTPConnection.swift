@@ -2,13 +2,13 @@ import Foundation
 import Glibc
 
 /// One connection to a server on this machine; calls block.
-public final class HTTPConnection {
+package final class HTTPConnection {
     private let descriptor: Int32
     /// Received and not yet taken.
     private var buffer: [UInt8] = []
 
     /// - Parameter timeout: seconds that a single read or write may take.
-    public init(port: Int, timeout: Int = 60) throws {
+    package init(port: Int, timeout: Int = 60) throws {
         descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         guard descriptor >= 0 else { throw TestSupportError("socket: \(errno)") }
         var address = sockaddr_in()
@@ -26,7 +26,7 @@ public final class HTTPConnection {
     }
 
     /// Takes over a connection that was accepted.
-    public init(accepted descriptor: Int32, timeout: Int) {
+    package init(accepted descriptor: Int32, timeout: Int) {
         self.descriptor = descriptor
         prepare(timeout: timeout)
     }
@@ -34,7 +34,7 @@ public final class HTTPConnection {
     deinit { close(descriptor) }
 
     /// Sends a request on a connection of its own.
-    public static func send(
+    package static func send(
         _ request: HTTPRequest,
         port: Int,
         timeout: Int = 60
@@ -42,13 +42,13 @@ public final class HTTPConnection {
         try HTTPConnection(port: port, timeout: timeout).send(request)
     }
 
-    public func send(_ request: HTTPRequest) throws -> HTTPAnswer {
+    package func send(_ request: HTTPRequest) throws -> HTTPAnswer {
         try write(request.bytes)
         return try readAnswer()
     }
 
     /// - Throws: where the other end has closed the connection.
-    public func write(_ bytes: [UInt8]) throws {
+    package func write(_ bytes: [UInt8]) throws {
         var offset = 0
         while offset < bytes.count {
             let count = bytes.withUnsafeBytes { raw in
@@ -64,7 +64,7 @@ public final class HTTPConnection {
         }
     }
 
-    public func readAnswer() throws -> HTTPAnswer {
+    package func readAnswer() throws -> HTTPAnswer {
         let (first, headers) = try readHead()
         guard let status = first.split(separator: " ").dropFirst().first.flatMap({ Int($0) }) else {
             throw TestSupportError("not an HTTP status line: \(first)")
@@ -75,7 +75,7 @@ public final class HTTPConnection {
     }
 
     /// The first line, and the headers with names in lower case.
-    public func readHead() throws -> (first: String, headers: [String: String]) {
+    package func readHead() throws -> (first: String, headers: [String: String]) {
         var lines: [String] = []
         while true {
             let line = try readLine()
@@ -91,7 +91,7 @@ public final class HTTPConnection {
         return (lines.first ?? "", headers)
     }
 
-    public func readBody(_ headers: [String: String]) throws -> [UInt8] {
+    package func readBody(_ headers: [String: String]) throws -> [UInt8] {
         if let length = headers["content-length"].flatMap({ Int($0) }) { return try take(length) }
         guard headers["transfer-encoding"]?.lowercased() == "chunked" else { return [] }
         var body: [UInt8] = []

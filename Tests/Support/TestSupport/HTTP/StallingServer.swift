@@ -3,17 +3,17 @@ import Glibc
 import Synchronization
 
 /// An HTTP server on 127.0.0.1 whose responses have a head, and a body that never ends.
-public final class StallingServer: Sendable {
+package final class StallingServer: Sendable {
     private final class Count: Sendable {
         let value = Atomic(0)
     }
 
-    public let port: Int
+    package let port: Int
     private let listener: Int32
     private let count = Count()
 
     /// - Parameter drips: Whether it sends a byte of the body every 10 ms, instead of nothing.
-    public init(status: Int = 200, drips: Bool = false) throws {
+    package init(status: Int = 200, drips: Bool = false) throws {
         port = try LoopbackPort.free()
         listener = try LoopbackPort.listen(port)
         let thread = Thread { [listener, count] in
@@ -33,7 +33,7 @@ public final class StallingServer: Sendable {
     deinit { shutdown(listener, Int32(SHUT_RDWR)) }
 
     /// The number of requests so far.
-    public var requests: Int { count.value.load(ordering: .relaxed) }
+    package var requests: Int { count.value.load(ordering: .relaxed) }
 
     /// Ends when the client closes the connection.
     private static func serve(_ descriptor: Int32, status: Int, drips: Bool, _ count: Count) throws

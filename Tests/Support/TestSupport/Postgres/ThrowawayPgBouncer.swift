@@ -4,12 +4,12 @@ import Foundation
 ///
 /// It has fewer connections to the server than a store has to it, so that transactions of one client run on
 /// changing connections.
-public final class ThrowawayPgBouncer: Sendable {
-    public let port: Int
+package final class ThrowawayPgBouncer: Sendable {
+    package let port: Int
     private let process: TetheredProcess
 
     /// Why no test can have a pgbouncer here; nil where one can.
-    public static var unavailableReason: String? {
+    package static var unavailableReason: String? {
         if let reason = ThrowawayPostgres.unavailableReason { return reason }
         return Command.find("pgbouncer") == nil ? "pgbouncer is not installed" : nil
     }
@@ -17,7 +17,7 @@ public final class ThrowawayPgBouncer: Sendable {
     /// - Parameters:
     ///   - databaseURL: of a ``ThrowawayPostgres``.
     ///   - identity: If given, clients have to use TLS, and get records of up to 16 KiB.
-    public init(databaseURL: String, identity: TestAuthority.Issued? = nil) throws {
+    package init(databaseURL: String, identity: TestAuthority.Issued? = nil) throws {
         guard let program = Command.find("pgbouncer"),
             let database = URLComponents(string: databaseURL), let host = database.host
         else { throw TestSupportError(Self.unavailableReason ?? "\(databaseURL) is not a URL") }
@@ -71,20 +71,20 @@ public final class ThrowawayPgBouncer: Sendable {
     deinit { process.stop() }
 
     /// Suspends it, so that what the server sends piles up.
-    public func pause() { kill(process.processID, SIGSTOP) }
+    package func pause() { kill(process.processID, SIGSTOP) }
 
-    public func resume() { kill(process.processID, SIGCONT) }
+    package func resume() { kill(process.processID, SIGCONT) }
 
     /// Runs a command of its console, such as `PAUSE`.
     @discardableResult
-    public func console(_ command: String, databaseURL: String) throws -> String {
+    package func console(_ command: String, databaseURL: String) throws -> String {
         var parts = URLComponents(string: url(insteadOf: databaseURL))
         parts?.path = "/pgbouncer"
         return try Command.run(["psql", "-X", "-At", "-d", parts?.string ?? "", "-c", command])
     }
 
     /// The URL that reaches the same database through pgbouncer.
-    public func url(insteadOf databaseURL: String) -> String {
+    package func url(insteadOf databaseURL: String) -> String {
         var parts = URLComponents(string: databaseURL)
         parts?.host = "127.0.0.1"
         parts?.port = port

@@ -5,42 +5,42 @@ extension ThrowawayPostgres {
     /// Starts an asynchronous standby of this server, from a base backup.
     ///
     /// - Parameter settings: As for ``start(settings:on:)``.
-    public func startStandby(settings: [String] = []) throws -> ThrowawayPostgres {
+    package func startStandby(settings: [String] = []) throws -> ThrowawayPostgres {
         // After a cut, the standby may need what the primary has written since.
         try set("wal_keep_size", to: "256MB")
         return try startCopy(settings: settings, options: ["--write-recovery-conf"])
     }
 
     /// Starts a server from a base backup of this one; it accepts writes, and stays on the same timeline.
-    public func startRestoredCopy(settings: [String] = []) throws -> ThrowawayPostgres {
+    package func startRestoredCopy(settings: [String] = []) throws -> ThrowawayPostgres {
         try startCopy(settings: settings, options: [])
     }
 
     /// Waits until this standby has everything that the primary has committed.
-    public func catchUp(with primary: ThrowawayPostgres) throws {
+    package func catchUp(with primary: ThrowawayPostgres) throws {
         let position = try primary.queryAsSuperuser("select pg_current_wal_flush_lsn()")
         try wait(until: "select pg_last_wal_replay_lsn() >= '\(position)'")
     }
 
     /// Ends the replication to this standby; it gets nothing that the primary commits after the call.
-    public func cutOff() throws {
+    package func cutOff() throws {
         try set("primary_conninfo", to: "")
         try wait(until: "select not exists (select 1 from pg_stat_wal_receiver)")
     }
 
     /// Lets this standby follow a primary, also a new one.
-    public func follow(_ primary: ThrowawayPostgres) throws {
+    package func follow(_ primary: ThrowawayPostgres) throws {
         try set("primary_conninfo", to: try primary.superuserURL())
     }
 
     /// Makes this standby a primary, and waits until it accepts writes.
-    public func promote() throws {
+    package func promote() throws {
         try queryAsSuperuser("select pg_promote(wait => false)")
         try wait(until: "select not pg_is_in_recovery()")
     }
 
     /// Changes a setting of the running server, and waits until new sessions have it.
-    public func set(_ name: String, to value: String) throws {
+    package func set(_ name: String, to value: String) throws {
         try queryAsSuperuser("alter system set \(name) = '\(value)'")
         try queryAsSuperuser("select pg_reload_conf()")
         try wait(until: "select current_setting('\(name)') = '\(value)'")
@@ -49,7 +49,7 @@ extension ThrowawayPostgres {
     /// The URL of a database on several servers, in this order.
     ///
     /// - Parameter database: The URL of the database on any of them.
-    public static func url(_ database: String, on servers: [ThrowawayPostgres]) -> String {
+    package static func url(_ database: String, on servers: [ThrowawayPostgres]) -> String {
         let name = database.split(separator: "/").last ?? ""
         return "postgres://\(role)@\(servers.compactMap(\.address).joined(separator: ","))/\(name)"
     }
@@ -58,7 +58,7 @@ extension ThrowawayPostgres {
     ///
     /// - Returns: A function that starts a server from it with lines of `postgresql.auto.conf`, and waits for the end of
     ///   its recovery.
-    public func backUp() throws -> (_ configuration: String) throws -> ThrowawayPostgres {
+    package func backUp() throws -> (_ configuration: String) throws -> ThrowawayPostgres {
         let folder = try baseBackup(options: [])
         return { configuration in
             for (name, text) in [("postgresql.auto.conf", configuration), ("recovery.signal", "")] {

@@ -6,19 +6,19 @@ import Synchronization
 /// Either a cluster of its own in a temporary folder, on a free port of 127.0.0.1, which is gone after the
 /// tests, or the server that the environment variable `ENGRAM_TEST_POSTGRES_URL` names (its role must be able to
 /// create databases, and `psql` must be installed).
-public final class ThrowawayPostgres: Sendable {
+package final class ThrowawayPostgres: Sendable {
     /// The one that the tests of a process share, unless they need to stop it.
-    public static let shared = Result { try ThrowawayPostgres.forThisRun() }
+    package static let shared = Result { try ThrowawayPostgres.forThisRun() }
 
     /// Why no test can have a PostgreSQL here; nil where one can.
-    public static let unavailableReason: String? = {
+    package static let unavailableReason: String? = {
         if environmentURL != nil { return nil }
         return binaries == nil
             ? "PostgreSQL is not installed (no /usr/lib/postgresql/*/bin/initdb)" : nil
     }()
 
     /// An ordinary role, so that row-level security binds it; it owns the databases.
-    public static let role = "engram"
+    package static let role = "engram"
 
     /// With the database `postgres`.
     private let baseURL: String
@@ -41,7 +41,7 @@ public final class ThrowawayPostgres: Sendable {
     /// - Parameters:
     ///   - settings: `name=value` each, instead of those that make tests fast and a crash of the machine deadly.
     ///   - host: Where the server runs; nil for this machine.
-    public static func start(
+    package static func start(
         settings: [String] = [],
         on host: IsolatedHost? = nil
     ) throws -> ThrowawayPostgres {
@@ -97,16 +97,16 @@ public final class ThrowawayPostgres: Sendable {
     }
 
     /// Of the server; nil where the environment chose it.
-    public var port: Int? { cluster?.port }
+    package var port: Int? { cluster?.port }
 
     /// Host and port of the server; nil where the environment chose it.
-    public var address: String? { cluster.map { "\($0.address):\($0.port)" } }
+    package var address: String? { cluster.map { "\($0.address):\($0.port)" } }
 
     /// Makes a database.
     ///
     /// - Parameter template: The URL of a database without sessions to copy; nil makes an empty one.
     /// - Returns: the URL to connect to it as ``role``.
-    public func freshDatabase(copying template: String? = nil) throws -> String {
+    package func freshDatabase(copying template: String? = nil) throws -> String {
         let number = databaseCount.withLock { count in
             count += 1
             return count
@@ -121,13 +121,13 @@ public final class ThrowawayPostgres: Sendable {
 
     /// Runs SQL with `psql`; rows are lines, columns separated by `|`.
     @discardableResult
-    public func query(_ sql: String, url: String) throws -> String {
+    package func query(_ sql: String, url: String) throws -> String {
         try Command.run(command(sql, url: url)).trimmingCharacters(in: .newlines)
     }
 
     /// Runs SQL as a superuser in the database `postgres`; only for a cluster of one's own.
     @discardableResult
-    public func queryAsSuperuser(_ sql: String) throws -> String {
+    package func queryAsSuperuser(_ sql: String) throws -> String {
         try query(sql, url: try superuserURL())
     }
 
@@ -137,7 +137,7 @@ public final class ThrowawayPostgres: Sendable {
     }
 
     /// A command that runs SQL with `psql`.
-    public func command(_ sql: String, url: String) -> [String] {
+    package func command(_ sql: String, url: String) -> [String] {
         let psql = Self.binaries.map { $0 + "/psql" } ?? "psql"
         return [psql, "-X", "-q", "-A", "-t", "-v", "ON_ERROR_STOP=1", "-d", url, "-c", sql]
     }
@@ -145,12 +145,12 @@ public final class ThrowawayPostgres: Sendable {
     /// Ends the server at once, as a crash would.
     ///
     /// Only for a cluster of one's own.
-    public func stopImmediately() {
+    package func stopImmediately() {
         cluster?.server.stop(signal: SIGQUIT, keepingFolder: true)
     }
 
     /// Starts the server and waits until it answers.
-    public func startAgain() throws {
+    package func startAgain() throws {
         guard let cluster, let binaries = Self.binaries else {
             throw TestSupportError("the server is not ours")
         }

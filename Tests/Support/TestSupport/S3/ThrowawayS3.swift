@@ -2,8 +2,8 @@ import Foundation
 import Synchronization
 
 /// A real S3 server on 127.0.0.1 that ends with this object, or with the test process.
-public final class ThrowawayS3: Sendable {
-    public enum Product: String, CaseIterable, Sendable {
+package final class ThrowawayS3: Sendable {
+    package enum Product: String, CaseIterable, Sendable {
         case minio
         /// The gateway of Ceph, with one monitor and one storage daemon that keeps the objects in memory.
         case radosgw
@@ -11,25 +11,25 @@ public final class ThrowawayS3: Sendable {
         /// The products that this run tests.
         ///
         /// Ceph is large and starts slowly, so it is included only if `ENGRAM_TEST_CEPH` is 1.
-        public static var allCases: [Product] {
+        package static var allCases: [Product] {
             ProcessInfo.processInfo.environment["ENGRAM_TEST_CEPH"] == "1"
                 ? [.minio, .radosgw] : [.minio]
         }
 
         /// Why no test can have this server here; nil if one can.
-        public var unavailableReason: String? {
+        package var unavailableReason: String? {
             let programs = self == .minio ? ["minio"] : ThrowawayCeph.programs
             return (programs + ["curl"]).first { ThrowawayS3.find($0) == nil }
                 .map { "\($0) is not installed" }
         }
     }
 
-    public static let accessKeyID = "engram-tests"
-    public static let secretAccessKey = "secret/of+the-tests"
-    public static let region = "us-east-1"
+    package static let accessKeyID = "engram-tests"
+    package static let secretAccessKey = "secret/of+the-tests"
+    package static let region = "us-east-1"
 
-    public let port: Int
-    public let endpoint: String
+    package let port: Int
+    package let endpoint: String
     private let folder: URL
     private let command: [String]
     private let trustRoots: String?
@@ -39,7 +39,7 @@ public final class ThrowawayS3: Sendable {
     private static let running = Mutex<[Product: ThrowawayS3]>([:])
 
     /// One server for all tests of the process; they must not stop it.
-    public static func shared(_ product: Product) throws -> ThrowawayS3 {
+    package static func shared(_ product: Product) throws -> ThrowawayS3 {
         try running.withLock { running in
             let server = try running[product] ?? ThrowawayS3(product)
             running[product] = server
@@ -50,7 +50,7 @@ public final class ThrowawayS3: Sendable {
     /// - Parameters:
     ///   - authority: If given, MinIO uses TLS with a certificate of it.
     ///   - variables: More settings of MinIO, as `NAME=VALUE`.
-    public init(
+    package init(
         _ product: Product,
         authority: TestAuthority? = nil,
         variables: [String] = []
@@ -78,14 +78,14 @@ public final class ThrowawayS3: Sendable {
     }
 
     /// Makes an empty bucket, and returns its name.
-    public func makeBucket() throws -> String {
+    package func makeBucket() throws -> String {
         let name = "test-" + UUID().uuidString.prefix(13).lowercased()
         try request("PUT", "/" + name)
         return name
     }
 
     /// The flags with which a process uses the prefix `engram` of a bucket.
-    public func flags(bucket: String) -> [String] {
+    package func flags(bucket: String) -> [String] {
         [
             "--store-objects=s3://\(bucket)/engram", "--objects-endpoint=\(endpoint)",
             "--objects-region=\(Self.region)", "--objects-access-key-id=\(Self.accessKeyID)",
@@ -94,22 +94,22 @@ public final class ThrowawayS3: Sendable {
     }
 
     /// The first 1000 keys of a bucket as XML writes them, read by another client than ours.
-    public func keys(in bucket: String) throws -> [String] {
+    package func keys(in bucket: String) throws -> [String] {
         try request("GET", "/" + bucket).matches(of: /<Key>(.*?)<\/Key>/).map { String($0.1) }
     }
 
     /// - Parameter key: Needs no escapes in a URL.
-    public func remove(_ key: String, from bucket: String) throws {
+    package func remove(_ key: String, from bucket: String) throws {
         try request("DELETE", "/\(bucket)/\(key)")
     }
 
     /// Ends the server as a crash does; its objects stay.
-    public func kill() {
+    package func kill() {
         process.withLock { $0.take() }?.stop(signal: SIGKILL, keepingFolder: true)
     }
 
     /// Starts the server again on its port, and waits until it takes writes.
-    public func restart() throws {
+    package func restart() throws {
         kill()
         let started = try TetheredProcess(command: command, folder: folder, stopSignal: "KILL")
         process.withLock { $0 = started }
@@ -132,9 +132,9 @@ public final class ThrowawayS3: Sendable {
     }
 
     /// Suspends the server: connections are accepted, and nothing is answered.
-    public func pause() { send(SIGSTOP) }
+    package func pause() { send(SIGSTOP) }
 
-    public func resume() { send(SIGCONT) }
+    package func resume() { send(SIGCONT) }
 
     static func makeFolder(_ name: String) throws -> URL {
         let folder = FileManager.default.temporaryDirectory
