@@ -16,9 +16,9 @@ package struct RuleConfigurationAPI: Sendable {
     private let folderGroups: @Sendable (TenantID) -> [RuleGroupKey: String]
     private let onChange: @Sendable () async -> Void
 
-    /// Most bytes of a group.
+    /// The maximum number of bytes of a group.
     static let maximumBodySize = 4 << 20
-    /// Most versions of a group that are shown, and can be restored.
+    /// The maximum number of versions of a group that are shown, and can be restored.
     private static let maximumHistory = 100
     /// The path of Mimir, which Grafana appends to the URL of its data source, and those of Cortex.
     private static let bases =

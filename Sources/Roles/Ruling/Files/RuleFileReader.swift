@@ -4,9 +4,9 @@ internal import YAMLCoding
 
 /// Reads groups and rules from YAML, and collects everything that is wrong with them.
 struct RuleFileReader {
-    /// Most entries of mappings and lists in one file.
+    /// The maximum number of entries of mappings and lists in one file.
     static let maximumEntryCount = 300_000
-    /// Most bytes that the labels of groups take once each rule has its copy of them.
+    /// The maximum number of bytes that the labels of groups take once each rule has its copy of them.
     static let maximumInheritedSize = 64 << 20
     /// What a copy of a label takes beside its name and its text, bytes.
     private static let labelOverhead = 64

@@ -37,7 +37,7 @@ export function readableMessage({ message, lastTime }, zone) {
   // Numbers of another length are in the wrong unit, which the message says.
   return message.replace(/(?<=timestamp )\d{13}\b/, (digits) => {
     const time = Number(digits) / 1000;
-    // A sample takes some seconds to arrive, which must not make two hours one.
+    // Round to minutes, so that 1:59:57 shows as two hours.
     const distance = ago(Math.round(Math.abs(time - lastTime) / 60) * 60);
     const side = distance === "now" ? "" : ` (${distance.replace("ago", time > lastTime ? "ahead" : "old")})`;
     return isoText(time, zone) + side;
