@@ -30,7 +30,7 @@ public struct CompactionDay: Sendable, Hashable {
     /// Interleaves the days of tenants by their merged bytes, so that a large tenant does not hold up the others.
     ///
     /// - Parameter days: The last one of each tenant comes first, as in the result.
-    static func inTurns(_ days: [Self], sizes: [Self: Int]) -> [Self] {
+    static func interleaved(_ days: [Self], sizes: [Self: Int]) -> [Self] {
         var merged: [TenantID: Int] = [:]
         let ends = days.reversed().map { day in
             merged[day.tenant, default: 0] += sizes[day, default: 0]

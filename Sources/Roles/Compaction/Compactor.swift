@@ -179,7 +179,7 @@ public final class Compactor: Sendable {
             }
         } while last != nil && days.count < Self.maximumQueue
         let ordered = order(days.keys.sorted { ($0.tenant, $0.number) < ($1.tenant, $1.number) })
-        return CompactionDay.inTurns(ordered, sizes: days)
+        return CompactionDay.interleaved(ordered, sizes: days)
     }
 
     var leaseKeeper: LeaseKeeper {

@@ -15,7 +15,7 @@ import Testing
             day(large, 1): 250, day(large, 2): 250, day(large, 3): 10, day(small, 1): 100,
             day(small, 2): 200,
         ]
-        let order = CompactionDay.inTurns(days, sizes: sizes).reversed()
+        let order = CompactionDay.interleaved(days, sizes: sizes).reversed()
         #expect(
             Array(order) == [
                 day(small, 1), day(large, 1), day(small, 2), day(large, 2), day(large, 3),
