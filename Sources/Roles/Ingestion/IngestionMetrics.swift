@@ -55,7 +55,7 @@ final class IngestionMetrics: Sendable {
     )
     let segmentsMissing = Gauge(
         label: "engram_ingester_wal_missing_segments",
-        help: "Segments that were missing in the middle of the write-ahead log at start."
+        help: "Segments that were missing from the write-ahead log at start."
     )
     let checkpointSize = Gauge(
         label: "engram_ingester_wal_checkpoint_bytes",

@@ -76,7 +76,9 @@ package final class FileLog: SampleLog {
         try directory.removeUnfinished()
         // Otherwise an orphaned checkpoint might seem to belong to a later segment with the same number.
         try directory.removeLostCheckpoints()
-        firstSegment = (try directory.segments().last ?? 0) + 1
+        try directory.extent.adopt(try directory.segments(), calls)
+        // The number of a missing segment is not used again, which would hide the loss.
+        firstSegment = (directory.extent.segments.last ?? 0) + 1
         earlierTrims = try directory.readTrims(before: firstSegment, calls)
         let file = try SegmentFile.create(
             number: firstSegment,
@@ -162,7 +164,7 @@ package final class FileLog: SampleLog {
         try changing.withLock { _ in
             guard let failure else { return }
             guard failure != .closed else { throw failure }
-            try directory.remove(try directory.segments(), calls)
+            try directory.removeSegments(below: .max, calls)
             try directory.removeUnfinished()
             let number = queue.currentSegment + 1
             let file = try SegmentFile.create(
@@ -214,7 +216,7 @@ package final class FileLog: SampleLog {
 
     /// The segments with numbers in a range.
     ///
-    /// The report lists the missing ones between them.
+    /// The report lists the missing ones.
     package func segments(
         in range: Range<UInt64>
     ) throws -> (numbers: [UInt64], report: ReplayReport) {

@@ -29,8 +29,8 @@ extension LogDirectory {
 
     /// Reads the newest trim of each tenant.
     ///
-    /// - Parameter next: The segment that is about to be created. If the last segments were removed, their numbers are
-    ///   used again, so trims are cut back to this one.
+    /// - Parameter next: The segment that is about to be created. If the last segments were removed, their numbers may
+    ///   be used again, so trims are cut back to this one.
     func readTrims(
         before next: UInt64,
         _ calls: LogFileCalls

@@ -5,6 +5,7 @@ internal import Glibc
 /// Only one log can use it at a time; it locks the file `lock`.
 final class LogDirectory: Sendable {
     let path: String
+    let extent: LogExtentFile
     private let handle: Int32
     private let lock: FileLock
 
@@ -26,6 +27,7 @@ final class LogDirectory: Sendable {
         try LocalDirectory.create(path)
         guard let lock = try FileLock(path + "/lock") else { throw .locked(directory: path) }
         self.lock = lock
+        extent = LogExtentFile(directory: path)
         handle = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard handle >= 0 else { throw .system(operation: "open", path: path, code: errno) }
     }
@@ -70,8 +72,10 @@ final class LogDirectory: Sendable {
 
     /// Deletes segments, oldest first, so that a crash in between leaves no gap in the log; and their checkpoints and
     /// trims, which are of no use without them.
-    func remove(_ numbers: [UInt64], _ calls: LogFileCalls) throws(FileLogError) {
+    func removeSegments(below bound: UInt64, _ calls: LogFileCalls) throws(FileLogError) {
+        let numbers = Set(try segments()).union(extent.segments).filter { $0 < bound }
         guard let last = numbers.max() else { return }
+        try extent.forget(below: bound, calls)
         for number in numbers.sorted() {
             try remove(.segment, number)
             try remove(.checkpoint, number)

@@ -21,6 +21,8 @@ struct LogFileCalls: Sendable {
     var sync: @Sendable (_ file: Int32) -> Int32
     /// Syncs the entries of a directory to stable storage.
     var syncDirectory: @Sendable (_ directory: Int32) -> Int32
+    /// Syncs the ``LogExtentFile``; a failure does not stop the log.
+    var syncExtent: @Sendable (_ file: Int32) -> Int32 = { fdatasync($0) == 0 ? 0 : errno }
     /// Bytes that are free on the disk of a file; the largest number if that is not known.
     var freeSize: @Sendable (_ file: Int32) -> Int = { file in
         var status = statvfs()

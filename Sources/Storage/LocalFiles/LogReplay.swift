@@ -17,18 +17,27 @@ enum LogReplay {
         _ visit: (LogRecord, LogPosition) throws -> Void
     ) throws -> ReplayReport {
         let number = start.segment
+        let synced = directory.extent.syncedSize(of: number)
+        var end = max(start.offset, SegmentHeader.size)
         let file = try visitRecords(
             of: directory.path(ofSegment: number),
             from: start.offset,
             calls
         ) { window, base, range, walk in
+            end = range.upperBound
             let offset = range.lowerBound - RecordFrame.headerSize
             try SegmentReader.read(range, of: window, at: base, &walk) { (record) throws in
                 try visit(record, LogPosition(segment: number, offset: offset))
             }
         }
+        var report = file.report
+        // Without a readable header, the whole segment is reported already.
+        if end < synced, report.number != nil {
+            report.damaged.append(SegmentDamage(offset: end, size: synced - end, reason: .noFrame))
+            report.tornTail = nil
+        }
         let size = max(0, file.size - start.offset)
-        return ReplayReport(file.report, segment: number, size: size, file.unreadable)
+        return ReplayReport(report, segment: number, size: size, file.unreadable)
     }
 
     /// Calls the body with each record of a file that has the form of a segment.
@@ -58,16 +67,22 @@ enum LogReplay {
         return (walk.report, window.size, window.unreadable)
     }
 
-    /// The segments with numbers in a range, ascending, and the missing numbers between them.
+    /// The segments with numbers in a range, ascending, and the numbers of the missing ones.
     static func segments(
         of directory: LogDirectory,
         in range: Range<UInt64>
     ) throws(FileLogError) -> (present: [UInt64], missing: [Range<UInt64>]) {
         let present = try directory.segments().filter { range.contains($0) }
+        // The extent is read second, because a segment that is being deleted leaves it first.
+        let known = present + directory.extent.segments.filter { range.contains($0) }
+        guard var next = known.min(), let last = known.max() else { return ([], []) }
         // Segments are deleted oldest first, so a crash leaves no gap: something else removed these.
-        let missing = zip(present, present.dropFirst()).compactMap { before, after in
-            after > before + 1 ? before + 1..<after : nil
+        var missing: [Range<UInt64>] = []
+        for number in present {
+            if number > next { missing.append(next..<number) }
+            next = number + 1
         }
+        if next <= last { missing.append(next..<last + 1) }
         return (present, missing)
     }
 }

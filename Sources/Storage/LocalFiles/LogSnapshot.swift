@@ -58,7 +58,9 @@ package struct LogSnapshot: ~Copyable {
     }
 
     private static func names(in directory: String) throws(FileLogError) -> [String] {
+        // The extent of a running log would describe other segments than the copied ones.
         try LocalDirectory.entries(directory)
+            .filter { $0 != LogExtentFile.name }
             .filter { !$0.hasPrefix(".") && $0 != "lock" && !$0.hasSuffix(".new") }.sorted()
     }
 }

@@ -45,7 +45,8 @@ struct LogWriter: ~Copyable {
                 try write(work)
                 remove(work)
             }
-            try file.finish()
+            try finishSegment()
+            directory.extent.save(calls)
             queue.fail(.closed)
         } catch {
             counters.update { $0.failures += 1 }
@@ -98,13 +99,14 @@ struct LogWriter: ~Copyable {
         case .off: return
         }
         try file.sync()
+        directory.extent.noteSynced(file.size, calls)
         counters.update { $0.syncs += 1 }
         isSynced = true
         lastSync = .now
     }
 
     private mutating func startSegment(_ number: UInt64) throws(FileLogError) {
-        try file.finish()
+        try finishSegment()
         file = try SegmentFile.create(
             number: number,
             salt: .random(in: .min ... .max),
@@ -116,6 +118,11 @@ struct LogWriter: ~Copyable {
         lastSync = .now
     }
 
+    private func finishSegment() throws(FileLogError) {
+        try file.finish()
+        directory.extent.noteSynced(file.size, calls)
+    }
+
     /// Deletes segments.
     ///
     /// If that fails, it is tried again next time; no record is affected.
@@ -124,7 +131,7 @@ struct LogWriter: ~Copyable {
         for case .removeSegments(let below) in work.orders { bound = max(bound, below) }
         guard bound > 0 else { return }
         do throws(FileLogError) {
-            try directory.remove(try directory.segments().filter { $0 < bound }, calls)
+            try directory.removeSegments(below: bound, calls)
             counters.update { $0.removalFailure = nil }
         } catch {
             counters.update { $0.removalFailure = error }

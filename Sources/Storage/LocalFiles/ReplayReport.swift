@@ -11,13 +11,13 @@ package struct ReplayReport: Sendable, Equatable {
     package var damaged: [LogDamage] = []
     /// Positions at which a write was interrupted.
     ///
-    /// The data after such a position was never acknowledged, or is too damaged to tell.
+    /// The data after such a position is not known to have been synced.
     package var tornTails: [LogPosition] = []
     /// Positions at which the disk could not be read.
     ///
     /// The records there are listed as damaged.
     package var unreadable: [LogPosition] = []
-    /// Numbers of missing segments between existing ones.
+    /// Numbers of segments that should exist but do not.
     package var missing: [Range<UInt64>] = []
 
     /// Whether acknowledged samples may have been skipped.

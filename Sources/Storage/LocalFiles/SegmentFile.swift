@@ -69,6 +69,7 @@ struct SegmentFile: ~Copyable {
         try file.sync()
         try directory.publish(.segment, number)
         try directory.sync(calls)
+        directory.extent.begin(number, calls)
         return file
     }
 

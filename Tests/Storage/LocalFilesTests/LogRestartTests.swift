@@ -40,6 +40,7 @@ import WriteAheadLog
         #expect(log.statistics.failures == 1)
         log.close()
         #expect(try directory.snapshot().replay().ids == [5])
+        #expect(try !directory.replay().report.isDamaged)
         #expect(try directory.segments.count == 1)
     }
 
@@ -67,6 +68,7 @@ import WriteAheadLog
         log.close()
         #expect(try directory.segments == ["00000000000000000002.wal"])
         #expect(try directory.snapshot().replay().ids == [4])
+        #expect(try !directory.replay().report.isDamaged)
     }
 
     @Test func `a healthy log ignores a restart and a closed one refuses it`() async throws {

@@ -69,6 +69,8 @@ import Testing
         for name in try names(in: directory, ending: ".wal").dropFirst(left) {
             try FileManager.default.removeItem(atPath: directory.path + "/" + name)
         }
+        // With this file, the numbers of the newest segments would not be used again.
+        try FileManager.default.removeItem(atPath: directory.path + "/extent")
         let next = UInt64(left + 1)
         // Each start adds a segment.
         for _ in 0..<5 {

@@ -1,0 +1,138 @@
+internal import Glibc
+internal import Synchronization
+
+/// The file `extent`, which lists the segments of a log and their synced sizes, so that a replay notices what is gone.
+///
+/// The file never claims too much: an entry is written after its segment is synced, and removed before the segment is
+/// deleted. So any mix of old and new entries is true, and the file can be overwritten in place, even on a full disk.
+/// If that fails, the log continues, and a replay merely checks less.
+final class LogExtentFile: Sendable {
+    private struct State {
+        /// Ascending; the last one is the segment that is being written.
+        var entries: [SegmentExtent]
+        /// Negative while the file is not open for writing.
+        var handle: Int32 = -1
+    }
+
+    static let name = "extent"
+
+    private let directory: String
+    private let state: Mutex<State>
+
+    /// Reads the intact entries, if there are any, and writes nothing.
+    init(directory: String) {
+        self.directory = directory
+        state = Mutex(State(entries: Self.readEntries(directory + "/" + Self.name)))
+    }
+
+    deinit {
+        let handle = state.withLock { $0.handle }
+        if handle >= 0 { close(handle) }
+    }
+
+    /// Numbers of the segments that must exist, ascending.
+    var segments: [UInt64] { state.withLock { $0.entries.map(\.number) } }
+
+    /// How far the frames of a segment must reach; 0 if that is not known.
+    func syncedSize(of segment: UInt64) -> Int {
+        state.withLock { state in
+            state.entries.last(where: { $0.number == segment })?.syncedSize ?? 0
+        }
+    }
+
+    /// Adds the segments that exist when the log is opened, and drops entries that are outdated.
+    func adopt(_ present: [UInt64], _ calls: LogFileCalls) throws(FileLogError) {
+        // A log without segments is new, which its identity reveals. A segment after the listed ones may come from a
+        // version that deletes segments without updating this file.
+        if let newest = segments.last, (present.last ?? UInt64.max) > newest {
+            try forget(below: present.first ?? UInt64.max, calls)
+        }
+        let found = present.map { SegmentExtent(number: $0) }
+        state.withLock { $0.entries = Self.merged($0.entries + found) }
+    }
+
+    /// Adds a segment that is on stable storage, and syncs the file.
+    func begin(_ segment: UInt64, _ calls: LogFileCalls) {
+        state.withLock { $0.entries.append(SegmentExtent(number: segment)) }
+        save(calls)
+    }
+
+    /// Records how much of the newest segment is synced, with one small write and no sync.
+    func noteSynced(_ size: Int, _ calls: LogFileCalls) {
+        state.withLock { state in
+            guard let last = state.entries.indices.last else { return }
+            state.entries[last].syncedSize = size
+            _ = writeEntries(of: state, from: last, calls)
+        }
+    }
+
+    /// Removes the entries of old segments from stable storage, so that these may be deleted.
+    func forget(below bound: UInt64, _ calls: LogFileCalls) throws(FileLogError) {
+        state.withLock { state in state.entries.removeAll { $0.number < bound } }
+        guard !save(calls) else { return }
+        // Deleting the file needs no room. The next segment brings it back.
+        state.withLock { state in
+            if state.handle >= 0 { close(state.handle) }
+            state.handle = -1
+        }
+        guard unlink(path) == 0 || errno == ENOENT else {
+            throw .system(operation: "delete", path: path, code: errno)
+        }
+        try LocalDirectory.sync(directory)
+    }
+
+    /// Writes all entries and syncs them.
+    ///
+    /// - Returns: Whether that has succeeded.
+    @discardableResult
+    func save(_ calls: LogFileCalls) -> Bool {
+        state.withLock { state -> Bool in
+            if state.handle < 0 {
+                state.handle = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o640)
+                try? LocalDirectory.sync(directory)
+            }
+            guard writeEntries(of: state, from: 0, calls),
+                ftruncate(state.handle, off_t(state.entries.count * SegmentExtent.size)) == 0
+            else { return false }
+            return calls.syncExtent(state.handle) == 0
+        }
+    }
+
+    private var path: String { directory + "/" + Self.name }
+
+    private func writeEntries(of state: State, from index: Int, _ calls: LogFileCalls) -> Bool {
+        guard state.handle >= 0 else { return false }
+        let bytes: [UInt8] = state.entries[index...].flatMap { $0.bytes }
+        let offset = index * SegmentExtent.size
+        do {
+            try bytes.withUnsafeBytes {
+                try calls.writeAll($0, to: state.handle, at: offset, path: Self.name)
+            }
+            return true
+        } catch {
+            return false
+        }
+    }
+
+    private static func readEntries(_ path: String) -> [SegmentExtent] {
+        let handle = open(path, O_RDONLY | O_CLOEXEC)
+        guard handle >= 0 else { return [] }
+        defer { close(handle) }
+        var entries: [SegmentExtent] = []
+        var bytes = [UInt8](repeating: 0, count: SegmentExtent.size)
+        while read(handle, &bytes, SegmentExtent.size) == SegmentExtent.size {
+            let entry = bytes.withUnsafeBytes { SegmentExtent.decode($0) }
+            if let entry { entries.append(entry) }
+        }
+        return merged(entries)
+    }
+
+    /// The largest entry of each segment, ascending.
+    private static func merged(_ entries: [SegmentExtent]) -> [SegmentExtent] {
+        var sizes: [UInt64: Int] = [:]
+        for entry in entries {
+            sizes[entry.number] = max(sizes[entry.number] ?? 0, entry.syncedSize)
+        }
+        return sizes.keys.sorted().map { SegmentExtent(number: $0, syncedSize: sizes[$0] ?? 0) }
+    }
+}
