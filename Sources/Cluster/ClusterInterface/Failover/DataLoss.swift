@@ -73,6 +73,15 @@ public struct DataLoss: Sendable, Hashable {
     public func affects(_ tenant: TenantID, in range: TimeRange) -> Bool {
         (self.tenant ?? tenant) == tenant && self.range.overlaps(range)
     }
+
+    /// Whether a time range may lack samples that are older than ``range`` but arrived in it.
+    ///
+    /// `limits.maxSampleAge` does not bound their age: it may have changed since, and recordings of traffic ignore it.
+    package func affectsLateSamples(in times: TimeRange) -> Bool {
+        let isByArrival =
+            cause == .logsLost || cause == .ingestersRemoved || cause == .databaseWentBack
+        return tenant == nil && isByArrival && times.overlaps(TimeRange(start: 0, end: range.start))
+    }
 }
 
 /// The record of lost samples.

@@ -96,11 +96,9 @@ public final class LossCopy: Sendable {
             }
         }
         if let doubt = doubt() { failure.append(doubt) }
-        let found = losses.filter { loss in
-            tenants.contains { tenant in ranges.contains { loss.affects(tenant, in: $0) } }
-        }
+        let found = losses.compactMap { $0.warning(for: tenants, in: ranges) }
         let rest = found.count - Self.maximumWarnings
-        return found.prefix(Self.maximumWarnings).map { "data loss \($0.number): \($0.sentence)" }
+        return Array(found.prefix(Self.maximumWarnings))
             + (rest > 0 ? ["data loss: \(rest) more losses touch this query"] : []) + failure
     }
 }
@@ -113,5 +111,15 @@ extension DataLoss {
             + "\(CalendarDate.text(milliseconds: range.end)) may be missing"
             + (cause == .objectsUnknown ? " or shown although deleted" : "")
             + ", because \(cause.text)"
+    }
+
+    /// The warning for an answer that has read these time ranges; nil if it cannot lack samples.
+    fileprivate func warning(for tenants: [TenantID], in ranges: [TimeRange]) -> String? {
+        if ranges.contains(where: { affectsLateSamples(in: $0) }) {
+            return
+                "data loss \(number): \(sentence); older samples that arrived late in that time may be missing too"
+        }
+        let isAffected = tenants.contains { tenant in ranges.contains { affects(tenant, in: $0) } }
+        return isAffected ? "data loss \(number): \(sentence)" : nil
     }
 }

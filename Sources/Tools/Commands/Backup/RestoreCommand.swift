@@ -76,7 +76,7 @@ struct RestoreCommand: AsyncParsableCommand {
         try await StoreAccess.open(flags.arguments, compacts: true) { access in
             _ = try await access.migrate()
             let since = TimeRange(start: manifest.time, end: max(manifest.time, SystemClock.now()))
-            let loss = DataLoss(tenant: nil, range: since, cause: .databaseWentBack)
+            let loss = DataLoss(arrivedIn: since, cause: .databaseWentBack)
             try await access.database.record(loss)
             print("\(loss.sentence); see engram losses")
             try await recover(access, from: .none)

@@ -10,7 +10,7 @@ struct LossesCommand: AsyncParsableCommand {
         commandName: "losses",
         abstract: "List samples that may be lost for good, or acknowledge a loss.",
         discussion: """
-            Until a loss is acknowledged, queries of its tenant and time range get a warning, an \
+            Until a loss is acknowledged, queries that may lack its samples get a warning, an \
             alert fires, and engram doctor names it.
             """,
         subcommands: [List.self, Acknowledge.self],

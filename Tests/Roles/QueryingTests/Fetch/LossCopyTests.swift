@@ -96,6 +96,23 @@ import Testing
         #expect(await warnings(of: try TenantID("other")) == [])
     }
 
+    @Test(arguments: [DataLoss.Cause.logsLost, .ingestersRemoved, .databaseWentBack])
+    func `a loss of all tenants warns earlier times of late samples`(cause: DataLoss.Cause) async {
+        store.record(DataLoss(tenant: nil, range: loss.range, cause: cause))
+        let earlier = await copy.warnings(for: [.anonymous], in: [TimeRange(start: 0, end: 1000)])
+        #expect(earlier.map { $0.contains("arrived late") } == [true])
+        let within = await warnings(from: 1000)
+        #expect(within.map { $0.contains("arrived late") } == [false])
+        #expect(await warnings(from: 2000) == [])
+    }
+
+    @Test func `a loss of known blocks does not warn earlier times`() async {
+        store.record(loss)
+        store.record(DataLoss(tenant: nil, range: loss.range, cause: .catalogIncomplete))
+        store.record(DataLoss(tenant: nil, range: loss.range, cause: .objectsUnknown))
+        #expect(await copy.warnings(for: [.anonymous], in: [TimeRange(start: 0, end: 1000)]) == [])
+    }
+
     @Test(arguments: [true, false])
     func `a query reads the losses itself if the copy is old, or after a failover`(
         isOld: Bool

@@ -259,7 +259,7 @@ final class Client: @unchecked Sendable {
         }
     }
 
-    /// The times of the recorded losses.
+    /// The times of this client's samples that arrived during the recorded losses.
     private var lostTimes: [Range<Int64>] {
         cluster.database.losses.filter {
             $0.affects(tenant, in: .all) && $0.cause != .objectsUnknown

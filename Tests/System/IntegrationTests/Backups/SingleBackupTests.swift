@@ -98,7 +98,9 @@ extension IntegrationTests.SingleBackupTests {
             "/api/v1/query",
             [("query", "count_over_time(m[1h])"), ("time", time)]
         ).text
-        #expect(answer.contains(#","\#(count)"]"#) && !answer.contains("warnings"), "\(answer)")
+        #expect(answer.contains(#","\#(count)"]"#), "\(answer)")
+        // The samples that were written after the backup have times before it.
+        #expect(answer.contains("data loss 1") && !answer.contains("data loss 2"), "\(answer)")
         #expect(try engram.send(.get("/prometheus/config/v1/rules/n")).text.contains("kept"))
         #expect(try CommandRun(["tenants", "overrides", "show", "a"] + store).text.contains("77"))
         #expect(try CommandRun(["tokens", "list"] + store).text.contains("kept"))

@@ -220,7 +220,8 @@ extension IntegrationTests.HostFaultTests {
         #expect(try queries.get("/api/v1/query", earlier).text.contains("data loss 1"))
         #expect(try queries.get("/api/v1/query_exemplars", earlier).text.contains("data loss 1"))
         #expect(try queries.get("/api/v1/labels").text.contains("data loss 1"))
-        #expect(try queries.instant("host_samples", at: Moment.now - 86_400_000).isEmpty)
+        let yesterday = [("query", "host_samples offset 1d")]
+        #expect(try queries.get("/api/v1/query", yesterday).text.contains("arrived late"))
         try eventually(within: 60, "the loss in metrics and log") {
             try querier.metric("engram_data_losses") == 1
                 && querier.log.contains("samples may be lost for good")
