@@ -60,7 +60,7 @@ extension TenantLimits {
             isUnlimitedAtZero: true,
             """
             Longest time from the first to the last step of a range query; longer ones fail with status 422. Requests \
-            for series and labels search only the last part of a longer range. 0 is no limit.
+            for series and labels search only the last part of a longer range, with a warning. 0 is no limit.
             """
         ),
         LimitDefinition(

@@ -48,10 +48,21 @@ extension QueryAPI {
         guard let limit = tenants.smallest(\.maxQueryLengthMilliseconds, in: limits) else {
             return range
         }
-        let end = min(range.end, parameters.now)
+        let end = min(range.end - 1, parameters.now)
         let (start, overflows) = end.subtractingReportingOverflow(limit)
         if !overflows { range.start = max(range.start, start) }
         return range
+    }
+
+    /// The warning for a list of series or labels whose range was shortened; empty if it was not.
+    func rangeWarnings(_ parameters: QueryParameterReader, _ context: APIContext) throws -> [String]
+    {
+        let start = try range(parameters, context).start
+        guard try parameters.range().start < start else { return [] }
+        return [
+            "the time before \(CalendarDate.text(milliseconds: start)) was not searched, "
+                + "because the range exceeds max_query_length; set start and end to a shorter range"
+        ]
     }
 
     /// - Throws: An error with status 422 if `size` exceeds the tenants' limit for responses.

@@ -219,7 +219,7 @@ package struct QueryAPI: Sendable {
         return ListJSON.write(
             found.value,
             limit: try parameters.limit(),
-            warnings: found.warnings,
+            warnings: try found.warnings + rangeWarnings(parameters, context),
             size: { $0.key.count + 2 },
             element: { $0.labels($1) }
         )
@@ -232,7 +232,11 @@ package struct QueryAPI: Sendable {
         let found = try await querier.lists.labelNames(
             try list(try parameters.selectors(), context, parameters)
         )
-        return ListJSON.write(found.value, limit: try parameters.limit(), warnings: found.warnings)
+        return ListJSON.write(
+            found.value,
+            limit: try parameters.limit(),
+            warnings: try found.warnings + rangeWarnings(parameters, context)
+        )
     }
 
     @Sendable func labelValues(
@@ -248,7 +252,11 @@ package struct QueryAPI: Sendable {
             name,
             try list(try parameters.selectors(), context, parameters)
         )
-        return ListJSON.write(found.value, limit: try parameters.limit(), warnings: found.warnings)
+        return ListJSON.write(
+            found.value,
+            limit: try parameters.limit(),
+            warnings: try found.warnings + rangeWarnings(parameters, context)
+        )
     }
 
     private func list(

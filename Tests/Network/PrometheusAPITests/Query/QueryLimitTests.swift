@@ -53,6 +53,22 @@ import Testing
         try await expect(earliest, 200, "[]") { $0.maxQueryLengthMilliseconds = 60_000 }
     }
 
+    @Test(arguments: ["series", "labels", "label/job/values"])
+    func `a list has a warning only if its range was shortened`(path: String) async throws {
+        var limits = TenantLimits()
+        limits.maxQueryLengthMilliseconds = 60_000
+        try await TestNode(limits: LimitsTable(defaults: limits)).serve { client async throws in
+            for (range, isShortened) in [
+                ("", true), ("&start=1699999939", true), ("&start=1699999940", false),
+                ("&start=1699999000&end=1699999060", false),
+            ] {
+                let answer = try await client.get("/api/v1/\(path)?match[]=up\(range)")
+                #expect(answer.status == 200)
+                #expect(answer.body.contains("max_query_length") == isShortened, "\(range)")
+            }
+        }
+    }
+
     @Test(arguments: [
         "query?query=up", "series?match[]=up", "labels", "status/tsdb", "query_exemplars?query=up",
     ])
