@@ -184,6 +184,37 @@ import Testing
         )
     }
 
+    @Test func `an omitted native histogram is a warning`() async throws {
+        try await TestNode().serve { client async throws in
+            var request = WireWriter()
+            request.message(1) { series in
+                series.message(1) { label in
+                    label.message(1, Array("__name__".utf8))
+                    label.message(2, Array("h".utf8))
+                }
+                series.histogram(Self.now, count: 1)
+            }
+            let body = ByteBuffer(bytes: request.compressed)
+            let written = try await client.send(.post, "/api/v1/push", body: body) {
+                $0[.contentType] = "application/x-protobuf"
+                $0[.contentEncoding] = "snappy"
+            }
+            #expect(written.status == 204)
+            #expect(try await client.push(Self.series).status == 204)
+            let protobuf =
+                "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited"
+            for (name, accept, count) in [
+                ("h", "text/plain", 1), ("up", "text/plain", 0), ("h", protobuf, 0),
+            ] {
+                let answer = try await client.send(.get, "/federate?match[]=\(name)") {
+                    $0[.accept] = accept
+                }
+                let warnings = answer.headers.filter { $0.name.canonicalName == "x-engram-warning" }
+                #expect(answer.status == 200 && warnings.count == count, "\(name) as \(accept)")
+            }
+        }
+    }
+
     @Test func `protobuf has native histograms`() throws {
         let accept = """
             application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;\

@@ -6,6 +6,8 @@ internal import Synchronization
 protocol ExpositionWriter {
     /// The output that has not been taken yet.
     var bytes: ByteBuffer { get set }
+    /// The number of native histograms that the format could not express.
+    var omittedCount: Int { get }
 
     /// Adds a sample with the labels of ``ExpositionFormat/labels(of:)``.
     ///
@@ -68,6 +70,13 @@ final class ExpositionAnswer: Sendable {
             try spill(&state, isLast: true)
             return .long(state.spool)
         }
+    }
+
+    /// Says which of the added samples the answer lacks.
+    var warnings: [String] {
+        let count = state.withLock { $0.writer.omittedCount }
+        guard count > 0 else { return [] }
+        return ["the native histograms of \(count) series are omitted; ask for the protobuf format"]
     }
 
     private func spill(_ state: inout State, isLast: Bool) throws {

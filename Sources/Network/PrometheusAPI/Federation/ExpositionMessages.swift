@@ -15,6 +15,7 @@ struct ExpositionMessages: ExpositionWriter {
     }
 
     var bytes = ByteBuffer()
+    let omittedCount = 0
     /// The family that is being written.
     private var family = MessageWriter()
     private var last: (name: ByteString, kind: Kind, isClassic: Bool)?

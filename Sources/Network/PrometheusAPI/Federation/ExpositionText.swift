@@ -9,6 +9,7 @@ internal import TextFormats
 /// Native histograms are omitted, as Prometheus does; those with custom bounds become classic ones.
 struct ExpositionText: ExpositionWriter {
     var bytes = ByteBuffer()
+    private(set) var omittedCount = 0
     private let format: ExpositionFormat
     /// The metric of the last samples.
     private var metric: ByteString?
@@ -35,7 +36,7 @@ struct ExpositionText: ExpositionWriter {
             }
             line(name + "_sum", sample, histogram.sum)
             line(name + "_count", sample, histogram.count)
-        case .histogram: break
+        case .histogram: omittedCount += 1
         }
     }
 

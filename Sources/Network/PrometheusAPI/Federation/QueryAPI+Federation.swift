@@ -66,7 +66,7 @@ extension QueryAPI {
                 if isCompressed { response.headers[.contentEncoding] = ContentCoding.gzip.rawValue }
                 response.body = spool.body(to: context.connection)
             }
-            response.addHeaders(forWarnings: warnings)
+            response.addHeaders(forWarnings: warnings + answer.warnings)
             return response
         }
     }
