@@ -101,7 +101,7 @@ public struct ExpressionResult: Sendable {
     public var elements: [SampledSeries]
     /// How many samples it was computed from; nil if that is not known.
     public var samplesRead: Int?
-    /// A warning that the expression may not compute what its author intends.
+    /// A warning that samples may be lost, or that the expression may not compute what its author intends.
     package var warning: String?
     /// Why the elements should not be recorded.
     package var recordingWarning: String?

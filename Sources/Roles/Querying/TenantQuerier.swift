@@ -49,7 +49,9 @@ public struct TenantQuerier: ExpressionEvaluator {
             elements: try result.elements(),
             samplesRead: result.statistics.samplesRead
         )
-        found.warning = result.warnings.first { $0.contains(QueryPlan.deltasAsTotals) }
+        found.warning =
+            result.warnings.first { LossCopy.isAboutLoss($0) }
+            ?? result.warnings.first { $0.contains(QueryPlan.deltasAsTotals) }
         found.recordingWarning = result.warnings.first { $0 == Self.recordedDeltas }
         return found
     }

@@ -101,6 +101,13 @@ public final class LossCopy: Sendable {
         return Array(found.prefix(Self.maximumWarnings))
             + (rest > 0 ? ["data loss: \(rest) more losses touch this query"] : []) + failure
     }
+
+    /// Whether a warning of a query reports a loss, or that a loss cannot be ruled out.
+    static func isAboutLoss(_ warning: String) -> Bool {
+        ["data loss", "cannot read whether", "cannot check whether"].contains {
+            warning.hasPrefix($0)
+        }
+    }
 }
 
 extension DataLoss {

@@ -113,6 +113,18 @@ import Testing
         #expect(await copy.warnings(for: [.anonymous], in: [TimeRange(start: 0, end: 1000)]) == [])
     }
 
+    @Test func `a rule has a warning only if it reads the time of a loss`() async throws {
+        store.record(loss)
+        let series = MemoryIngester.Series(labels: ["__name__": "m"], samples: [(500, 1)])
+        let ingester = MemoryIngester(data: [.anonymous: [series]])
+        let querier = Querier(FixedDirectory(ingesters: [ingester])) { $0.losses = copy }
+        let rules = TenantQuerier(querier: querier, limits: LimitsTable())
+        let during = try await rules.result(of: "m", of: .anonymous, reading: [], at: 1500)
+        #expect(during.warning?.hasPrefix("data loss 0") == true)
+        let later = try await rules.result(of: "m", of: .anonymous, reading: [], at: 3_600_000)
+        #expect(later.warning == nil)
+    }
+
     @Test(arguments: [true, false])
     func `a query reads the losses itself if the copy is old, or after a failover`(
         isOld: Bool
