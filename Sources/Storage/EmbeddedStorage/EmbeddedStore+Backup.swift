@@ -21,6 +21,23 @@ extension EmbeddedStore {
         try SQLiteConnection.reader(of: path, EmbeddedSettings()).execute("vacuum into \(target)")
     }
 
+    /// Reads which access tokens a file has, without changing it; it blocks its thread.
+    ///
+    /// - Returns: Their IDs; nil unless the file is of this cluster and its tokens have a later version.
+    package static func accessTokenIDs(
+        in path: String,
+        of cluster: String,
+        after version: Int64
+    ) throws -> [String]? {
+        let file = try SQLiteConnection.reader(of: path, EmbeddedSettings())
+        let clusters = try file.query("select id from cluster") { try $0.text(0) }
+        let versions = try file.query("select version from access_token_changes") {
+            try $0.integer(0)
+        }
+        guard clusters == [cluster], let found = versions.first, found > version else { return nil }
+        return try file.query("select id from access_tokens") { try $0.text(0) }
+    }
+
     /// The errors that SQLite finds in the structure of the file.
     package func structuralDamage() async throws -> [String] {
         try await read(.allTenants) {

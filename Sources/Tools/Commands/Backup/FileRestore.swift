@@ -14,7 +14,7 @@ struct FileRestore {
     private static let unfinished = EmbeddedStore.unfinishedRestoreEnding
 
     /// - Parameter replaces: Whether data that is there may be set aside.
-    /// - Returns: The new paths of that data.
+    /// - Returns: The new paths of that data, beginning with the SQLite file if there was one.
     func run(replaces: Bool) throws -> [String] {
         let directories = [folder, Self.parent(of: path), Self.parent(of: logDirectory)].map {
             URL(fileURLWithPath: $0).resolvingSymlinksInPath().path

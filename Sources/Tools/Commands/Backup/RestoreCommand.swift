@@ -3,6 +3,7 @@ internal import Assembly
 internal import ClusterInterface
 internal import Compaction
 internal import ConfigurationText
+internal import EmbeddedStorage
 internal import HashRing
 internal import Machine
 internal import MetricsModel
@@ -79,7 +80,33 @@ struct RestoreCommand: AsyncParsableCommand {
             let loss = DataLoss(arrivedIn: since, cause: .databaseWentBack)
             try await access.database.record(loss)
             print("\(loss.sentence); see engram losses")
+            try await repeatRevocations(of: replaced.first, access)
             try await recover(access, from: .none)
+        }
+    }
+
+    /// Revokes the restored access tokens that the replaced database no longer had.
+    private func repeatRevocations(of replaced: String?, _ access: StoreAccess) async throws {
+        guard let restored = try await access.accessTokens.accessTokens(changedSince: nil),
+            !restored.tokens.isEmpty
+        else { return }
+        let advice = "revoke again the access tokens that were revoked after the backup"
+        guard let replaced else { return print(advice) }
+        let cluster = try await access.database.clusterID()
+        let kept: [String]?
+        do {
+            kept = try EmbeddedStore.accessTokenIDs(
+                in: replaced,
+                of: cluster,
+                after: restored.version
+            )
+        } catch {
+            return print("the former database cannot be read (\(error)); \(advice)")
+        }
+        guard let kept else { return }
+        for id in restored.tokens.map(\.definition.id) where !kept.contains(id) {
+            _ = try await access.accessTokens.revokeAccessToken(id)
+            print("access token \(id) is revoked, because the former database no longer had it")
         }
     }
 

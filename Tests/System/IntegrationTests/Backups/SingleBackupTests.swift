@@ -114,6 +114,38 @@ extension IntegrationTests.SingleBackupTests {
         #expect(!FileManager.default.fileExists(atPath: folder.file("other/engram.db")))
     }
 
+    @Test func `a restore repeats the revocations of the database that it replaces`() throws {
+        let folder = try ScratchFolder("backup")
+        let (data, other) = (folder.file("data"), folder.file("other"))
+        func tokens(_ words: [String], in directory: String) throws -> String {
+            try Command.run(
+                [try Executable.engram.path, "tokens"] + words + ["--data-directory", directory]
+            )
+        }
+        func create(in directory: String) throws -> String {
+            let token = try tokens(["create", "--tenant", "a", "--scope", "read"], in: directory)
+            return String(token.split(separator: "_")[1])
+        }
+        func restore(_ name: String, into directory: String) throws -> String {
+            let restored = try run("engram restore", backup: folder.file(name), data: directory)
+            #expect(restored.status == 0, "\(restored.text)")
+            return try tokens(["list"], in: directory)
+        }
+        #expect(try EngramProcess.single(dataDirectory: data).stop() == 0)
+        let kept = try create(in: data)
+        #expect(try run("engram backup", backup: folder.file("old"), data: data).status == 0)
+        let revoked = try create(in: data)
+        #expect(try run("engram backup", backup: folder.file("new"), data: data).status == 0)
+        _ = try tokens(["revoke", revoked], in: data)
+        let list = try restore("new", into: data)
+        #expect(list.contains(kept) && !list.contains(revoked), "\(list)")
+
+        // Another database, or an earlier state of this one, lacks tokens that it has never revoked.
+        for _ in 0..<2 { _ = try create(in: other) }
+        #expect(try restore("old", into: other).contains(kept))
+        #expect(try restore("new", into: other).contains(revoked))
+    }
+
     @Test func `the first answer after the loss of the file has a warning`() throws {
         let scene = try BackupScene()
         try scene.importDays(0..<2, into: "sqlite:" + scene.folder.file("lost.db"))
