@@ -80,8 +80,9 @@ extension Fetcher {
 
     /// The note on an answer that was given without the store.
     private static func note(_ cause: String, age: Duration) -> String {
-        "\(cause); the answer is from the memory of the ingesters, which have all samples of its times; "
-            + "deletions are those of \(age.components.seconds) s ago"
+        "\(cause); the answer is from the memory of the ingesters, which reaches back far enough; "
+            + "deletions are those of \(age.components.seconds) s ago; "
+            + "if ingesters have joined the ring since, their samples may be missing"
     }
 
     private func refusal(
