@@ -20,6 +20,8 @@ package final class PostgresConnection {
     var endsOutage = true
     /// The term of the server when the last transaction began; see ``StoreHistory``.
     var term = ""
+    /// The timeline of the server when the connection was opened; nil if the server does not report it.
+    var timeline: Int64?
     /// An answer did not arrive in time.
     ///
     /// It may still come, and would be taken for the answer to another statement.

@@ -132,6 +132,8 @@ extension PostgresStore: StoreHistory {
             try connection.execute(
                 "update store_terms set restored_at = \(Self.now) where term = \(connection.term)"
             )
+            // The operator knows that the database went back, and the restore deals with absent ingesters.
+            try connection.execute("update unchecked_ingesters set is_doubtful = false")
             return try connection.execute(
                 "delete from deletions where is_repeated and phase = 'ordered'"
             )
@@ -152,7 +154,9 @@ extension PostgresStore: StoreHistory {
         try connection.lock(historyLock)
         guard try !exists() else { return false }
         try connection.raiseSequences()
-        try connection.execute("delete from unchecked_ingesters where not went_back")
+        try connection.execute(
+            "delete from unchecked_ingesters where not (went_back or is_doubtful)"
+        )
         try connection.execute("update unchecked_ingesters set since = \(now), end_time = \(now)")
         try connection.execute(
             """
@@ -164,8 +168,18 @@ extension PostgresStore: StoreHistory {
             on conflict (instance) do nothing
             """
         )
+        // Clearing former timelines makes each change count once, without ordering terms by the clocks of two servers.
+        let formerTerms = try connection.execute(
+            "update store_terms set timeline = null where timeline <> \(connection.timeline)"
+        )
+        if formerTerms > 0 {
+            try connection.execute("update unchecked_ingesters set is_doubtful = true")
+        }
         try connection.execute(
-            "insert into store_terms (term, progress) values (\(connection.term), \(now))"
+            """
+            insert into store_terms (term, progress, timeline)
+            values (\(connection.term), \(now), \(connection.timeline))
+            """
         )
         return true
     }
@@ -178,9 +192,11 @@ extension PostgresStore: StoreHistory {
         guard advancing != .never else { return false }
         let condition: SQLStatement =
             advancing == .ifOld ? "and abs(\(now) - progress) >= 1000" : ""
+        // A term lacks its timeline if an earlier version has recorded it.
         return try connection.execute(
             """
-            update store_terms set progress = greatest(progress + 1, \(now))
+            update store_terms set progress = greatest(progress + 1, \(now)),
+                timeline = coalesce(timeline, \(connection.timeline))
             where term = (select term from store_terms
                 where term = \(connection.term) \(condition) for update skip locked)
             """
@@ -212,11 +228,12 @@ extension PostgresStore: StoreHistory {
         status?.unchecked = try connection.query(
             """
             select instance, start_time, end_time, reached, since, went_back::integer,
-                cannot_tell::integer
+                cannot_tell::integer, is_doubtful::integer,
+                (instance in (select ring_members.instance from ring_members))::integer
             from unchecked_ingesters order by instance
             """
-        ) { row in
-            StoreStatus.Unchecked(
+        ) { row -> StoreStatus.Unchecked in
+            var ingester = StoreStatus.Unchecked(
                 instance: try row.text(0),
                 range: try row.range(1, 2),
                 reached: try row.integer(3),
@@ -224,6 +241,9 @@ extension PostgresStore: StoreHistory {
                 wentBack: try row.integer(5) == 1,
                 cannotTell: try row.integer(6) == 1
             )
+            ingester.isDoubtful = try row.integer(7) == 1
+            ingester.hasLeftRing = try row.integer(8) == 0
+            return ingester
         }
         return status
     }

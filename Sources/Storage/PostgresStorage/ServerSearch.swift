@@ -89,6 +89,7 @@ struct ServerSearch: Sendable {
             term: try connection.readTerm(after: "", within: limit),
             position: try connection.readPosition(within: limit)
         )
+        connection.timeline = server.position?.timeline
         return (connection, server)
     }
 

@@ -232,9 +232,70 @@ final class RestoredDatabaseTests {
         try postgres.startAgain()
         let report = try await follower.look()
         #expect(report.isNewTerm && report.lostMark == nil && report.givenUp.isEmpty)
+        #expect(follower.warning == nil)
         #expect(try await numbers(in: guarded) == [1])
         #expect(try await keeper.check().wentBack == false)
         #expect(try await follower.look().status.unchecked.isEmpty)
+        await store.close()
+    }
+
+    /// Flushes a block, and replaces the database by a copy from another timeline that has every mark.
+    private func failOver(losingBlock: Bool) async throws {
+        let keeper = try keeper()
+        _ = try await keeper.check()
+        _ = try postgres.query("update store_terms set timeline = timeline + 1", url: url)
+        if losingBlock { try backUp() }
+        _ = try await keeper.publish(Self.block(1))
+        if !losingBlock { try backUp() }
+        try restore()
+    }
+
+    @Test(arguments: [false, true])
+    func `after a failover queries warn of an absent ingester until it returns`(
+        losingBlock: Bool
+    ) async throws {
+        let (follower, guarded) = follower(timeout: 0)
+        try await failOver(losingBlock: losingBlock)
+        _ = try await follower.look()
+        #expect(try await numbers(in: guarded).isEmpty == losingBlock)
+        #expect(follower.warning?.hasSuffix("their blocks yet: a") == true)
+
+        // The doubt lasts into another term.
+        try backUp()
+        try restore()
+        #expect(try await follower.look().isNewTerm)
+        #expect(follower.warning?.hasSuffix("their blocks yet: a") == true)
+
+        _ = try await keeper().check()
+        _ = try await follower.look()
+        #expect(try await numbers(in: guarded) == [1])
+        #expect(follower.warning == nil)
+
+        // The same failover raises no second doubt.
+        try backUp()
+        try restore()
+        _ = try await follower.look()
+        #expect(follower.warning == nil)
+        #expect(try await store.unacknowledgedLosses().isEmpty)
+        await store.close()
+    }
+
+    @Test(arguments: [false, true])
+    func `after a failover an ingester that is removed or has a new disk is a loss`(
+        hasNewDisk: Bool
+    ) async throws {
+        let (follower, _) = follower(timeout: 0)
+        try await failOver(losingBlock: true)
+        #expect(try await follower.look().givenUp.isEmpty)
+        if hasNewDisk {
+            try FileManager.default.removeItem(atPath: directory)
+            _ = try await keeper().check()
+        } else {
+            for member in try await store.members() { try await store.unregister(member) }
+        }
+        #expect(try await follower.look().givenUp.map(\.instance) == ["a"])
+        #expect(try await store.unacknowledgedLosses().map(\.tenant) == [nil])
+        #expect(follower.warning == nil)
         await store.close()
     }
 

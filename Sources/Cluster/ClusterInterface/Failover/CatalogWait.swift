@@ -21,6 +21,8 @@ struct CatalogWait {
     /// The term of the last status.
     private var checkedTerm: String?
     private var waiting: [StoreStatus.Unchecked] = []
+    /// The ingesters whose last blocks a promoted standby may lack; queries proceed with a warning.
+    private(set) var doubtful: [String] = []
     /// The term in which the database refused the status query, for example because a grant is missing.
     private(set) var refusal: (term: String?, cause: String)?
 
@@ -28,6 +30,7 @@ struct CatalogWait {
     mutating func note(_ status: StoreStatus, waitingFor unchecked: [StoreStatus.Unchecked]) {
         checkedTerm = status.mark.term
         refusal = nil
+        doubtful = unchecked.filter { $0.isDoubtful && !$0.wentBack }.map(\.instance)
         waiting = unchecked.filter {
             $0.wentBack || !$0.cannotTell && status.now - $0.since < Self.patience
         }

@@ -77,9 +77,14 @@ public final class StoreFollower: Sendable {
 
     /// The warning for answers that use a catalog which could not be checked; nil if it could.
     package var warning: String? {
-        state.withLock { $0.wait.refusal }.map {
-            "cannot check whether the database has lost commits: \($0.cause)"
+        let wait = state.withLock { $0.wait }
+        if let refusal = wait.refusal {
+            return "cannot check whether the database has lost commits: \(refusal.cause)"
         }
+        guard !wait.doubtful.isEmpty else { return nil }
+        return
+            "recent samples may be missing, because the database has failed over and these ingesters "
+            + "have not checked their blocks yet: \(wait.doubtful.prefix(10).joined(separator: ", "))"
     }
 
     /// Checks the database; call it about once a second, and never concurrently.
@@ -118,8 +123,7 @@ public final class StoreFollower: Sendable {
         let status = report.status
         var waiting: [StoreStatus.Unchecked] = []
         for ingester in status.unchecked {
-            guard ingester.wentBack, ingester.cannotTell || status.now - ingester.since >= timeout
-            else {
+            guard mustGiveUp(ingester, at: status.now) else {
                 waiting.append(ingester)
                 continue
             }
@@ -174,6 +178,13 @@ public final class StoreFollower: Sendable {
     func verdict(in term: String) -> CatalogWait.Verdict {
         let uptime = uptime()
         return state.withLock { $0.wait.verdict(in: term, at: uptime) }
+    }
+
+    private func mustGiveUp(_ ingester: StoreStatus.Unchecked, at now: Int64) -> Bool {
+        let isOverdue = now - ingester.since >= timeout
+        if ingester.wentBack { return ingester.cannotTell || isOverdue }
+        // Most failovers lose nothing, and a doubt blocks no query. So it stays open while the ingester may return.
+        return ingester.isDoubtful && (ingester.cannotTell || isOverdue && ingester.hasLeftRing)
     }
 
     /// Records the loss of what an ingester may have flushed, and removes the ingester from the ring if it is dead.

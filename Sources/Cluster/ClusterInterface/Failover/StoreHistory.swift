@@ -88,6 +88,10 @@ public struct StoreStatus: Sendable, Equatable {
         public var wentBack: Bool
         /// Whether it does not know what it has flushed, because its disk is new or damaged.
         public var cannotTell: Bool
+        /// Whether a standby was promoted since its last check, so that commits may have been lost unnoticed.
+        package var isDoubtful = false
+        /// Whether the ring no longer lists it.
+        package var hasLeftRing = false
 
         public init(
             instance: String,
