@@ -20,6 +20,12 @@ package enum DataDirectory {
             || executable == .querier && settings.roles.querier.diskCacheSize > 0
     }
 
+    /// The directory in which a process remembers the timeline of the database and revoked tokens.
+    static func failoverState(_ settings: ServiceSettings, of executable: Executable) -> String {
+        isUsed(settings, by: executable)
+            ? settings.roles.directory : lastKnown(settings, of: executable)
+    }
+
     /// The copies with which a process starts while PostgreSQL is unavailable; several roles may share a directory.
     static func storeCopies(
         _ settings: ServiceSettings,
@@ -28,7 +34,7 @@ package enum DataDirectory {
     ) -> StoreCopyFiles? {
         guard case .postgres = settings.store.url else { return nil }
         return StoreCopyFiles(
-            in: "\(settings.roles.directory)/last-known/\(executable.rawValue)",
+            in: lastKnown(settings, of: executable),
             of: settings.store.url.description,
             clock: SystemClock(),
             logger: logger
@@ -43,5 +49,11 @@ package enum DataDirectory {
         } catch {
             throw Failure(cause: error)
         }
+    }
+
+    /// The directory of one role, which ``storeCopies(_:of:logger:)`` creates if it can.
+    private static func lastKnown(_ settings: ServiceSettings, of executable: Executable) -> String
+    {
+        "\(settings.roles.directory)/last-known/\(executable.rawValue)"
     }
 }

@@ -149,9 +149,7 @@ struct ServiceProcess {
         let tokens =
             settings.auth.mode == .token
             ? accessTokens.watch(store.kind, copies: builder.copies) : nil
-        if DataDirectory.isUsed(settings, by: configuration.executable) {
-            tokens?.remember(in: settings.roles.directory)
-        }
+        tokens?.remember(in: DataDirectory.failoverState(settings, of: configuration.executable))
         if let tokens { services.append(tokens) }
         if let keySet {
             await keySet.prepare()

@@ -41,14 +41,12 @@ package struct Store: Sendable {
 
     /// The store of a server.
     init(of executable: Executable, _ settings: ServiceSettings, logger: Logger) throws {
-        let file =
-            DataDirectory.isUsed(settings, by: executable)
-            ? PositionFile(directory: settings.roles.directory) : nil
+        let file = PositionFile(directory: DataDirectory.failoverState(settings, of: executable))
         try self.init(
             settings.store,
             clientName: "\(settings.roles.instanceID):\(settings.http.listen.port)",
             isAlone: executable == .engram,
-            position: file?.read()
+            position: file.read()
         )
         failover = (kind as? PostgresStore).map {
             FailoverWatch($0, file: file, logger: logger)

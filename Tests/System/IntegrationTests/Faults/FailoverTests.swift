@@ -143,8 +143,9 @@ extension IntegrationTests.FailoverTests {
         #expect(try standby.query("select count(*) from data_losses", url: current) == "0")
 
         standby.stopImmediately()
-        // A querier has no disk, so only the ingesters can tell it that the server which answers is outdated.
+        // Only the ingesters can tell a querier with a new disk that the server which answers is outdated.
         querier.killNow()
+        try querier.loseDisk()
         try FileManager.default.removeItem(atPath: querier.folder.file("log"))
         try querier.launch()
         try awaitLog("listening", in: querier)
@@ -169,6 +170,43 @@ extension IntegrationTests.FailoverTests {
         try FileManager.default.removeItem(atPath: ingesters[1].folder.file("log"))
         try ingesters[1].launch()
         try awaitLog("but this process knows of timeline 2", in: ingesters[1])
+
+        // A distributor remembers the timeline without the help of ingesters.
+        for process in all { process.killNow() }
+        try FileManager.default.removeItem(atPath: distributor.folder.file("log"))
+        try distributor.launch()
+        try awaitLog("but this process knows of timeline 2", in: distributor)
+    }
+
+    @Test func `a distributor that restarts in a failover revokes a token again`() throws {
+        func command(_ words: [String]) throws -> String {
+            try Command.run([try Executable.engram.path] + words + store)
+                .trimmingCharacters(in: .whitespacesAndNewlines)
+        }
+        _ = try command(["migrate"])
+        let ids = try (0..<2).map { _ -> String in
+            let token = try command(["tokens", "create", "--tenant", "a", "--scope", "write"])
+            return String(token.split(separator: "_")[1])
+        }
+        let distributor = try EngramProcess(.distributor, store + ["--auth-mode", "token"])
+        try distributor.launch()
+        try awaitLog("access tokens read", in: distributor)
+        // The first read may begin before the term is known, so wait for a later one.
+        _ = try command(["tokens", "create", "--tenant", "a", "--scope", "write"])
+        try awaitLog("access token created", in: distributor)
+
+        try beginLag()
+        _ = try command(["tokens", "revoke", ids[0]])
+        let file = distributor.dataDirectory + "/last-known/engram-distributor/revoked-tokens"
+        try eventually(within: 60, "the saved revocation", every: 0.1) {
+            FileManager.default.fileExists(atPath: file)
+        }
+        distributor.killNow()
+        try failOver()
+        try distributor.launch()
+        try awaitLog("access token revoked again", in: distributor)
+        let list = try command(["tokens", "list"])
+        #expect(!list.contains(ids[0]) && list.contains(ids[1]))
     }
 
     @Test
