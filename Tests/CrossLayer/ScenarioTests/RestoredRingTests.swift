@@ -89,6 +89,25 @@ import Testing
         }
     }
 
+    @Test func `restarted queriers and distributors still miss the ingesters of an empty ring`()
+        throws
+    {
+        try Scenario.play { scenario in
+            try scenario.restoreEmptyRing()
+            for ingester in scenario.ingesters { ingester.crash() }
+            for name in scenario.cluster.serviceNames {
+                scenario.cluster.servers[name]?.process.kill()
+                scenario.cluster.start(name)
+            }
+            scenario.wait(15)
+            let awaited = scenario.database.unchecked.filter(\.wentBack)
+            #expect(awaited.count == 3)
+            #expect(scenario.query() == [false, false])
+            for ingester in scenario.ingesters { ingester.start() }
+            scenario.queryOften(for: 30)
+        }
+    }
+
     @Test func `a query that waits until the ring is whole again does not answer by the empty one`()
         throws
     {

@@ -12,4 +12,6 @@ package enum StoreCopyName: String, CaseIterable, Sendable {
     case ring, limits, tokens, elections, deletions, rules
     /// The log stamps that the ring would hold if the store were available.
     case stamps
+    /// The registrations of ingesters that the process has seen, for a store that loses some.
+    case registrations
 }

@@ -11,6 +11,8 @@ final class RingMemory: Sendable {
     private struct State {
         var known = KnownIngesters(text: "")
         var comparedTerm: String?
+        /// nil in an ingester, whose ``IngesterRingRecovery`` saves the list beside the log.
+        var copies: StoreCopyFiles?
     }
 
     private let store: any RingStore & RegistrationHistory
@@ -29,10 +31,16 @@ final class RingMemory: Sendable {
     /// Takes what an earlier process knew; call it before the services start.
     func restore(_ known: KnownIngesters) { state.withLock { $0.known = known } }
 
-    /// Takes a reading of the ring, and returns at once.
+    /// Begins with what the last run knew, and saves each change; call it before the services start.
+    func keep(in copies: StoreCopyFiles?) {
+        restore(KnownIngesters(text: copies?.saved(String.self, as: .registrations) ?? ""))
+        state.withLock { $0.copies = copies }
+    }
+
+    /// Takes a reading of the ring.
     func take(_ members: [RingMember]) {
         let now = clock.wallClock
-        state.withLock { $0.known.take(members, at: now) }
+        change { $0.take(members, at: now) }
     }
 
     /// Lists the ingesters that the database has forgotten, unless that was done in the term.
@@ -53,7 +61,7 @@ final class RingMemory: Sendable {
         let lost = known.lost(epochs: epochs, members: members)
         guard !lost.isEmpty else { return }
         try await store.noteLost(lost)
-        state.withLock { $0.known.noteListed(members) }
+        change { $0.noteListed(members) }
         let awaited = lost.filter(\.isAwaited).map(\.instance)
         guard !awaited.isEmpty else { return }
         logger.warning(
@@ -63,5 +71,15 @@ final class RingMemory: Sendable {
                 "instances": "\(awaited.prefix(10).joined(separator: ", "))",
             ]
         )
+    }
+
+    /// Changes the known ingesters and saves them; the lock keeps the writes in order.
+    private func change(_ body: (inout KnownIngesters) -> Void) {
+        state.withLock { state in
+            let before = state.known
+            body(&state.known)
+            guard let copies = state.copies, state.known != before else { return }
+            copies.save(state.known.text, as: .registrations)
+        }
     }
 }

@@ -31,6 +31,7 @@ extension RoleBuilder {
         )
         watch.checkTiming()
         watch.keep(in: copies)
+        ringMemory?.keep(in: copies)
         watch.observe { [ringMemory] event in
             report.note(event)
             guard case .read(let observed, let movesSeries) = event else { return }

@@ -82,14 +82,17 @@ package final class StoreCopyFiles: StoreCopies, Service {
     }
 
     package func load<Value: Decodable>(_ type: Value.Type, from name: StoreCopyName) -> Value? {
-        guard usable.withLock({ $0.contains(name) }), let value = read(type, from: name.file) else {
-            return nil
-        }
+        guard let value = saved(type, as: name) else { return nil }
         logger.warning(
             "using the last known state in place of the store",
             metadata: ["of": "\(name.rawValue)"]
         )
         return value
+    }
+
+    /// Reads a copy that does not replace the store, and so needs no warning; nil if this run may use none.
+    func saved<Value: Decodable>(_ type: Value.Type, as name: StoreCopyName) -> Value? {
+        usable.withLock { $0.contains(name) } ? read(type, from: name.file) : nil
     }
 
     private func read<Value: Decodable>(_ type: Value.Type, from file: String) -> Value? {
