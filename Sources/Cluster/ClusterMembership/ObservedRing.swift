@@ -32,7 +32,7 @@ package struct ObservedRing: Sendable {
     private var dead: DeadMembers
     private var handover: ShardHandover
     private var departures = RingDepartures()
-    private var history: RingHistory
+    private(set) var history: RingHistory
     private var zones = ZoneHistory()
 
     /// The maximum number of departed members to remember by name, among those that no read of the ring has shown.

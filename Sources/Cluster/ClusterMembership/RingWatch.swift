@@ -137,6 +137,19 @@ package final class RingWatch: IngesterDirectory {
         known.withLock { $0.readers }?.readers(of: tenant, by: shards) ?? .unread
     }
 
+    /// Those of the tenants whose shards have not included an ingester recently, so that queries may skip it.
+    ///
+    /// - Returns: nil if the ring has not been watched for long enough, or does not list the ingester.
+    package func strayTenants(among tenants: [TenantID], on instance: String) -> [TenantID]? {
+        let (ring, history) = work.withLock { ($0.observed.ring, $0.observed.history) }
+        guard let lookBack = history.lookBackOfWrites(on: ring, at: clock.uptime),
+            let index = ring.members.firstIndex(where: { $0.instance == instance })
+        else { return nil }
+        return tenants.filter {
+            shards.readers(of: $0, on: ring, lookBack)?.contains(index) == false
+        }
+    }
+
     package func refresh() async throws {
         // An older copy may lack newcomers that take writes already. Before the first read there are no ingesters to ask.
         guard let readAt = known.withLock({ $0.readAt }),

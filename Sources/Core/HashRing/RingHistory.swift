@@ -73,6 +73,22 @@ public struct RingHistory: Sendable {
             since: since
         )
     }
+
+    /// The look-back that covers every write of a process that follows the ring and the limits.
+    ///
+    /// It spans three quarters of the lag. The rest is the time to tell queriers of other writes, before they stop
+    /// asking a former member of a shard.
+    ///
+    /// - Returns: nil if this process has not watched the ring for that long.
+    package func lookBackOfWrites(on ring: HashRing, at now: Int64) -> LookBack? {
+        let since = now - lag / 4 * 3
+        guard let began, began <= since else { return nil }
+        return LookBack(
+            isUnknown: ring.members.map { _ in false },
+            isSettled: ring.members.map { (sightings[$0.instance]?.placedSince ?? .max) <= since },
+            since: since
+        )
+    }
 }
 
 extension RingHistory.LookBack {

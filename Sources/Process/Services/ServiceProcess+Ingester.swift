@@ -54,6 +54,7 @@ extension ServiceProcess {
         parts.ring = ringAPI(node.watch)
 
         var services = shared + assembly.storeServices() + node.services + server(parts)
+        services.append(StrayWriteWatch(of: node, builder))
         services.append(
             RPCService(
                 server: rpc.server,

@@ -169,6 +169,34 @@ import Testing
         #expect(watch.readers().members.count == 6)
     }
 
+    @Test func `writes to a former member of a shard are stray before queries skip it`() async {
+        limits.replace(overrides: [.anonymous: Self.shard(of: 3)])
+        let watch = watch()
+        await watch.run()
+        #expect(watch.strayTenants(among: [.anonymous], on: "ingester-0") == nil)
+        clock.advance(by: .seconds(301))
+        await watch.run()
+        let shard = watch.readers(of: .anonymous).instances
+        func strays() -> Set<String> {
+            shard.filter { watch.strayTenants(among: [.anonymous], on: $0) == [.anonymous] }
+        }
+        for number in 6..<16 { store.set(Self.member(number)) }
+        await watch.run()
+        clock.advance(by: .seconds(200))
+        await watch.run()
+        #expect(strays().isEmpty)
+
+        clock.advance(by: .seconds(30))
+        await watch.run()
+        let displaced = strays()
+        #expect(!displaced.isEmpty)
+        #expect(shard.isSubset(of: watch.readers(of: .anonymous).instances))
+
+        clock.advance(by: .seconds(71))
+        await watch.run()
+        #expect(shard.subtracting(watch.readers(of: .anonymous).instances) == displaced)
+    }
+
     static func shard(of size: Int) -> TenantLimits {
         var limits = TenantLimits()
         limits.ingestionTenantShardSize = size

@@ -1,3 +1,5 @@
+import Assembly
+import ServerAssembly
 import Testing
 
 @testable import ClusterSimulation
@@ -55,6 +57,34 @@ import Testing
             scenario.wait(10)
             scenario.cluster.network.healAll()
             scenario.wait(10)
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `ingesters announce stray writes only if distributors miss a change of the shard`(
+        isCutOff: Bool
+    ) throws {
+        try Scenario.play(ingestersPerZone: 2) { scenario in
+            scenario.database.setShardSize(3, of: scenario.client.tenant)
+            scenario.wait(300)
+            for machine in scenario.ingesters {
+                let node = try #require(machine.node)
+                let server = try #require(machine.server)
+                let watch = StrayWriteWatch(of: node, server.assembly.roles)
+                let task = scenario.cluster.simulator.spawn { _ = try? await watch.run() }
+                server.process.atEnd { task.cancel() }
+            }
+            let member = try #require(scenario.writtenIngesters().first)
+            member.setReadOnly(true)
+            scenario.wait(20)
+            for distributor in scenario.cluster.distributors where isCutOff {
+                scenario.cluster.network.cut(from: distributor.name, to: "database", true)
+            }
+            member.setReadOnly(false)
+            scenario.wait(300)
+            #expect(scenario.write())
+            #expect(scenario.logged("writes outside a tenant's shard") == (isCutOff ? 1 : 0))
+            scenario.cluster.network.healAll()
         }
     }
 

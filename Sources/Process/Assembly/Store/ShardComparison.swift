@@ -10,15 +10,13 @@ package import StorageSchema
 package struct ShardComparison: Service {
     private let shards: TenantShards
     private let store: any SQLStore & RoleStore
-    private let interval: Duration
+    private let leases: ShardLeases
     private let clock: any ProcessClock
     private let logger: Logger
 
-    private static let leasePrefix = "processes/shards/"
-
     package init(of watch: RingWatch, in store: any SQLStore & RoleStore, _ builder: RoleBuilder) {
         (shards, self.store, clock, logger) = (watch.shards, store, builder.clock, builder.logger)
-        interval = min(builder.settings.membership.limitsInterval / 2, .seconds(5))
+        leases = ShardLeases(builder)
         shards.setAnnounced(false)
     }
 
@@ -27,8 +25,8 @@ package struct ShardComparison: Service {
             until: shards.areKnown
         ) {}
         var reminder = Reminder(every: .seconds(600), on: clock)
-        var state = ShardRounds(interval: interval.milliseconds)
-        await PeriodicJob(every: interval, startsAtOnce: true, on: clock).run {
+        var state = ShardRounds(interval: leases.interval.milliseconds)
+        await PeriodicJob(every: leases.interval, startsAtOnce: true, on: clock).run {
             guard shards.areKnown else { return }
             let (own, began) = (shards.digest, clock.uptime)
             let others = try? await exchange(own, renewing: state.mustRenew(own))
@@ -39,7 +37,13 @@ package struct ShardComparison: Service {
             )
             shards.trust(until: state.trustedUntil)
             shards.setAnnounced(state.mayWrite)
-            guard state.isDifferenceLasting, reminder.isDue(while: true) else { return }
+            // Ingesters log stray writes themselves.
+            let hasOtherSizes = (others ?? []).contains {
+                $0 != own && $0 != ShardLeases.strayDigest
+            }
+            guard state.isDifferenceLasting, hasOtherSizes, reminder.isDue(while: true) else {
+                return
+            }
             logger.warning(
                 "another process has other values of limits.ingestionTenantShardSize, so queries ask all ingesters",
                 metadata: [
@@ -51,16 +55,7 @@ package struct ShardComparison: Service {
 
     /// Returns the digests of all processes.
     private func exchange(_ own: String, renewing: Bool) async throws -> [String] {
-        if renewing {
-            // Processes share the leases of a digest, and a held one cannot be acquired. So leases take turns and overlap.
-            let turn = clock.wallClock / max(1, (interval * 3).milliseconds) % 4
-            _ = try await store.acquireLease(
-                "\(Self.leasePrefix)\(own)/\(turn)",
-                of: KnownProcess.leaseTenant,
-                holder: own,
-                lasting: interval * ShardRounds.leaseRounds
-            )
-        }
-        return try await store.leaseHolders(Self.leasePrefix)
+        if renewing { try await leases.announce(own) }
+        return try await store.leaseHolders(ShardLeases.prefix)
     }
 }

@@ -37,6 +37,14 @@ extension Ingester {
         return result
     }
 
+    /// The tenants whose last write arrived at or after a time, in milliseconds since the Unix epoch.
+    package func tenants(writtenSince time: Int64) -> [TenantID] {
+        heads.unordered.compactMap { head in
+            let writtenAt = head.state.withReadLock { $0.recent.writtenAt }
+            return writtenAt >= time ? head.tenant : nil
+        }
+    }
+
     /// The timestamp of the newest sample of each tenant in memory, in milliseconds since the Unix epoch.
     public var newestTimes: [(tenant: TenantID, time: Int64)] {
         heads.unordered.compactMap { head in

@@ -18,7 +18,7 @@ final class IngesterMachine: @unchecked Sendable {
     let endpoint: Endpoint<ServedIngester>
     var clockError: Int64
     private let cluster: SimulatedCluster
-    private var node: RingIngester?
+    private(set) var node: RingIngester?
     /// The mode that an operator has asked for while no process ran.
     private var pendingReadOnly: Bool?
     /// Whether it has flushed everything and left the ring.

@@ -1,0 +1,55 @@
+internal import BackgroundWork
+internal import ClusterInterface
+internal import ClusterMembership
+internal import Ingestion
+internal import Logging
+internal import MetricsModel
+internal import ServiceLifecycle
+
+/// Makes queries ask all ingesters if this one gets samples of a tenant whose shard does not include it.
+///
+/// A distributor that has lost the database sends such writes; see `docs/design/tenant-shards.md`.
+package struct StrayWriteWatch: Service {
+    private let node: RingIngester
+    private let builder: RoleBuilder
+    private let leases: ShardLeases
+
+    private static let reminderInterval = Duration.seconds(600)
+
+    package init(of node: RingIngester, _ builder: RoleBuilder) {
+        self.node = node
+        self.builder = builder
+        leases = ShardLeases(builder)
+    }
+
+    package func run() async throws {
+        let clock = builder.clock
+        var reminder = Reminder(every: Self.reminderInterval, on: clock)
+        var checkedThrough = clock.wallClock
+        await PeriodicJob(every: leases.interval, on: clock).run {
+            let began = clock.wallClock
+            // Other services report a store that does not answer, and the next round checks these writes again.
+            guard let tenants = try? await announceStrays(since: checkedThrough) else { return }
+            // Rounds overlap, because a write reads the clock before it reaches the head.
+            checkedThrough = began - leases.interval.milliseconds
+            guard let tenant = tenants.first, reminder.isDue(while: true) else { return }
+            builder.logger.warning(
+                "a process writes outside a tenant's shard, so queries ask all ingesters",
+                metadata: ["tenant": "\(tenant.name)"]
+            )
+        }
+    }
+
+    /// - Returns: The tenants with stray writes since the time; nil if that is not known yet.
+    private func announceStrays(since time: Int64) async throws -> [TenantID]? {
+        let (watch, instance) = (node.watch, builder.settings.instanceID)
+        let written = node.ingester.tenants(writtenSince: time)
+        guard let suspects = watch.strayTenants(among: written, on: instance) else { return nil }
+        guard !suspects.isEmpty else { return [] }
+        // The writer may have a newer ring, in which this ingester has replaced a member of the shard.
+        try await watch.refreshNow()
+        let strays = watch.strayTenants(among: suspects, on: instance)
+        if strays?.isEmpty == false { try await leases.announce(ShardLeases.strayDigest) }
+        return strays
+    }
+}

@@ -1,0 +1,33 @@
+internal import ClusterInterface
+internal import ClusterMembership
+internal import MetricsModel
+internal import StorageSchema
+
+/// The leases by which processes announce digests of their shard sizes.
+struct ShardLeases: Sendable {
+    static let prefix = "processes/shards/"
+    /// A digest that matches no sizes, so that every querier asks all ingesters; see ``StrayWriteWatch``.
+    static let strayDigest = "stray"
+
+    /// The time between two rounds of announcing and comparing.
+    let interval: Duration
+    private let store: any RoleStore
+    private let clock: any ProcessClock
+
+    init(_ builder: RoleBuilder) {
+        interval = min(builder.settings.membership.limitsInterval / 2, .seconds(5))
+        store = builder.store
+        clock = builder.clock
+    }
+
+    func announce(_ digest: String) async throws {
+        // Processes share the leases of a digest, and a held one cannot be acquired. So leases take turns and overlap.
+        let turn = clock.wallClock / max(1, (interval * 3).milliseconds) % 4
+        _ = try await store.acquireLease(
+            "\(Self.prefix)\(digest)/\(turn)",
+            of: KnownProcess.leaseTenant,
+            holder: digest,
+            lasting: interval * ShardRounds.leaseRounds
+        )
+    }
+}
