@@ -19,6 +19,8 @@ extension MemoryTenant: TrafficStorage {
 
     package func mayLackSamples(in range: TimeRange) -> Bool { false }
 
+    package func lossWarning(in range: TimeRange) -> String? { nil }
+
     package func removals(of selectors: [[LabelMatcher]], in range: TimeRange) -> Removals {
         Removals()
     }

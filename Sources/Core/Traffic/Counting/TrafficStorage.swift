@@ -10,6 +10,9 @@ package protocol TrafficStorage: Sendable {
     /// Whether the request will have a warning that samples of a range are lost or were not read.
     func mayLackSamples(in range: TimeRange) async -> Bool
 
+    /// The warning that samples of a range are or may be lost; nil if there is none.
+    func lossWarning(in range: TimeRange) async -> String?
+
     /// The times in a range from which deletions or the retention may have removed samples of some selectors.
     func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals
 

@@ -44,7 +44,9 @@ package struct ObjectiveSample: Sendable {
                 from: storage
             )
         }
-        warning = recent.doubts.min()?.string
+        warning =
+            await storage.lossWarning(in: TimeRange(after: start...time))
+            ?? recent.doubts.min()?.string
         isScraped = recent.budgets.values.contains { $0.coverage.contains(time) }
         let own = Objective.ownLabels
         for budget in Set(recent.budgets.keys).union(past.counts.budgets.keys).sorted() {

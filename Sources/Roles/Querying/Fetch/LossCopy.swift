@@ -104,7 +104,10 @@ public final class LossCopy: Sendable {
 
     /// Whether a warning of a query reports a loss, or that a loss cannot be ruled out.
     static func isAboutLoss(_ warning: String) -> Bool {
-        ["data loss", "cannot read whether", "cannot check whether"].contains {
+        [
+            "data loss", "cannot read whether", "cannot check whether",
+            "recent samples may be missing",
+        ].contains {
             warning.hasPrefix($0)
         }
     }

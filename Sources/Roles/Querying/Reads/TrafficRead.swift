@@ -17,6 +17,10 @@ struct TrafficRead: TrafficStorage {
         await !read.warnings(in: [range]).isEmpty
     }
 
+    func lossWarning(in range: TimeRange) async -> String? {
+        await read.warnings(in: [range]).first(where: LossCopy.isAboutLoss)
+    }
+
     func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals {
         var removals = Removals()
         for selection in selectors.flatMap({ read.selections($0, in: range) }) {
