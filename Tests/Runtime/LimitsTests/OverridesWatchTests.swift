@@ -88,6 +88,7 @@ import Testing
             #expect(fixture.windows.isEmpty, "not before the interval is over")
             fixture.wall.withLock { $0 += 60_000 }
             try await fixture.clock.advanceLoop(by: .seconds(1))
+            try await fixture.clock.advanceLoop(by: .milliseconds(100))
             #expect(fixture.windows == [7_200_000])
             #expect(fixture.metric(Self.succeeded) == 1_700_000_060)
 
@@ -105,8 +106,13 @@ import Testing
             #expect(fixture.metric(Self.failed) == 1)
             #expect(fixture.errors.withLock { $0.count } == 2)
 
-            try fixture.write("overrides: {a: {lateWindow: 3h}}\n")
+            // The first read finds only the beginning of a file.
+            try fixture.write("overrides:\n")
             try await fixture.clock.advanceLoop(by: .seconds(10))
+            try fixture.write("overrides: {a: {lateWindow: 3h}}\n")
+            try await fixture.clock.advanceLoop(by: .milliseconds(100))
+            try await fixture.clock.advanceLoop(by: .seconds(10))
+            try await fixture.clock.advanceLoop(by: .milliseconds(100))
             #expect(fixture.windows == [7_200_000, 10_800_000])
             #expect(fixture.metric(Self.failed) == 0)
         }

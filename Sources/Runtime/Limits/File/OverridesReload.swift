@@ -24,12 +24,14 @@ struct OverridesReload {
     /// - Parameter content: The content that the limits in force were read from.
     init(content: [UInt8]?) { last = content.map(Look.content) }
 
+    func isChange(_ look: Look) -> Bool { look != last }
+
     /// - Parameter read: Reads and checks the bytes of a file.
     mutating func handle(
         _ look: Look,
         read: ([UInt8]) throws(ConfigurationError) -> TenantOverrides
     ) -> Effect {
-        guard look != last else { return .none }
+        guard isChange(look) else { return .none }
         last = look
         switch look {
         case .unreadable(let error): return .refuse(error)

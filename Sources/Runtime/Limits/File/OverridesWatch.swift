@@ -69,7 +69,13 @@ package final class OverridesWatch<WaitClock: Clock>: Service where WaitClock.Du
             await signal.repeatedly { [clock, settings] in
                 try await clock.sleep(for: settings.reloadInterval)
             } _: {
-                let effect = reload.handle(look()) { bytes throws(ConfigurationError) in
+                let seen = look()
+                if reload.isChange(seen) {
+                    // A file that is written in place may be incomplete.
+                    guard (try? await clock.sleep(for: .milliseconds(100))) != nil, look() == seen
+                    else { return }
+                }
+                let effect = reload.handle(seen) { bytes throws(ConfigurationError) in
                     try read(bytes, after: current)
                 }
                 obey(effect, after: current)
