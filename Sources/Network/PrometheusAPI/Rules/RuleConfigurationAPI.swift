@@ -16,8 +16,6 @@ package struct RuleConfigurationAPI: Sendable {
     private let folderGroups: @Sendable (TenantID) -> [RuleGroupKey: String]
     private let onChange: @Sendable () async -> Void
 
-    /// The maximum number of bytes of a group.
-    static let maximumBodySize = 4 << 20
     /// The maximum number of versions of a group that are shown, and can be restored.
     private static let maximumHistory = 100
     /// The path of Mimir, which Grafana appends to the URL of its data source, and those of Cortex.
@@ -246,12 +244,16 @@ package struct RuleConfigurationAPI: Sendable {
 
     @Sendable private func write(_ call: Call) async throws -> Response {
         let namespace = try call.name("namespace")
-        return try await put(try await Self.body(of: call), in: namespace, call)
+        return try await put(
+            try await RuleBody.text(of: call.request, call.context),
+            in: namespace,
+            call
+        )
     }
 
     /// Stores all groups of a text if the tenant may have them, and otherwise none.
     private func put(_ yaml: String, in namespace: String, _ call: Call) async throws -> Response {
-        let (documents, warnings) = try Self.parse(yaml)
+        let (documents, warnings) = try RuleBody.parse(yaml, call.context)
         let (limits, inFolder) = (limits.limits(for: call.tenant), folderGroups(call.tenant))
         var texts: [RuleGroupKey: String] = [:]
         for document in documents {
@@ -305,7 +307,7 @@ package struct RuleConfigurationAPI: Sendable {
         let memory = call.context.memory
         guard (try? memory.take(group.memorySize, for: .definitions)) == nil else { return }
         let former = try await documents(of: call.tenant)[key].flatMap {
-            try? Self.parse($0).documents.first
+            try? RuleGroupDocument.posted($0).documents.first
         }
         try memory.take(group.memorySize - (former?.group.memorySize ?? 0), for: .definitions)
     }
@@ -389,37 +391,7 @@ package struct RuleConfigurationAPI: Sendable {
         return .json(JSONBuffer(answer), status: .accepted)
     }
 
-    // MARK: Bodies
-
     private static func yaml(_ text: String) -> Response {
         .text(text, contentType: "application/yaml")
-    }
-
-    private static func body(of call: Call) async throws -> String {
-        guard
-            let body = try await call.context.memory.body(of: call.request, limit: maximumBodySize)
-        else {
-            throw APIError(
-                .badData,
-                "the rule group has more than \(maximumBodySize) bytes",
-                status: .contentTooLarge
-            )
-        }
-        // The nodes of YAML and the parsed rules take far more than their text.
-        try call.context.memory.take(16 * body.readableBytes, for: .requests)
-        guard let text = String(validating: body.readableBytesView, as: UTF8.self),
-            !text.utf8.contains(0)
-        else { throw APIError(.badData, "the rule group is not UTF-8 text") }
-        return text
-    }
-
-    static func parse(
-        _ yaml: String
-    ) throws -> (documents: [RuleGroupDocument], warnings: [RuleProblem]) {
-        do throws(RuleFileError) {
-            return try RuleGroupDocument.posted(yaml)
-        } catch {
-            throw APIError(.badData, error.problems.map(\.description).joined(separator: ", "))
-        }
     }
 }

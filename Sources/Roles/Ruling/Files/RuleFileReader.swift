@@ -29,6 +29,8 @@ struct RuleFileReader {
     var entryCount = 0
     /// The bytes of the objectives that were read, whose rules are far larger than their text.
     var objectivesSize = 0
+    /// Charges the bytes of each objective before the next one is built; false ends the building.
+    var charge: (Int) -> Bool = { _ in true }
     private var inheritedSize = 0
 
     init(features: LanguageFeatures) { self.features = features }

@@ -57,8 +57,11 @@ package struct RuleGroupDocument: Sendable {
     }
 
     /// Reads the body of a request: one group or objective, or a file with objectives.
+    ///
+    /// - Parameter charge: Gets the bytes of each objective of a file, and returns false to refuse the file.
     package static func posted(
-        _ yaml: String
+        _ yaml: String,
+        charge: @escaping (Int) -> Bool = { _ in true }
     ) throws(RuleFileError) -> (documents: [RuleGroupDocument], warnings: [RuleProblem]) {
         let roots = (try? YAMLReader.documents(in: yaml, limits: limits)) ?? []
         guard roots.contains(where: RuleFileReader.hasObjectives) else {
@@ -69,6 +72,7 @@ package struct RuleGroupDocument: Sendable {
             return ([document], document.warnings)
         }
         var reader = RuleFileReader(features: .all)
+        reader.charge = charge
         let documents = reader.parts(in: roots).flatMap(\.documents).filter {
             !$0.group.rules.isEmpty
         }

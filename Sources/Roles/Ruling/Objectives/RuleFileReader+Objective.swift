@@ -61,6 +61,9 @@ extension RuleFileReader {
         objectivesSize += group.memorySize
         if objectivesSize > Self.maximumInheritedSize {
             report("the objectives up to here take more than 64 MiB; divide the file", at: node)
+        } else if !charge(group.memorySize) {
+            objectivesSize = .max
+            report("the objectives up to here take more memory than the tenant has left", at: node)
         }
         return group
     }

@@ -95,4 +95,19 @@ import Traffic
             }
         }
     }
+
+    @Test func `no further objective of a file is built once its memory is refused`() {
+        let objectives = (0..<5).map {
+            "{name: o\($0), target: 99, workload: shop/cart}"
+        }
+        var charges = 0
+        #expect(throws: RuleFileError.self) {
+            try RuleGroupDocument.posted("objectives: [\(objectives.joined(separator: ", "))]") {
+                _ in
+                charges += 1
+                return charges < 2
+            }
+        }
+        #expect(charges == 2)
+    }
 }
