@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// A warning or an info about the result of a query, without the place to which it points.
+/// A warning or an info about the result of a query, without its position in the query.
 struct Annotation: Hashable, Sendable {
     /// The subject of an annotation.
     ///
@@ -29,7 +29,7 @@ struct Annotation: Hashable, Sendable {
         case quantileIsNaN
         case quantileIsSkewed
         case fractionExcludesNaN
-        /// The annotation for a ``MonotonicityFix`` until its numbers are known.
+        /// The annotation for a ``MonotonicityFix``, whose details are appended when the message is formatted.
         case forcedMonotonicity
         /// An annotation specific to Engram; see ``TotalSelectors``.
         case deltasAsTotals
@@ -76,7 +76,7 @@ struct Annotation: Hashable, Sendable {
         }
     }
 
-    /// The text without counts and place.
+    /// The message without occurrence counts and without the position in the query.
     var text: String { (isWarning ? "PromQL warning: " : "PromQL info: ") + body }
 
     var body: String {
@@ -162,7 +162,7 @@ struct Annotation: Hashable, Sendable {
 }
 
 extension HistogramNotes {
-    /// The annotations for these notes, except those about operators between different kinds.
+    /// The annotations for these notes, except those about operators with incompatible operands.
     func annotations(metricName: String) -> [Annotation] {
         let kinds: [(HistogramNotes, Annotation.Kind)] = [
             (.notACounter, .notACounter), (.notAGauge, .notAGauge),

@@ -17,9 +17,9 @@ struct Annotations: Sendable {
     /// Adds an annotation.
     ///
     /// - Parameters:
-    ///   - place: The range from the expression to which the text points to the end of the operation that causes
-    ///     it; see ``SourceRange/pointing(to:)``.
-    ///   - fix: For ``Annotation/Kind/forcedMonotonicity``.
+    ///   - place: The range from the expression to which the text points to the end of the operation that causes it;
+    ///     see ``SourceRange/pointing(to:)``.
+    ///   - fix: The details for ``Annotation/Kind/forcedMonotonicity``.
     mutating func add(_ annotation: Annotation, at place: SourceRange, fix: MonotonicityFix? = nil)
     {
         add(annotation, Occurrences(place: place, fix: fix))
@@ -79,7 +79,7 @@ extension Annotations: PartCodable {
         return told
     }
 
-    /// - Precondition: None has a ``MonotonicityFix``.
+    /// - Precondition: No annotation has a ``MonotonicityFix``.
     func write(to writer: inout PartWriter) {
         writer.value(order.map(\.body))
         for annotation in order {
@@ -111,7 +111,7 @@ extension Annotation {
         Annotation(.told(ByteString(body), isWarning: isWarning, hasDetails: hasDetails))
     }
 
-    /// Whether the text has counts, which are added up.
+    /// Whether the message includes a count of all occurrences.
     fileprivate var hasDetails: Bool {
         if case .told(_, _, let hasDetails) = kind { return hasDetails }
         return kind == .forcedMonotonicity || kind == .overlappingStartTime
@@ -120,7 +120,7 @@ extension Annotation {
 
 /// Where and how often an annotation occurred.
 private struct Occurrences {
-    /// The place of one of them.
+    /// The position in the query of the occurrence that the message points to.
     var place: SourceRange
     var count = 1
     var fix: MonotonicityFix?
@@ -140,10 +140,10 @@ private struct Occurrences {
 }
 
 extension SourceRange {
-    /// The place for annotations of the operation with this range that point to one of its operands.
+    /// Returns the position for an annotation that this operation causes and that points to `operand`.
     ///
-    /// Parentheses around the operand do not count. The result of a subquery has no place in the text; the start of the
-    /// query stands for it.
+    /// Parentheses around the operand are ignored. The result of a subquery has no position in the query text, so the
+    /// start of the query is used.
     func pointing(to operand: Expression) -> SourceRange {
         let operand = operand.withoutParentheses
         if case .subquery = operand { return SourceRange(start: 0, end: end) }

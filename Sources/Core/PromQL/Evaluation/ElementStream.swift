@@ -16,7 +16,7 @@ protocol ElementStream: AnyObject, Sendable {
 
     /// Whether all elements have the same name.
     ///
-    /// Then their labels are different even without it.
+    /// Then their labels are different even without the name.
     var hasOneName: Bool { get }
 
     /// Prepares to write the keys of elements without the labels that a projection drops.
@@ -28,7 +28,7 @@ protocol ElementStream: AnyObject, Sendable {
     /// The same elements for readers that only need to know which steps have a float or a histogram.
     func withoutValues() -> any ElementStream
 
-    /// Computes one element into the column of the memory.
+    /// Computes one element into `memory.column`.
     func compute(_ index: Int, _ memory: EvaluationMemory) throws(EvaluationError)
 }
 
@@ -46,7 +46,7 @@ final class EvaluationMemory {
     let column: StepColumn
     /// The samples of a series.
     var samples = SampleColumns()
-    /// The runs of samples that summaries have omitted between these samples.
+    /// The runs of samples that summaries have omitted between the entries of ``samples``.
     var omitted: [OmittedSamples] = []
     var annotations = Annotations()
     /// See ``QueryStatistics``.
@@ -67,7 +67,7 @@ final class EvaluationMemory {
     /// If most series have timestamps of their own, reading values twice costs more than it saves.
     var remainingWastedReads = 256
 
-    /// Charges for ``samples``.
+    /// Charges the memory of ``samples`` to the query's account.
     let sampleMemory: ReusedMemory
 
     init(stepCount: Int, _ control: EvaluationControl) throws(EvaluationError) {

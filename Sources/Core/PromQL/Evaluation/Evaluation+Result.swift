@@ -173,7 +173,7 @@ extension Expression {
         }
     }
 
-    /// Whether the result has an order of its own or of an operand.
+    /// Whether the order of the result is defined, either by the expression itself or by one of its operands.
     fileprivate var hasOrder: Bool {
         guard valueType == .vector else { return false }
         return switch withoutParentheses {

@@ -17,7 +17,7 @@ public enum EvaluationError: Error, Hashable, Sendable, CustomStringConvertible 
     /// The client cancelled the query.
     case cancelled
 
-    /// The text of the error for clients.
+    /// The error message for clients.
     public var message: String {
         switch self {
         case .execution(let message), .invalidQuery(let message): message

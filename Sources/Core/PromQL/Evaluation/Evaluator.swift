@@ -40,7 +40,8 @@ public enum Evaluator {
         return partial
     }
 
-    /// - Parameter partial: The groups of all shards, whose selectors then have empty sources; nil if there are none.
+    /// - Parameter partial: The partial results of all shards, or nil if the query is not sharded. If it is set, the
+    ///   selectors of the sharded aggregations have empty sources.
     package static func evaluate(
         _ plan: QueryPlan,
         sources: [any SeriesSource],

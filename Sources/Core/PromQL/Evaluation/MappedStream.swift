@@ -6,7 +6,7 @@ final class MappedStream: ElementStream {
     private let namePolicy: NamePolicy
     private let transform: @Sendable (EvaluationMemory) -> Void
 
-    /// - Parameter transform: Changes the column of the memory.
+    /// - Parameter transform: Changes the element in ``EvaluationMemory/column``.
     init(
         _ base: any ElementStream,
         _ namePolicy: NamePolicy,

@@ -35,9 +35,9 @@ public struct QueryResult: Sendable {
     }
 
     public var value: Value
-    /// Complete texts with positions, without duplicates, in the order in which they occurred.
+    /// The warning messages with positions, without duplicates, in the order in which they occurred.
     public var warnings: [String]
-    /// Complete texts with positions, without duplicates, in the order in which they occurred.
+    /// The info messages with positions, without duplicates, in the order in which they occurred.
     public var infos: [String]
     public var statistics: QueryStatistics
     /// The work of each node of the plan; nil unless it was requested.

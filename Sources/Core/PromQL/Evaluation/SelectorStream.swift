@@ -118,7 +118,7 @@ final class SelectorStream: ElementStream {
         column.setFloats(first < 0 ? 0..<0 : first..<last + 1)
     }
 
-    /// Finds the newest samples of a series that has histograms, or of which something other than the value is needed.
+    /// Finds the newest sample for each step, for series with histograms or if `content` is a timestamp.
     private func newest(_ memory: EvaluationMemory, _ index: Int) throws(EvaluationError) {
         let samples = memory.samples
         memory.column.removeAll()
@@ -258,7 +258,7 @@ extension [Int64] {
         return index
     }
 
-    /// An element of a column that may be completely empty; 0 means unknown.
+    /// The start timestamp at an index; 0 (unknown) if the column of start timestamps is empty.
     fileprivate func element(_ index: Int) -> Int64 { isEmpty ? 0 : self[index] }
 }
 
@@ -291,7 +291,7 @@ extension SampleValue {
 extension Histogram {
     /// See ``SampleValue/budget``.
     ///
-    /// The size is the one that Prometheus computes, with two numbers for each span of buckets.
+    /// The size follows Prometheus: a fixed overhead, plus 8 bytes for each bucket and custom bound.
     var budget: Int {
         let buckets = positive.counts.count + negative.counts.count + customBounds.count
         return (8 + 80 + 8 * buckets + 8) / 16
@@ -317,7 +317,7 @@ extension EvaluationMemory {
         }
     }
 
-    /// Reads a series of a source with summaries, and what they have omitted.
+    /// Reads a series from a source with summaries into ``samples``, and the runs of omitted samples into ``omitted``.
     func read(
         _ index: Int,
         of source: any SeriesSource,

@@ -14,7 +14,7 @@ struct SeriesColumn: Sendable {
     var values: [Double]
     /// The histogram at each step; empty if no step has a histogram.
     ///
-    /// Otherwise there is one entry for each of ``values``, which is absent if there is a histogram.
+    /// Otherwise it has the same length as ``values``. At a step with a histogram, the float is absent.
     var histograms: [Histogram?] = []
 
     /// The steps of ``values``.
@@ -60,7 +60,9 @@ struct SeriesColumn: Sendable {
 }
 
 extension Histogram {
-    /// The bytes of the lists; 0 if they are those of the previous step, as when a selector looks back to a sample.
+    /// The size in bytes of the bucket arrays; 0 if they share their storage with `previous`.
+    ///
+    /// Storage is shared when a selector returns the same sample at consecutive steps.
     func listSize(after previous: Histogram?) -> Int {
         func address(_ list: [Double]) -> UnsafePointer<Double>? {
             list.withUnsafeBufferPointer(\.baseAddress)

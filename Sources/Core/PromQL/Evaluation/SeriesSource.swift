@@ -12,14 +12,15 @@ public protocol SeriesSource: Sendable {
     ///
     /// All series have different labels.
     ///
-    /// The order of the series may be any that depends only on the series themselves, because it determines the
-    /// order in which results are added up.
+    /// The series may be in any order, but the order must depend only on the series themselves, because it determines
+    /// the order in which results are added up.
     func labels(at index: Int) -> Labels
 
-    /// The place of a series in the order of all possible series; ascending, and spread evenly over all numbers.
+    /// The position of a series among all possible series; it ascends with `index` and is spread evenly over `UInt64`.
     ///
-    /// Aggregations add up the series between fixed places, and then these sums. So if the place of a series does not
-    /// depend on the others, the result at a step does not depend on series that have samples only at other steps.
+    /// Aggregations first add up the series within fixed ranges of places, and then add up these partial sums. So if
+    /// the place of a series does not depend on other series, the result at a step does not depend on series that have
+    /// samples only at other steps.
     func place(at index: Int) -> UInt64
 
     /// Calls the body with the canonical key of a series' labels.
@@ -31,7 +32,7 @@ public protocol SeriesSource: Sendable {
     /// Prepares to write the keys of series without the labels that a projection drops.
     func keys(_ projection: LabelProjection) -> any SeriesKeys
 
-    /// Whether a series has a label with one of these names.
+    /// Whether any series has a label with one of these names.
     func hasLabels(in names: LabelNameSet) -> Bool
 
     /// Replaces the content of `columns` by the samples of a series.
@@ -41,7 +42,7 @@ public protocol SeriesSource: Sendable {
     /// - Throws: The reason why the samples cannot be read. The query then fails with it.
     func read(_ index: Int, into columns: inout SampleColumns) throws
 
-    /// Reads a series of which not all values may be needed.
+    /// Reads a series; float values that `needed` does not include may be returned as 0.
     func read(_ index: Int, needed: NeededValues, into columns: inout SampleColumns) throws
 
     /// Reads a series, and may omit the floats between the windows.
@@ -53,8 +54,9 @@ public protocol SeriesSource: Sendable {
     /// Reads a series for a range function, if there are summaries.
     ///
     /// - Parameters:
-    ///   - windows: If there are any, floats between them may be omitted without notice.
-    ///   - omitted: Replaced by what summaries have omitted, in order of time: histograms if the series has any, else floats.
+    ///   - windows: If not nil, floats between the windows may be dropped without an entry in `omitted`.
+    ///   - omitted: Replaced by the runs of samples that summaries have omitted, in order of time: histograms if the
+    ///     series has any, else floats.
     func read(
         _ index: Int,
         summarizing fact: SummaryFact,
@@ -69,8 +71,8 @@ public protocol SeriesSource: Sendable {
     ///
     /// - Parameters:
     ///   - values: Replaced by the floats.
-    ///   - times: Replaced by bytes that only series with the same timestamps have in common.
-    ///   - accept: Whether the reader can use both.
+    ///   - times: Replaced by the encoded timestamps; equal bytes imply equal timestamps.
+    ///   - accept: Returns whether the caller can use these values and encoded timestamps.
     /// - Returns: false if the series has to be read as a whole.
     func readValues(
         _ index: Int,
@@ -151,7 +153,7 @@ extension UInt64 {
 }
 
 extension LabelNameSet {
-    /// Series with this label may be deltas, of which `rate` adds up all samples.
+    /// The label that marks a series of deltas, for which `rate` adds up all samples.
     package static var temporality: LabelNameSet { DeltaWindow.label }
 }
 

@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// The values of one element at all steps, in memory that is used again for the next element.
 ///
-/// Only the steps in ``span`` are valid. Each of them has a float, a histogram, or neither; its float is then
-/// absent.
+/// Only the steps in ``span`` are valid. Each of them has a float, a histogram, or neither. At a step without a float,
+/// ``values`` holds the marker for absent values.
 final class StepColumn {
     let stepCount: Int
     /// A float for each step of the grid.
@@ -13,10 +13,10 @@ final class StepColumn {
     /// Empty if no step has a histogram; otherwise one entry for each step of the grid.
     private(set) var histograms: [Histogram?] = []
 
-    /// Why histograms were omitted; the evaluation then has to fail, because the column is incomplete.
+    /// The memory error that prevented adding a histogram; the column is then incomplete, so the evaluation must fail.
     private(set) var failure: EvaluationError?
     private let memory: ReusedMemory
-    /// The bytes of the lists of ``histograms``.
+    /// The size in bytes of the bucket arrays of ``histograms``.
     private var listSize = 0
 
     init(stepCount: Int, memory account: MemoryAccount) throws(EvaluationError) {
@@ -67,7 +67,7 @@ final class StepColumn {
         }
     }
 
-    /// Charges for a slot of a histogram at each step, and for more lists.
+    /// Charges for one histogram slot per step and for `size` more bytes of buckets; returns false if that fails.
     private func makeRoom(forLists size: Int) -> Bool {
         guard failure == nil else { return false }
         let slotSize = MemoryLayout<Double>.stride + MemoryLayout<Histogram?>.stride

@@ -100,7 +100,7 @@ public enum Function: String, CaseIterable, Sendable, Hashable {
 }
 
 extension FunctionDefinition {
-    /// The entry of each function: its arguments, its properties and what computes it.
+    /// Creates the definition of a function: its arguments, its properties and its implementation.
     init(_ function: Function) {
         self =
             switch function {

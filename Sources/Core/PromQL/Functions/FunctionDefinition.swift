@@ -31,7 +31,7 @@ struct FunctionDefinition: Sendable {
         case floats(@Sendable (Double) -> Double)
         /// Computes each histogram by itself; floats are removed.
         case histograms(@Sendable (Histogram) -> Double)
-        /// Computes each float by itself as a time.
+        /// Interprets each float as Unix seconds and returns a component of that date.
         ///
         /// Without an argument, the times are those of the steps.
         case dates(@Sendable (CalendarDate) -> Int64)

@@ -72,7 +72,7 @@ enum RangeComputation: Sendable {
         }
     }
 
-    /// Whether it is the growth of a counter, which for a series of deltas is their sum.
+    /// Whether the function computes the growth of a counter, which for a series of deltas is the sum of the samples.
     var addsUpDeltas: Bool {
         switch self {
         case .growth(let isCounter, _): isCounter
@@ -81,7 +81,7 @@ enum RangeComputation: Sendable {
         }
     }
 
-    /// Whether it supports such windows.
+    /// Whether the computation supports windows with the given edges.
     func allows(_ edges: WindowEdges) -> Bool {
         switch (edges, self) {
         case (.plain, _), (_, .growth), (.anchored, .pairs): true

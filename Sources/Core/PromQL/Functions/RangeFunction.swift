@@ -5,7 +5,7 @@ struct RangeFunction: Sendable {
     let computation: RangeComputation
     /// The values of the scalar arguments at all steps, in order.
     let parameters: [[Double]]
-    /// The place for annotations: the first argument, even if it is not the range vector.
+    /// The position that annotations point to: the first argument, even if it is not the range vector.
     let place: SourceRange
     let grid: StepGrid
     let features: EvaluationFeatures
@@ -157,7 +157,8 @@ struct RangeFunction: Sendable {
         memory.annotations.add(Annotation(.possibleNonCounter(ByteString(name))), at: place)
     }
 
-    /// False if ``noteNonCounter(_:of:_:)`` need not be called, because all series have the same name of a counter.
+    /// False if ``noteNonCounter(_:of:_:)`` need not be called, because all series share one name that looks like a
+    /// counter's.
     func mayNoteNonCounters(in input: RangeInput) -> Bool {
         var isSuspect = true
         if input.hasOneName, input.source.count > 0, !features.contains(.typeAndUnitLabels) {

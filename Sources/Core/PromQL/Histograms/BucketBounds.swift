@@ -22,7 +22,7 @@ enum BucketBounds {
         return power(significands[(fraction << 8) >> scale], exponent)
     }
 
-    /// The index of the bucket that contains this one in a schema that is lower by `steps`.
+    /// The index of the bucket that contains bucket `index` in a schema that is lower by `steps`.
     static func lowered(_ index: Int32, by steps: Int) -> Int32 {
         // −2^31 − 1 does not fit into 32 bits, but half of it does.
         Int32(truncatingIfNeeded: ((Int(index) - 1) >> steps) + 1)
@@ -30,8 +30,9 @@ enum BucketBounds {
 
     /// The bounds of schema 8 from 1 to 2: 2^(i/256) for each i.
     ///
-    /// Each is the product of the roots of 2 for the bits of i, beginning with the square root, and that one is computed
-    /// as 2·(1/√2). This gives exactly the bounds of Prometheus; most others of `exp2` differ in the last digit.
+    /// Each is the product of the roots of 2 for the bits of i, beginning with the square root, which is computed as
+    /// 2·(1/√2). This gives exactly the bounds of Prometheus; most results of `exp2` differ from them in the last
+    /// digit.
     private static let significands: [Double] = {
         var roots = [2 / 2.0.squareRoot()]
         while roots.count < 8 { roots.append(roots[roots.count - 1].squareRoot()) }

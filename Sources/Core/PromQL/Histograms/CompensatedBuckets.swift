@@ -81,7 +81,7 @@ struct CompensatedBuckets: Sendable {
         sums.removeLast(sums.count - target - 1)
     }
 
-    /// Removes the first buckets and adds their sums to another one.
+    /// Removes the first `count` buckets and adds their sums to `total`.
     mutating func drain(_ count: Int, into total: inout KahanSum) {
         for sum in sums[..<count] { total.add(sum) }
         indexes.removeFirst(count)

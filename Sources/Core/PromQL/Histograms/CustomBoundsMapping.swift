@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Maps the buckets of custom bounds to those of fewer bounds.
+/// Maps the buckets of a list of custom bounds to the buckets of a subset of these bounds.
 struct CustomBoundsMapping: Sendable {
     private let bounds: [Double]
     private let target: [Double]
@@ -30,7 +30,7 @@ struct CustomBoundsMapping: Sendable {
         return result
     }
 
-    /// The bucket that contains a given bucket: that of the next remaining bound, or the one up to +Inf.
+    /// The index of the target bucket that contains bucket `index`; it ends at the next remaining bound, or at +Inf.
     func index(of index: Int32) -> Int32 {
         let position = max(0, Int(index))
         guard position < bounds.count else { return Int32(clamping: target.count) }

@@ -78,10 +78,10 @@ extension HistogramSeries {
         }
     }
 
-    /// The samples from the one that represents the start to the one that represents the end.
+    /// The indexes from the sample for the window's start to the sample for its end.
     ///
-    /// These are the last sample at or before the start, otherwise the first one; and the last sample, or for a
-    /// smoothed window the first one at or after the end, if there is one.
+    /// The range begins with the last sample at or before the start, or with the first sample if there is none. It ends
+    /// with the last sample; for a smoothed window, with the first sample at or after the end, if there is one.
     func extendedSamples(of window: HistogramWindow, isSmoothed: Bool) -> Range<Int>? {
         var first = window.last
         while first > window.first, timestamps[first] > window.start { first -= 1 }
@@ -183,7 +183,7 @@ private struct ExtendedEdges {
         return result.histogram
     }
 
-    /// Adds what each reset took away.
+    /// Adds the value that the counter had before each reset.
     ///
     /// If the left edge was interpolated after a reset, it already starts from 0, so that reset is not counted again.
     func addResets(

@@ -41,7 +41,7 @@ extension Histogram {
         return notes
     }
 
-    /// Unusual properties of an addition, before it is known for which operation it was done.
+    /// The conditions found while combining two histograms, which the caller turns into addition or subtraction notes.
     private struct SumTraits {
         var hasConflictingResets = false
         var hasReconciledBounds = false
@@ -132,9 +132,9 @@ extension Histogram.Buckets {
         }
     }
 
-    /// Merges the other buckets from a position on.
+    /// Merges the buckets of `other` from position `otherStart` on.
     ///
-    /// The first of them belongs before `start`.
+    /// The first of these buckets is new, and is inserted at position `start`.
     private mutating func merge(
         _ other: Histogram.Buckets,
         from otherStart: Int,

@@ -35,7 +35,7 @@ extension Histogram {
         )
     }
 
-    /// The bucket that contains a rank; if there is none, the last bucket that is not empty.
+    /// The bucket that contains a rank; if there is none, the last bucket that was visited.
     private struct WalkEnd {
         var bucket: HistogramBucket
         /// The count of all buckets up to and including this one.
@@ -73,7 +73,7 @@ extension Histogram {
 
     /// Narrows a bucket for interpolation.
     ///
-    /// Returns the result if its bounds do not allow interpolation.
+    /// Returns the quantile itself if the bucket's bounds do not allow interpolation.
     private func fixedQuantile(_ bucket: inout HistogramBucket) -> Double? {
         guard usesCustomBounds else {
             if bucket.lower < 0, bucket.upper > 0 { bucket = narrowed(bucket) }

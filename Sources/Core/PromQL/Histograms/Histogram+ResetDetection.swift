@@ -1,10 +1,10 @@
 public import MetricsModel
 
 extension Histogram {
-    /// Whether the counter was reset between a histogram and this one, which is the next one in its series.
+    /// Whether the counter was reset between `previous` and this histogram, which follows it in the series.
     ///
-    /// A reset hint decides. Without one, every decrease is a reset, and so is a change of layout that a
-    /// counter never makes.
+    /// A reset hint decides. Without one, every decrease is a reset, and so is a change of layout that a counter never
+    /// makes.
     public func isReset(after previous: Histogram) -> Bool {
         switch resetHint {
         case .reset: return true

@@ -148,9 +148,9 @@ extension HistogramSeries {
         return HistogramOutcome(result, notes)
     }
 
-    /// The lowest schema of some samples; nil if they have exponential and custom buckets.
+    /// The lowest schema of some samples; nil if they mix exponential and custom buckets.
     ///
-    /// Gauges are noted up to the first sample that does not fit.
+    /// Adds the note `notACounter` if a gauge comes before the first incompatible sample.
     func commonSchema(of samples: Range<Int>, _ notes: inout HistogramNotes) -> Int8? {
         let isCustom = values[samples.lowerBound].usesCustomBounds
         var lowest = values[samples.lowerBound].schema

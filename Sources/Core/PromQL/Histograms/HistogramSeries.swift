@@ -74,14 +74,14 @@ struct HistogramSeries {
         Int(changeCounts[window.upperBound - 1] - changeCounts[window.lowerBound])
     }
 
-    /// Whether the counter was reset between the previous sample of the series and this one.
+    /// Whether the counter was reset between the samples at `index - 1` and `index`.
     func isKnownReset(_ index: Int) -> Bool {
         index > 0 && resetCounts[index] != resetCounts[index - 1]
     }
 
-    /// The resets between the samples of a window.
+    /// The indexes of the samples in a window that follow a reset.
     ///
-    /// The first sample is never one of them.
+    /// The window's first sample is never included.
     func resetIndexes(in window: Range<Int>) -> ArraySlice<Int32> {
         guard !window.isEmpty else { return [] }
         let lower = Int(resetCounts[window.lowerBound])

@@ -11,7 +11,7 @@ struct HistogramWindow {
     let start: Int64
     /// The inclusive end of the window, in milliseconds.
     let end: Int64
-    /// The number of samples between these that were omitted.
+    /// The number of samples in the window that summaries have omitted.
     var omittedCount = 0
 
     var first: Int { indexes.lowerBound }

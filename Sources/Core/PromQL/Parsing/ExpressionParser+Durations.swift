@@ -127,7 +127,7 @@ extension ExpressionParser {
         }
     }
 
-    /// Parses an operand with its signs, which also apply to a power.
+    /// Parses an operand with its signs; a sign binds less tightly than `^`.
     private mutating func parseSignedDuration() throws(ParseError) -> DurationNode {
         let sign = try peek()
         guard try acceptSign() != nil else { return try parseDurationOperand(checked: true) }
@@ -136,7 +136,7 @@ extension ExpressionParser {
 
     /// Applies a sign to an operand.
     ///
-    /// It becomes part of a literal; `+` is dropped.
+    /// The sign is folded into a literal operand; `+` is dropped.
     ///
     /// - Parameter isChecked: Whether to refuse literals that are not valid durations.
     private func signed(

@@ -198,7 +198,7 @@ extension ExpressionParser {
 }
 
 extension Token.Kind {
-    /// Whether an expression can begin with it as the name of a metric.
+    /// Whether an expression can begin with this token as the name of a metric.
     var canNameMetric: Bool {
         switch self {
         case .identifier, .metricIdentifier, .aggregator, .binaryOperator(.and),
@@ -209,7 +209,7 @@ extension Token.Kind {
         }
     }
 
-    /// Whether it is the name of a function if a parenthesis follows.
+    /// Whether this token is the name of a function if a parenthesis follows.
     fileprivate var canNameFunction: Bool {
         switch self {
         case .identifier: true
@@ -218,7 +218,7 @@ extension Token.Kind {
         }
     }
 
-    /// Whether an expression can begin with it.
+    /// Whether an expression can begin with this token.
     fileprivate var startsExpression: Bool {
         switch self {
         case .number, .duration, .string, .leftParenthesis, .leftBrace, .binaryOperator(.add),

@@ -32,7 +32,7 @@ extension ExpressionParser {
 
     /// Applies a sign to an operand.
     ///
-    /// It becomes part of a literal.
+    /// If the operand is a number literal, the sign is folded into it.
     private func signed(_ operand: Node, by sign: Token) throws(ParseError) -> Node {
         let isNegation = sign.kind == .binaryOperator(.subtract)
         if case .number(var literal) = operand.expression {
@@ -69,7 +69,7 @@ extension ExpressionParser {
 
     /// Builds the operation.
     ///
-    /// Matching that does not apply to its operands is only recorded.
+    /// Unless both operands are vectors, a matching clause goes into ``inapplicableMatchings`` instead of the tree.
     private mutating func node(
         _ operation: BinaryOperator,
         _ left: Node,

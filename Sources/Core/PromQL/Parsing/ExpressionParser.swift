@@ -59,7 +59,7 @@ struct ExpressionParser {
         return node.expression
     }
 
-    /// Runs a step that the control of the parser may refuse.
+    /// Runs a step that ``control`` may interrupt, and records its error in ``interruption``.
     mutating func controlled<Value>(
         _ step: () throws(EvaluationError) -> Value
     ) throws(ParseError) -> Value {

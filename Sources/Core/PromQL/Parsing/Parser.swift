@@ -1,6 +1,6 @@
 /// Parses queries into syntax trees.
 public enum Parser {
-    /// The deepest tree; a chain such as `a + b + c` becomes one level deeper with each term.
+    /// The maximum depth of a syntax tree; a chain such as `a + b + c` becomes one level deeper with each term.
     ///
     /// This limits the stack that a walk over the tree needs: less than 2 KiB for each level, even without
     /// optimisation.
@@ -11,13 +11,13 @@ public enum Parser {
     /// This limits the stack that the parser needs: less than 5 KiB for each level, even without optimisation.
     public static let maximumNesting = 100
 
-    /// The longest query in bytes.
+    /// The maximum length of a query in bytes.
     public static let maximumLength = 1 << 20
 
-    /// The maximum size in bytes of all compiled regular expressions of a query; plain text of the longest query
-    /// needs half.
+    /// The maximum size in bytes of all compiled regular expressions of a query.
     ///
-    /// A few characters, such as `\pL{200}`, can need several megabytes.
+    /// A literal pattern of ``maximumLength`` bytes needs half of this size. A few characters, such as `\pL{200}`, can
+    /// need several megabytes.
     package static let maximumProgramSize = 48 << 20
 
     /// The error message for regular expressions that exceed ``maximumProgramSize``.

@@ -1,4 +1,4 @@
-/// Marks the selectors whose series a query of one step only counts, so that a source may deliver counts instead.
+/// Marks the selectors that a single-step query only counts, so that a source may return counts instead of series.
 ///
 /// Only counts are pushed down: other results depend on element order, if only in the last digit or the sign of a zero.
 struct CountPushdown {

@@ -1,7 +1,7 @@
 /// Finds the selectors of which only the counts and sums of histograms are needed.
 ///
-/// Like Prometheus, the evaluation then works with histograms without buckets (``HistogramTotals``). This is visible:
-/// such histograms are equal if their counts and sums are, and they have no bounds that could differ.
+/// Like Prometheus, the evaluation then works with histograms without buckets (``HistogramTotals``). This can affect
+/// results: such histograms are equal if their counts and sums are, and they have no bounds that could differ.
 struct CountedSelectors {
     private(set) var positions: Set<SourceRange> = []
 

@@ -4,7 +4,7 @@ internal import Glibc
 struct DurationArithmetic {
     /// The step of the query in seconds; 0 for instant queries.
     let stepSeconds: Double
-    /// The end of the query less its start, in seconds.
+    /// The end of the query minus its start, in seconds.
     let rangeSeconds: Double
 
     init(_ parameters: QueryParameters) {

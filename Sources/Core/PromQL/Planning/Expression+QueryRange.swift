@@ -1,5 +1,7 @@
 extension Expression {
-    /// Whether the result at a step depends on where the query starts or ends; ask before durations are resolved.
+    /// Whether the result at a step depends on where the query starts or ends.
+    ///
+    /// Valid only before durations are resolved.
     var dependsOnQueryRange: Bool {
         contains { part in
             switch part {

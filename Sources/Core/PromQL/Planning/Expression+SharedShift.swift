@@ -39,13 +39,13 @@ extension Expression {
 }
 
 extension TimeShift {
-    /// The shift inside a subquery, which has no effect on a time that is fixed with `@`.
+    /// Combines this shift with the shift of the enclosing subqueries, which has no effect if this shift has `@`.
     fileprivate func combined(with outer: TimeShift) -> TimeShift {
         guard at == nil else { return self }
         return TimeShift(offset: outer.offset.saturatingAdd(offset), at: outer.at)
     }
 
-    /// Whether both read the same time at every step, as `@ 70 offset 20s` and `@ 50` do.
+    /// Whether both shifts read the same time at every step, as `@ 70 offset 20s` and `@ 50` do.
     fileprivate func readsSameTime(as other: TimeShift) -> Bool {
         guard (at == nil) == (other.at == nil) else { return false }
         return reference(at: 0) == other.reference(at: 0)

@@ -32,7 +32,7 @@ public struct FetchEstimate: Sendable, Hashable {
         self.recentSampleCount = recentSampleCount
     }
 
-    /// The number of all samples; nil if there is no estimate for those of ingesters.
+    /// The number of all samples; nil if there is no estimate for the samples in ingesters.
     public var sampleCount: Int? { recentSampleCount.map { storedSampleCount + $0 } }
 
     /// The estimate for two sets of series that have no series in common.

@@ -53,7 +53,7 @@ public enum NeededLabels: Sendable, Hashable {
         }
     }
 
-    /// The labels that at least one of both needs.
+    /// The labels that are needed according to this value, `other`, or both.
     func union(_ other: NeededLabels) -> NeededLabels {
         switch (self, other) {
         case (.all, _), (_, .all): .all
@@ -71,7 +71,7 @@ public enum NeededLabels: Sendable, Hashable {
         return left.filter { right.contains(ByteString($0)) }
     }
 
-    /// Compares bytes: names that only look the same are different.
+    /// Compares names by their UTF-8 bytes, not by Unicode equivalence.
     public static func == (left: NeededLabels, right: NeededLabels) -> Bool {
         switch (left, right) {
         case (.all, .all): true

@@ -29,7 +29,7 @@ public struct PlanNode: Sendable {
     ///
     /// Raw values are those of the API.
     public enum Method: String, Sendable, Hashable {
-        /// A number or text that is known before the evaluation.
+        /// A number or string that is known before the evaluation.
         case constant
         /// One number for each step.
         case scalar

@@ -9,7 +9,7 @@ struct PlanTreeBuilder {
     /// For each fetch, the number of selectors that read it.
     private let uses: [Int: Int]
 
-    /// The longest text of a node in bytes.
+    /// The maximum length in bytes of a node's text; a longer text is truncated.
     private static let maximumTextSize = 120
 
     init(_ plan: QueryPlan) {

@@ -2,20 +2,20 @@ public import MetricsModel
 
 /// The data to fetch for one or several selectors of a query.
 public struct PlannedSelector: Sendable, Hashable {
-    /// A series must pass all of them.
+    /// The matchers, all of which a series must match.
     public let matchers: [LabelMatcher]
     /// The time range of all samples that may be needed; empty if there are none.
     public internal(set) var range: TimeRange
-    /// If the series are only counted, at one time: the labels that they are grouped by; otherwise nil.
+    /// The grouping labels if the query only counts the series at a single time; otherwise nil.
     ///
-    /// Their source may then be ``CountedGroups``.
+    /// The selector's source may then be ``CountedGroups``.
     public internal(set) var countedBy: [String]?
-    /// nil if all samples are needed.
+    /// The query's requirements for summaries; nil if all samples are needed.
     ///
-    /// Otherwise the source may have summaries; see ``SeriesSource/hasSummaries``.
+    /// If it is set, the source may have summaries; see ``SeriesSource/hasSummaries``.
     package internal(set) var summaryUse: SummaryUse?
 
-    /// Compares bytes: names that only look the same are different.
+    /// Compares label names by their UTF-8 bytes, not by Unicode equivalence.
     public static func == (left: PlannedSelector, right: PlannedSelector) -> Bool {
         left.matchers == right.matchers && left.range == right.range
             && left.summaryUse == right.summaryUse

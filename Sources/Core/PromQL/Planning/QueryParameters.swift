@@ -12,7 +12,7 @@ public struct QueryParameters: Sendable, Hashable {
     ///
     /// A sample that is exactly this old is too old.
     public var lookbackDelta: Int64
-    /// The step of subqueries without one.
+    /// The step of subqueries that do not specify a step.
     public var defaultSubqueryStep: Int64
     public var features: EvaluationFeatures
     /// The maximum number of samples that may be in memory at the same time.

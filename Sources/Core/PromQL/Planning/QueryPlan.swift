@@ -18,7 +18,7 @@ public struct QueryPlan: Sendable {
     private(set) var selectorIndex: [SourceRange: Int] = [:]
     /// For each call of `info`, the index of its info series in ``selectors``.
     private(set) var infoIndex: [SourceRange: Int] = [:]
-    /// Whether it is a range query whose steps have the same results in each ``part(_:)``.
+    /// Whether this is a range query that can be split by time with ``part(_:)`` without changing its results.
     package let isDivisible: Bool
 
     /// Selectors of which only the counts and sums of histograms are needed.
@@ -54,7 +54,8 @@ public struct QueryPlan: Sendable {
 
     /// The plan for some of the steps; only the time ranges of the selectors are worked out again.
     ///
-    /// - Parameter steps: Milliseconds. The plan has to be ``isDivisible``.
+    /// - Parameter steps: The times of the first and the last step, in milliseconds. The plan has to be
+    ///   ``isDivisible``.
     package func part(_ steps: ClosedRange<Int64>) throws(EvaluationError) -> QueryPlan {
         precondition(isDivisible, "a part of \(text) means something else")
         var part = self
@@ -64,10 +65,10 @@ public struct QueryPlan: Sendable {
         return part
     }
 
-    /// Whether steps that both plans have get the same results.
+    /// Whether the steps that this plan shares with `other` have the same results in both plans.
     ///
-    /// - Parameter other: The same query for another time range. With `start()`, `end()` or `range()` it means something
-    ///   else there.
+    /// - Parameter other: The same query for another time range. The results may differ if the query uses `start()`,
+    ///   `end()` or `range()`.
     public func hasSameSteps(as other: QueryPlan) -> Bool {
         let dependsOnRange = expression.contains { part in
             guard case .call(let call) = part else { return false }

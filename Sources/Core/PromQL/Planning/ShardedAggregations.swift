@@ -31,11 +31,12 @@ package struct ShardedAggregations: Sendable {
         operands = operands.filter { uses[$0.value.index] == 0 }
     }
 
-    /// The indexes of their selectors in the plan.
+    /// The indexes in the plan of the selectors that the sharded aggregations read.
     package var selectors: Set<Int> { Set(operands.values.map(\.index)) }
 
     private static func operand(_ expression: Expression, _ plan: QueryPlan) -> Operand? {
-        // A step-invariant result is computed once, and its series are not positioned by fingerprint.
+        // A step-invariant result is computed once, and its series are not ordered by fingerprint, so it cannot be
+        // sharded.
         guard !expression.isStepInvariant else { return nil }
         let inputs: [Expression]
         switch expression {

@@ -1,4 +1,4 @@
-/// Durations outside of queries, such as parameters of requests, in the form that queries have.
+/// Parses durations in PromQL syntax outside of queries, such as in request parameters.
 public enum DurationLiteral {
     /// Parses a text such as `1h30m` into milliseconds; nil if it is not a valid duration.
     public static func milliseconds(_ text: String) -> Int64? {

@@ -22,7 +22,8 @@ extension Evaluation {
         }
         var columns = try vector(node.expression, grid)
         switch node.expression.withoutParentheses {
-        // Among equal elements the first one is chosen, and here their order may depend on other steps.
+        // Ties go to the first element. The order of these operands' elements may depend on other steps, so they are
+        // sorted into a fixed order.
         case .aggregation, .binary: columns = ListStream(columns, grid).columns
         default: break
         }
@@ -44,7 +45,7 @@ extension Evaluation {
         }
     }
 
-    /// Counts the elements of each group, or adds up the counts that the source has made.
+    /// Counts the elements of each group, or adds up the counts that were pushed down to the source.
     private func counts(
         _ node: Aggregation,
         _ grid: StepGrid,

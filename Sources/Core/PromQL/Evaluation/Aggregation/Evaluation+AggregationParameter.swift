@@ -3,7 +3,7 @@ internal import MetricsModel
 extension Evaluation {
     /// Checks the parameter of an aggregation, and limits ratios to their valid range.
     ///
-    /// Texts mention only the largest and the smallest value of all steps.
+    /// Errors and annotations mention only the largest and the smallest value of all steps.
     ///
     /// - Returns: False if no element can be selected at any step. Then nothing else is checked.
     func check(

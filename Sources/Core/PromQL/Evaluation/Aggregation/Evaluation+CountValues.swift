@@ -35,7 +35,7 @@ extension Evaluation {
 
 /// Counts the occurrences of each value for each group and step.
 private struct ValueCounts {
-    /// The label for the value.
+    /// The name of the label that holds the counted value.
     private var label: String
     private let projection: LabelProjection
     private let budget: SampleBudget
@@ -50,7 +50,7 @@ private struct ValueCounts {
     /// The labels of the element's group without the label for the value.
     private var base: [UInt8] = []
     private var key: [UInt8] = []
-    /// The groups of the element's earlier values, by the bits of the value, and the latest of them.
+    /// The group of each earlier value of the current element, by the value's bits; `newest` caches the latest lookup.
     private var known: [UInt64: Int] = [:]
     private var newest: (bits: UInt64, group: Int)?
 
@@ -104,7 +104,7 @@ private struct ValueCounts {
         }
         let count = index.count
         let group = index.group(key)
-        // Each distinct value has all labels of its element, in the index and in the result.
+        // Each new group stores a copy of its labels in the index and in the result, so the labels are charged.
         if group == count { try budget.charge(0, extraSize: 3 * key.count + 128) }
         return group
     }

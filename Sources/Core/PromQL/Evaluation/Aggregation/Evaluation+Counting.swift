@@ -3,8 +3,7 @@ internal import MetricsModel
 extension Evaluation {
     /// Evaluates an expression that is the same at all steps only once.
     ///
-    /// Samples are counted as in Prometheus: those in windows for each step, those that were read only for the
-    /// first one.
+    /// Samples are counted as in Prometheus: `samplesProcessed` for every step, `samplesRead` only for the first step.
     func once<Value>(
         for grid: StepGrid,
         _ body: () throws(EvaluationError) -> Value

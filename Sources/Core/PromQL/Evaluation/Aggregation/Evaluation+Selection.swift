@@ -128,10 +128,9 @@ extension Evaluation {
 }
 
 extension Array {
-    /// Keeps only the first elements of a strict order, sorted.
+    /// Keeps the first `limit` elements in the order of `precedes`, and sorts them.
     ///
-    /// If few of many elements are wanted, most of them cost only one comparison: with the last of those kept
-    /// so far.
+    /// If `limit` is small, most elements cost only one comparison, with the last element that is kept so far.
     fileprivate mutating func keepFirst(
         _ limit: Int,
         inOrderOf precedes: (Element, Element) -> Bool

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The conflict in a group at one step whose histograms cannot be added, or only by dropping some of their bounds.
+/// Determines the annotations for a group and step whose histograms are incompatible or have different custom bounds.
 ///
 /// The annotations depend on the label order of the series, because series after the first incompatible one are
 /// ignored. An aggregation receives its elements in another order, so these groups need a second pass.
@@ -10,11 +10,11 @@ struct GroupDispute {
         var customBounds: [Double] = []
     }
 
-    /// The first series of each kind.
+    /// The first series in label order with a float, with exponential buckets, and with custom buckets.
     private var float: Member?
     private var exponential: Member?
     private var custom: Member?
-    /// The first series with other bounds than ``custom``.
+    /// The first series whose bounds differ from the bounds of ``custom``.
     private var otherCustom: Member?
 
     mutating func add(_ value: SampleValue, of labels: Labels) {
@@ -76,9 +76,9 @@ struct GroupDispute {
 }
 
 extension Evaluation {
-    /// Looks at the elements of disputed groups again, and adds the annotations.
+    /// Computes the elements of the groups with a ``GroupDispute`` a second time, and adds the annotations.
     ///
-    /// - Parameter disputes: By the slot of the group and step.
+    /// - Parameter disputes: The disputes, keyed by slot: `group * grid.count + step`.
     func settle<Fold: GroupFold>(
         _ disputes: [Int: GroupDispute],
         of groups: GroupedFold<Fold>,

@@ -1,7 +1,7 @@
 internal import CHashing
 internal import MetricsModel
 
-/// Numbers label sets in the order in which they first appear.
+/// Assigns consecutive numbers to label sets in the order in which they first appear.
 ///
 /// All keys are in a single array, so a new key needs no allocation of its own.
 struct GroupIndex: Sendable {
@@ -27,7 +27,7 @@ struct GroupIndex: Sendable {
         return bytes.withUnsafeBufferPointer { body(UnsafeBufferPointer(rebasing: $0[range])) }
     }
 
-    /// The number of a key; a new key gets the next number.
+    /// Returns the group number of a key; a new key gets the next number.
     ///
     /// Takes about 30 ns for a short key that is known.
     mutating func group(_ key: UnsafeBufferPointer<UInt8>) -> Int {
@@ -76,7 +76,7 @@ struct GroupIndex: Sendable {
     }
 }
 
-/// Numbers objects by their hash in the order in which they first appear.
+/// A hash table that assigns consecutive numbers to objects in the order in which they first appear.
 ///
 /// The objects themselves are stored elsewhere.
 struct HashSlots: Sendable {

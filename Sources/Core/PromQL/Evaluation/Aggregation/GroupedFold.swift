@@ -47,7 +47,7 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
         }
     }
 
-    /// Adds all groups of another part of the elements.
+    /// Adds all groups of a fold that has accumulated a different subset of the elements.
     mutating func merge(_ other: GroupedFold) {
         for otherGroup in 0..<other.groupCount {
             let group = other.index.withKey(otherGroup) { index.group($0) }
@@ -75,7 +75,7 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
         writer.value(histograms)
     }
 
-    /// Takes the groups that another querier has written.
+    /// Reads the groups that another querier has written.
     ///
     /// - Precondition: There are no groups.
     mutating func read(from reader: inout PartReader) throws(PartError) {
@@ -98,8 +98,8 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
     /// One column for each group that has a value.
     ///
     /// - Parameters:
-    ///   - disputes: Gets an entry for each slot whose annotations are not clear yet.
-    ///   - place: The place for annotations.
+    ///   - disputes: Gets an entry for each slot whose annotations need a second pass.
+    ///   - place: The position in the query that annotations point to.
     ///   - finish: Computes the final result from the accumulated value, such as its square root.
     func columns(
         _ annotations: inout Annotations,

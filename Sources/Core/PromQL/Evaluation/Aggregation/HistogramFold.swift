@@ -16,7 +16,7 @@ struct HistogramFold: Sendable {
         var count: Int32 = 0
         var sum: HistogramSum?
         var mean: HistogramMean?
-        /// Whether some have exponential and others custom buckets.
+        /// Whether the slot has received histograms with exponential buckets and histograms with custom buckets.
         var isMixed = false
 
         /// The approximate number of bytes, with the compensation of each bucket and the result.
@@ -89,8 +89,8 @@ struct HistogramFold: Sendable {
     ///
     /// - Parameters:
     ///   - float: The result of its floats; absent if there are none.
-    ///   - disputes: Gets an entry for a slot whose annotations are not clear yet.
-    ///   - place: The place for annotations.
+    ///   - disputes: Gets an entry for a slot whose annotations need a second pass.
+    ///   - place: The position in the query that annotations point to.
     func result(
         _ slot: Int,
         _ float: Double,

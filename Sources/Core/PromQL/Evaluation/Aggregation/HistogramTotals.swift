@@ -5,7 +5,7 @@ internal import MetricsModel
 /// Resets are found before the buckets are removed.
 struct HistogramTotals: SenderSource {
     let source: any SeriesSource
-    /// The range of samples that are compared with their predecessor in the same range.
+    /// The time range in which each histogram is compared with the previous one to detect resets.
     let range: TimeRange
 
     var count: Int { source.count }

@@ -22,7 +22,7 @@ struct KahanSum: Sendable {
 
     var total: Double { sum + compensation }
 
-    /// The sum of both.
+    /// Returns the total of this sum and `other`.
     func merged(with other: KahanSum) -> KahanSum {
         var result = self
         result.add(other.sum)

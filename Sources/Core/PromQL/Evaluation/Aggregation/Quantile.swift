@@ -13,7 +13,7 @@ enum Quantile {
         return value(quantile, ofSorted: values)
     }
 
-    /// The quantile of sorted values; reads only the two values next to it.
+    /// The quantile of sorted values; reads only the two values around the quantile's rank.
     static func value(_ quantile: Double, ofSorted values: [Double]) -> Double {
         guard !values.isEmpty, !quantile.isNaN else { return .nan }
         if quantile < 0 { return -.infinity }
@@ -29,10 +29,10 @@ enum Quantile {
     /// Sorts values; equal ones, such as 0 and -0, keep their order.
     static func sort(_ values: inout [Double]) { values.sort { precedes($0, $1) } }
 
-    /// Moves the values of a rank and of the next one to the positions that they have when all are sorted.
+    /// Moves the values with ranks `rank` and `rank + 1` to their positions in sorted order.
     ///
     /// This is Hoare's quickselect. It does not keep the order of equal values. That order matters for NaN and -0, so
-    /// lists with these are left unchanged.
+    /// lists that contain NaN or -0 are left unchanged.
     ///
     /// - Returns: false if the values have to be sorted instead.
     private static func select(_ rank: Int, in values: UnsafeMutableBufferPointer<Double>) -> Bool {
@@ -85,8 +85,6 @@ enum Quantile {
         left < right || (left.isNaN && !right.isNaN)
     }
 
-    /// Whether a quantile is in the valid range.
-    ///
-    /// Others cause a warning.
+    /// Whether a quantile is between 0 and 1; any other value causes a warning.
     static func isValid(_ quantile: Double) -> Bool { quantile >= 0 && quantile <= 1 }
 }

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import Synchronization
 
-/// Adds up the elements of each span of an aggregation, and merges the spans.
+/// Adds up the elements of each span (see ``ParallelSpans``) into a partial result, and merges the partial results.
 final class SpanFold<Fold: GroupFold>: Sendable {
     typealias Part = GroupedFold<Fold>
     typealias Compute = @Sendable (Range<Int>, EvaluationMemory) throws(EvaluationError) -> Part
@@ -14,7 +14,8 @@ final class SpanFold<Fold: GroupFold>: Sendable {
     private let place: SourceRange
     /// Unused parts, kept to reuse their memory.
     ///
-    /// With many groups and steps, a part takes megabytes: allocating them for each part costs more than filling them.
+    /// With many groups and steps, a part takes megabytes: allocating that memory for each part costs more than filling
+    /// it.
     private let free = Mutex<[Part]>([])
 
     init(_ node: Aggregation, _ grid: StepGrid, _ use: HistogramUse, _ budget: SampleBudget) {
@@ -78,7 +79,7 @@ final class SpanFold<Fold: GroupFold>: Sendable {
         )
     }
 
-    /// Keeps the memory of a part for the next spans.
+    /// Empties a part, releases its budget, and keeps its memory for the next spans.
     ///
     /// - Parameter count: The number of the part's groups that were moved elsewhere and stay charged to the budget.
     func drop(_ part: inout Part, keeping count: Int = 0) {

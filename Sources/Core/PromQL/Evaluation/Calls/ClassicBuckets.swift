@@ -20,7 +20,7 @@ struct ClassicBuckets {
 
     /// The quantile, for 0 ≤ q ≤ 1, by linear interpolation.
     ///
-    /// This changes the buckets. Call it only once, or call `prepare` first and then `interpolated`.
+    /// This changes the buckets. Call it only once for the same buckets.
     mutating func quantile(_ quantile: Double, _ fix: inout MonotonicityFix?) -> Double {
         if quantile.isNaN { return .nan }
         if quantile < 0 { return -.infinity }

@@ -166,12 +166,10 @@ extension Evaluation {
         return groups
     }
 
-    /// The metric name for annotations.
-    ///
-    /// Without delayed name removal it has already been removed.
+    /// The metric name for annotations; empty unless name removal is delayed.
     private func nameForText(_ labels: Labels) -> String { delaysNameRemoval ? labels.name : "" }
 
-    /// The number in an `le` label.
+    /// Parses the value of an `le` label; nil if it is not a valid bound.
     private static func bound(_ text: String) -> Double? {
         guard let value = Double(text), !value.isNaN else { return nil }
         // A finite number that is too large for a float is not a valid bound.

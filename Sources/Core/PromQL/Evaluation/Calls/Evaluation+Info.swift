@@ -8,7 +8,7 @@ extension Evaluation {
         guard let index = plan.infoIndex[call.sourceRange] else {
             preconditionFailure("call at \(call.sourceRange) was not planned")
         }
-        // The values are sample times in ms, because of several series the one with the newest sample is used.
+        // The values are sample timestamps in ms: if several info series match, the one with the newest sample is used.
         let stream = SelectorStream(
             sources[index],
             request.shift,
@@ -76,7 +76,7 @@ private struct InfoJoin {
         }
     }
 
-    /// The unchanged element; nil if a matcher requires a label that it then does not have.
+    /// The result if no info series matches: the unchanged element, or nil if a matcher requires an info label.
     private var unmatched: SeriesColumn? { requiresMatch ? nil : element }
 
     private var requiresMatch: Bool { request.dataMatchers.contains { !$0.matchesEmpty } }

@@ -50,7 +50,7 @@ extension Evaluation {
     /// nested calls can multiply their size.
     ///
     /// - Parameters:
-    ///   - parts: The maximum number of bytes of fixed text, and of label values, in a new value.
+    ///   - parts: Upper bounds for a new value: its bytes of fixed text, and the number of label values in it.
     ///   - instructionCount: The size of the regular expression that is run on a label.
     private func relabeled(
         _ columns: [SeriesColumn],
@@ -64,7 +64,7 @@ extension Evaluation {
         for index in columns.indices {
             let labels = columns[index].labels
             try stop.count(EvaluationControl.labelWeight + instructionCount * labels.key.count / 8)
-            // The value is there twice, as text and in the labels.
+            // The new value is in memory twice: as a string and in the new labels.
             let most = labels.key.count + 2 * (parts.text + parts.labels * labels.key.count)
             try charge(most)
             defer { control.memory.release(most) }

@@ -32,14 +32,15 @@ struct MonotonicityFix: Sendable {
             + " to \(CalendarDate.text(milliseconds: lastTime))"
     }
 
-    /// The part of an info before the text of a fix; nil if it has none.
+    /// Returns the part of an info message before the details of ``text(count:)``; nil if it has no such details.
     fileprivate static func subject(of info: String) -> String? {
         info.firstRange(of: beginning).map { String(info[..<$0.lowerBound]) }
     }
 }
 
 extension QueryResult {
-    /// An info without its numbers, which depend on the steps that were evaluated; nil if it has none.
+    /// Returns an info message without the step-dependent details of its monotonicity fix; nil if it has no such
+    /// details.
     package static func subject(ofInfoWithNumbers info: String) -> String? {
         MonotonicityFix.subject(of: info)
     }

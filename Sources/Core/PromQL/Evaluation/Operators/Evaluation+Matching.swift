@@ -49,7 +49,7 @@ extension Evaluation {
 
 /// The annotations about pairs of elements.
 ///
-/// Like in Prometheus, only one is left for each step: that of the last pair, in the order of the "many" side's labels.
+/// As in Prometheus, each step keeps only the annotation of its last pair, in the order of the "many" side's labels.
 private struct PairRemarks {
     private var last: [Int: (element: Labels, annotation: Annotation)] = [:]
 

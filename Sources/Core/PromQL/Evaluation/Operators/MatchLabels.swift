@@ -10,7 +10,7 @@ struct MatchLabels {
     /// Names of the labels from the "one" side, ascending, without duplicates.
     private let included: [[UInt8]]
 
-    /// - Parameter dropsReserved: Whether the result no longer belongs to the metric.
+    /// - Parameter dropsReserved: Whether to remove the metric name, `__type__` and `__unit__`.
     init(_ matching: VectorMatching, dropsReserved: Bool) {
         projection =
             matching.cardinality == .oneToOne
@@ -63,8 +63,8 @@ struct MatchLabels {
 
     /// Copies a label of the "one" side if it exists.
     ///
-    /// - Parameter partner: A cursor into the labels of the "one" side, after all labels whose names come
-    ///   before this one.
+    /// - Parameter partner: A cursor into the labels of the "one" side, after all labels whose names come before
+    ///   `wanted`.
     private func append(
         _ wanted: [UInt8],
         of one: UnsafeBufferPointer<UInt8>,

@@ -110,7 +110,7 @@ extension VectorMatcher {
 
     /// Whether an element and its partner at a step count as a match.
     ///
-    /// Pairs for which the operator is not defined do not; all others do, even if a comparison removes them.
+    /// A pair counts if the operator is defined for it, even if a comparison then filters it out.
     private func areCompatible(
         _ element: SeriesColumn,
         _ partners: ArraySlice<Int>,

@@ -18,7 +18,7 @@ struct VectorMatcher {
     /// The steps at which both sides have elements, or fill values replace those of an empty side.
     let isActive: [Bool]
     let matchLabels: MatchLabels
-    /// Whether the results no longer belong to the metric.
+    /// Whether the operator removes the metric name from its results.
     private let dropsName: Bool
     /// The labels of results, for finding equal ones.
     ///
@@ -140,7 +140,7 @@ struct VectorMatcher {
         return builder.column(matchLabels.labels(key, other.labels), dropsName: false)
     }
 
-    /// Applies the operator at the steps at which both have a float.
+    /// Applies the operator at the steps at which both operands have a float.
     private func build(floats element: SeriesColumn, _ other: SeriesColumn) -> ColumnBuilder {
         let steps = element.steps.clamped(to: other.steps)
         let elementStart = steps.lowerBound - element.firstStep
@@ -193,7 +193,7 @@ struct VectorMatcher {
         }
     }
 
-    /// Applies the operator at the steps at which both have a value.
+    /// Applies the operator at the steps at which both operands have a value.
     private func build(
         _ steps: Range<Int>,
         _ values: (_ step: Int) -> (many: Double, one: Double)
@@ -216,7 +216,7 @@ struct VectorMatcher {
         operation.isTrim || left.hasHistograms || right.hasHistograms
     }
 
-    /// Applies the operator at the steps at which both have a float or a histogram.
+    /// Applies the operator at the steps at which both operands have a float or a histogram.
     private func build(
         mixed steps: Range<Int>,
         of element: Labels,

@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// Where an account takes its bytes from: another account, or the ledger of the process.
+/// The parent to which an account charges its bytes: another account, or the memory ledger of the process.
 package protocol MemorySource: Sendable {
     func charge(_ bytes: Int) throws(MemoryLimitExceeded)
     func release(_ bytes: Int)
@@ -8,7 +8,7 @@ package protocol MemorySource: Sendable {
 
 /// Counts the bytes that a query, or a part of it, holds while it runs.
 ///
-/// The bytes count in the parent too, until they are released or the account is gone.
+/// The bytes count in the parent too, until they are released or the account is deallocated.
 public final class MemoryAccount: Sendable {
     /// The name that appears in error messages.
     public let name: String
@@ -41,7 +41,7 @@ public final class MemoryAccount: Sendable {
     /// An account without a limit.
     public static func unbounded() -> MemoryAccount { MemoryAccount(name: "memory", limit: .max) }
 
-    /// A new account for a part of the work; it gives its bytes back to this one when it is gone.
+    /// Returns a child account for a part of the work, which releases its bytes when it is deallocated.
     package func part() -> MemoryAccount { MemoryAccount(name: name, limit: .max, parent: self) }
 
     /// Bytes held now.

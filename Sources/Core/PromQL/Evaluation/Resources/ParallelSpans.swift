@@ -1,11 +1,11 @@
 internal import MetricsModel
 internal import Synchronization
 
-/// Divides the elements of a vector into spans, computes them on several threads, and merges the results in
+/// Divides the elements of a vector into ranges (spans), computes them on several threads, and merges the results in
 /// order.
 ///
-/// The spans depend only on the places of the elements. So the same values are always added in the same order, and
-/// the result does not depend on the number of threads, nor on elements without values.
+/// The spans depend only on the ``SeriesSource/place(at:)`` of each element. So the same values are always added in the
+/// same order, and the result does not depend on the number of threads, nor on elements without values.
 struct ParallelSpans {
     private let spans: [Range<Int>]
 
@@ -112,7 +112,7 @@ private final class MemoryPool: Sendable {
 
     /// Adds the counts for each step.
     ///
-    /// All memories must have been returned.
+    /// Every ``EvaluationMemory`` must have been returned to the pool.
     func addStepCounts(to counts: inout StepCounts) {
         for box in free.withLock({ $0 }) {
             if let more = box.memory.stepCounts { counts.add(more) }
@@ -153,7 +153,7 @@ private final class SpanRun<Part: Sendable, Result: Sendable>: Sendable {
         self.merge = merge
     }
 
-    /// Whether an earlier span has failed, so that the result of this one is not needed.
+    /// Whether an earlier span has failed, so that the result of `span` is not needed.
     func hasFailed(before span: Int) -> Bool {
         state.withLock { $0.failure.map { $0.span < span } ?? false }
     }

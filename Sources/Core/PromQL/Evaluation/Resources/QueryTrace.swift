@@ -1,6 +1,6 @@
 /// The work of an evaluation for each node of its plan.
 public struct QueryTrace: Sendable {
-    /// The work of one node without that of the nodes below it.
+    /// The work of one node, excluding the work of the nodes below it.
     ///
     /// Streamed elements are computed by the node that uses them, and count as its work.
     public struct NodeWork: Sendable, Hashable {
@@ -47,7 +47,8 @@ public struct QueryTrace: Sendable {
     /// How the query was divided, added by the caller that divides it.
     package var execution = Execution()
 
-    /// The parts of a query; the work of nodes and fetches is the sum of the evaluations in this process.
+    /// How a query was divided into parts; the work of nodes and fetches covers only the parts evaluated in this
+    /// process.
     package struct Execution: Sendable, Hashable {
         package var evaluationCount = 0
         /// The number of steps that were taken from the results cache.

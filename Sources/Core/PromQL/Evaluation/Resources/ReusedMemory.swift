@@ -1,6 +1,6 @@
-/// Charges for a buffer that is used again and again, at the greatest size that it has had.
+/// Charges an account for the peak size of a reused buffer.
 ///
-/// Only one thread may use it at a time. The bytes are released when it is gone.
+/// Only one thread may use it at a time. The bytes are released when this object is deallocated.
 final class ReusedMemory {
     private let account: MemoryAccount
     private var size = 0

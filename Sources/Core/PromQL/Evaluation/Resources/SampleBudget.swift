@@ -13,7 +13,7 @@ final class SampleBudget: Sendable {
     let limit: Int
     private let held = Atomic(0)
     private let highest = Atomic(0)
-    /// The bytes that are held besides those of floats.
+    /// The bytes that are held in addition to the 8 bytes of each float.
     private let extra = Atomic(0)
     private let memory: MemoryAccount
 
@@ -57,8 +57,8 @@ final class SampleBudget: Sendable {
         try charge(column.values.count, extraSize: column.extraSize)
     }
 
-    /// Checks the number of steps of a query or subquery, and charges for the arrays that its operations have
-    /// besides their elements.
+    /// Checks the number of steps of a query or subquery, and charges for the per-step scratch arrays of its
+    /// operations.
     func charge(stepsOf grid: StepGrid) throws(EvaluationError) {
         // Every step takes time, even if there is no data.
         guard grid.count <= limit else { throw .tooManySamples(limit: limit) }

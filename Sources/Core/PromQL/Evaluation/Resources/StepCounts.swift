@@ -4,7 +4,7 @@
 struct StepCounts: Sendable {
     /// Samples in the windows or lookbacks of each step.
     private(set) var processed: [Int]
-    /// Samples that each step was the first to need.
+    /// For each step, the number of samples read that no earlier step needed.
     private(set) var read: [Int]
 
     init(stepCount: Int) {
@@ -37,16 +37,14 @@ struct StepCounts: Sendable {
         }
     }
 
-    /// Adds the counts of an expression that was evaluated once for all steps: samples in windows for every
-    /// step, samples that were read for the first one.
+    /// Adds the counts of a step-invariant expression: the processed samples to every step, and the read samples only
+    /// to the first step.
     mutating func addInvariant(processed processedOnce: Int, read readOnce: Int) {
         for step in processed.indices { processed[step] += processedOnce }
         if !read.isEmpty { read[0] += readOnce }
     }
 
-    /// Adds samples that a subquery has read.
-    ///
-    /// Its steps are not those of the query.
+    /// Adds the samples that a subquery has read to the first step, because its steps differ from the query's steps.
     mutating func addInnerRead(_ count: Int) {
         if !read.isEmpty { read[0] += count }
     }

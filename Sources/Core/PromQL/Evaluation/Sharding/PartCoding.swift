@@ -1,13 +1,13 @@
 internal import MetricsModel
 
-/// A value that one querier sends to another with the same build; the bytes are those in memory, and have no version.
+/// A value that queriers of the same build exchange; the encoding uses the in-memory layout and has no version.
 package protocol PartCodable {
     func write(to writer: inout PartWriter)
 
     init(from reader: inout PartReader) throws(PartError)
 }
 
-/// Why bytes are not the value that was expected.
+/// The error for bytes that cannot be decoded as a ``PartCodable`` value.
 package enum PartError: ByteReadingError, Equatable {
     case truncated(offset: Int, needed: Int, available: Int)
     case varintTooLong(offset: Int)
@@ -79,7 +79,7 @@ package struct PartReader {
         }
     }
 
-    /// Reads a known number of numbers.
+    /// Reads an array of numbers, and checks that it has `count` elements.
     mutating func numbers<Number: PartNumber>(count: Int) throws(PartError) -> [Number] {
         let numbers: [Number] = try numbers()
         guard numbers.count == count else { throw .invalid("count") }

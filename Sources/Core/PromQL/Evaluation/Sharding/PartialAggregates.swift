@@ -1,6 +1,7 @@
 /// The partial results of ``ShardedAggregations`` for some series shards, kept separately for each shard.
 ///
-/// They are merged in the order of the shards, as the spans of one evaluation are; so the result has the same bits.
+/// They are merged in the order of the shards, as the spans of one evaluation are; so the result is bit-identical to an
+/// unsharded one.
 package struct PartialAggregates: Sendable {
     /// The groups of one aggregation in one shard.
     struct Span: Sendable {

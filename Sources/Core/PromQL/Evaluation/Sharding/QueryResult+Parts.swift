@@ -55,7 +55,7 @@ extension Labels: PartCodable {
     }
 }
 
-/// Unlike `HistogramBytes`, this also holds results that could not be stored.
+/// Unlike `HistogramBytes`, this encoding also supports computed histograms that are not storable.
 extension Histogram: PartCodable {
     package func write(to writer: inout PartWriter) {
         writer.number(schema)

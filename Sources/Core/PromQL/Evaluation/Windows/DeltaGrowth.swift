@@ -59,7 +59,7 @@ struct DeltaGrowth {
         }
     }
 
-    /// nil if the window of the step has none of these samples.
+    /// Returns the window of a step over the given timestamps; nil if it contains none of them.
     private func window(_ timestamps: [Int64], _ starts: [Int64], at step: Int) -> DeltaWindow? {
         let end = windows.end(step)
         let start = end.saturatingSubtract(windows.range)

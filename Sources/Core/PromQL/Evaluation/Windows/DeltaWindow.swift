@@ -36,19 +36,21 @@ struct DeltaWindow {
 
     var lastTime: Int64 { timestamps[indexes.upperBound - 1] }
 
-    /// Whether the sample after the last one is overdue at a time.
+    /// Whether the sender's next sample is overdue at `time`.
     func hasEnded(before time: Int64) -> Bool {
         HistogramWindow.seconds(from: lastTime, to: time) > (1 + Self.jitter)
             * (lastInterval?.seconds ?? .infinity)
     }
 
-    /// When the sender began to count, if that is inside the window.
+    /// The start timestamp of the window's first sample; nil unless it is known and lies inside the window.
     var birth: Int64? {
         seconds(of: indexes.lowerBound) != nil && starts[indexes.lowerBound] > start
             ? starts[indexes.lowerBound] : nil
     }
 
-    /// Whether another sender has begun after the last sample, and the next sample of this one was due at `time`.
+    /// Whether a sender that started at `birth` has replaced this sender.
+    ///
+    /// That is the case if it started after this sender's last sample, and this sender's next sample was due by `time`.
     func isReplaced(bySenderBornAt birth: Int64, before time: Int64) -> Bool {
         guard birth > start, let length = lastInterval?.seconds else { return false }
         // In a rollout the successor begins a little earlier, so the sender has to be overdue at the end of the window.

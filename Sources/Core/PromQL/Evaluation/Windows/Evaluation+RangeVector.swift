@@ -71,8 +71,7 @@ extension Evaluation {
 }
 
 extension SeriesSource {
-    /// Whether the selector requires one name and no series differ only in labels that are removed with the
-    /// name.
+    /// Whether the matchers require one metric name, and no series has a `__type__` or `__unit__` label.
     func hasOneName(_ matchers: [LabelMatcher]) -> Bool {
         let isNamed = matchers.contains { $0.name == Labels.metricName && $0.operation == .equal }
         return isNamed && !hasLabels(in: .metadata)

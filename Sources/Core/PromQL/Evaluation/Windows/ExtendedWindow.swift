@@ -19,8 +19,7 @@ struct ExtendedWindow {
     private let isSmoothed: Bool
     /// The index of the last sample at or before the start; if there is none, of the first sample.
     private let first: Int
-    /// The index of the last sample; for a smoothed window of the first one at or after the end, if there is
-    /// one.
+    /// The index of the last sample; for a smoothed window, the first sample at or after the end, if there is one.
     private let last: Int
 
     /// Makes an extended window from a window that also contains the samples around its edges.

@@ -75,7 +75,7 @@ struct WindowTimes: Sendable {
             Double(afterLast),
             Double(window)
         )
-        // Milliseconds are divided once. The result is as exact as that of four divisions.
+        // One SIMD division converts all four values to seconds, with the same results as four separate divisions.
         let seconds = milliseconds / 1000
         extrapolation = Extrapolation(
             sampled: seconds[0],
@@ -120,8 +120,8 @@ struct Extrapolation: Sendable {
         self.toStart = toStart
         self.toEnd = toEnd
         divisor = isRate ? range : 1
-        // The edge is too far if it is more than 1.1 times the average distance of samples away. Mostly both
-        // edges are clearly nearer, which this test finds without a division.
+        // Extrapolation stops short of an edge that is at least 1.1 average sample intervals away. Usually both edges
+        // are clearly nearer, which this test finds without a division.
         if max(toStart, toEnd) * Double(count - 1) >= sampled * 1.0999 {
             let average = sampled / Double(count - 1)
             let threshold = average * 1.1
@@ -152,7 +152,7 @@ struct Extrapolation: Sendable {
 
     private func factor(toStart: Double) -> Double {
         let factor = sampled == 0 ? 1 : (sampled + toStart + toEnd) / sampled
-        // Dividing by 1 changes nothing.
+        // The divisor is 1 for `increase` and `delta`, so they need no separate branch.
         return factor / divisor
     }
 }

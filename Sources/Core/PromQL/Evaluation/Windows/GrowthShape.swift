@@ -8,7 +8,7 @@ internal import Glibc
 final class GrowthShape: Sendable {
     /// The precomputed data of one window.
     ///
-    /// As small as possible: every series reads all of them.
+    /// It is kept small, because the entries of all windows are read for every series.
     private struct Step {
         /// Indexes of the first and the last sample; equal if there are fewer than two.
         var first: Int32 = 0
@@ -21,12 +21,12 @@ final class GrowthShape: Sendable {
     let timestamps: [Int64]
     /// The windows up to the last one that contains a sample.
     private let steps: [Step]
-    /// The additional data that each window needs if its series may have begun at 0 there.
+    /// For each window, the data to recompute the factor if extrapolation would take a counter below 0.
     private let extrapolations: [Extrapolation]
     /// The number of samples in all windows; a sample in several windows counts for each.
     let processed: Int
 
-    /// Size of a window in bytes.
+    /// The size in bytes of the precomputed data of one window.
     static let stepSize = MemoryLayout<Step>.stride + MemoryLayout<Extrapolation>.stride
 
     /// - Precondition: The windows are plain, and there are fewer than 2³¹ samples.

@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// Keeps a ``GrowthShape`` for timestamps that several series of a range function have in common.
 ///
-/// It makes no difference to the results, only to the time.
+/// This cache only saves time; it does not change results.
 final class GrowthShapes: Sendable {
     private struct State {
         /// The shapes, by the hash of their timestamps.
@@ -34,7 +34,7 @@ final class GrowthShapes: Sendable {
 
     /// The maximum size in bytes of all shapes of one function.
     ///
-    /// For other timestamps, everything is computed for each series.
+    /// Beyond it, no more shapes are cached, and series without a shape are computed individually.
     private static let maximumSize = 16 << 20
     /// The number of shapes below which a shape is built even for timestamps that occur for the first time.
     private static let eagerCount = 128
@@ -79,7 +79,7 @@ final class GrowthShapes: Sendable {
         var found: EncodedShape?
         var canKeepTimes = false
         let isRead = try memory.readValues(index, of: source) { values, times in
-            // With markers removed, values would no longer belong to the same timestamps.
+            // Removing staleness markers would shift the values against the cached timestamps.
             guard !values.withUnsafeBufferPointer(\.hasMarkers) else { return false }
             canKeepTimes = true
             found = shape(ofEncoded: times)
@@ -123,7 +123,7 @@ final class GrowthShapes: Sendable {
     ) {
         var resets: ResetCursor?
         if isCounter {
-            // Moved out of the memory, so that the arrays have a single owner and are not copied.
+            // Moved out of `memory`, so that the arrays have a single owner and are not copied.
             resets = memory.resets
             memory.resets = ResetCursor()
         }
@@ -220,7 +220,7 @@ extension EvaluationMemory {
         of source: any SeriesSource,
         accept: (_ values: [Double], _ times: [UInt8]) -> Bool
     ) throws(EvaluationError) -> Bool {
-        // The steps that need each sample can only be counted with its timestamp.
+        // Per-step statistics need the timestamp of each sample, so they rule out a values-only read.
         guard stepCounts == nil else { return false }
         do {
             let isRead = try source.readValues(

@@ -148,7 +148,7 @@ struct MixedWindows {
 
     /// Counts changes or resets.
     ///
-    /// A float next to a histogram always counts as one.
+    /// A float next to a histogram always counts as a change or reset.
     private func countPairs(_ window: MixedWindow, isChanges: Bool) -> SampleValue? {
         var float = window.floats.indexes
         var histogram = window.histograms
@@ -191,8 +191,9 @@ struct MixedWindows {
         return .float(Double(count))
     }
 
-    /// The first samples of an anchored window: the last one at or before the start, whether it is a float or a
-    /// histogram.
+    /// The indexes of the first float and the first histogram of an anchored window.
+    ///
+    /// The window begins with the last sample of either kind at or before its start.
     private func anchor(_ window: MixedWindow) -> (float: Int, histogram: Int)? {
         let start = window.floats.start
         let float = window.floats.indexes.last { samples.timestamps[$0] <= start }
@@ -294,7 +295,7 @@ struct MixedWindows {
 private struct MixedWindow {
     let floats: Window
     let histograms: Range<Int>
-    /// The omitted histograms if the series has any, and otherwise the omitted floats.
+    /// The number of omitted histograms if the series has histograms, otherwise the number of omitted floats.
     let omittedCount: Int
     let growth: StartedGrowth
 }

@@ -1,15 +1,15 @@
 /// `quantile_over_time`: keeps the samples of the window sorted by value from step to step.
 ///
-/// Samples are inserted and removed by binary search. The samples to move are contiguous in memory, so for
-/// windows of up to some ten thousand samples this is faster than sorting. A window that has little in common with the
+/// Samples are inserted and removed by binary search. The samples to move are contiguous in memory, so for windows of
+/// up to a few tens of thousands of samples this is faster than sorting. A window that has little in common with the
 /// one before it, such as that of an instant query, is not sorted at all.
 struct QuantileKernel: WindowKernel {
     /// The quantile at each step.
     let quantiles: [Double]
     private var series: FloatSeries
-    /// The values of the window before.
+    /// The values of the previous window.
     private var values: [Double] = []
-    /// Whether they are ascending, NaN first, and equal ones such as 0 and -0 in order of time.
+    /// Whether `values` is sorted: ascending, NaN first, and equal values such as 0 and -0 in order of time.
     private var isSorted = false
     private var held = 0..<0
 

@@ -21,7 +21,7 @@ final class RangeFunctionStream: ElementStream {
     private let namePolicy: NamePolicy
     /// Shared results for series with the same timestamps; nil if they would not help.
     private let shapes: GrowthShapes?
-    /// Floats outside of these have no effect; nil if all may matter.
+    /// The windows outside of which floats have no effect; nil if every float may matter.
     private let windows: SampleWindows?
     /// The information that the function needs from summaries; nil if the source has none.
     private let summaryFact: SummaryFact?
@@ -75,7 +75,7 @@ final class RangeFunctionStream: ElementStream {
         if let processed = try shapes?.compute(index, of: input.source, memory) {
             return try finish(index, processed, memory)
         }
-        // Results that are shared by encoded timestamps require all samples to be read.
+        // A shape that is cached by encoded timestamps refers to all samples, so the read must not skip any.
         let windows = memory.encodedTimes.isEmpty ? self.windows : nil
         if let summaryFact {
             try memory.read(index, of: input.source, summarizing: summaryFact, in: windows)
@@ -98,7 +98,7 @@ final class RangeFunctionStream: ElementStream {
             if memory.column.hasFloat { function.noteNonCounter(index, of: input.source, memory) }
             return
         }
-        // Windows with gaps have so many samples for each step that comparing their timestamps saves nothing.
+        // If the windows have gaps, there are so many samples per step that looking up a shape saves no time.
         let processed = try run(runner, memory, sharing: windows == nil ? shapes : nil)
         memory.countSteps(in: input.windows)
         try finish(index, processed, memory)
@@ -171,7 +171,7 @@ enum NamePolicy: Sendable {
         self == .drop ? labels.dropping(.reserved) : labels
     }
 
-    /// The projection, applied to the labels that are left.
+    /// Returns the projection, changed to also remove the name labels if this policy drops them.
     func restricted(_ projection: LabelProjection) -> LabelProjection {
         self == .drop ? projection.after(dropping: .reserved) : projection
     }

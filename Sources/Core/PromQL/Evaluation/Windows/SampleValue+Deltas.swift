@@ -1,7 +1,9 @@
 internal import MetricsModel
 
 extension SampleValue {
-    /// The sum with a delta, in which stale markers count as nothing; nil if their kinds of values or buckets differ.
+    /// Returns the sum of this value and a delta, ignoring staleness markers.
+    ///
+    /// - Returns: nil for a float and a histogram, or for histograms with incompatible buckets.
     package func adding(delta: SampleValue) -> SampleValue? {
         if delta.endsSeries { return self }
         if endsSeries { return delta }
@@ -13,7 +15,7 @@ extension SampleValue {
         }
     }
 
-    /// Whether it is a stale marker.
+    /// Whether the value is a staleness marker.
     package var endsSeries: Bool {
         switch self {
         case .float(let value): StaleMarker.isMarker(value)

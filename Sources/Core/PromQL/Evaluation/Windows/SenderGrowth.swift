@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// A source in which a series of deltas may be joined from those of several senders.
+/// A source in which a series of deltas may be merged from the series of several senders.
 package protocol SenderSource: SeriesSource {
     /// The indexes, beyond `count`, at which the senders of a series can be read one by one; empty if it has only one.
     func senders(of index: Int) -> [Int]

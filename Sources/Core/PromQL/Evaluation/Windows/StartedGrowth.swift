@@ -36,7 +36,7 @@ struct StartedGrowth {
 
     /// The growth over a window, extrapolated to its edges.
     ///
-    /// If the first sample's start timestamp is in the window, it begins there at 0.
+    /// If the first sample's start timestamp is in the window, the counter is taken to be 0 at that time.
     func extrapolated(_ window: Window, isRate: Bool) -> Double {
         let first = window.firstIndex
         let firstTime = window.timestamps[0]

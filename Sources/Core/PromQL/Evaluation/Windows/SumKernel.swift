@@ -4,23 +4,24 @@ internal import MetricsModel
 ///
 /// Integers have exact sums, from which the samples that leave a window are subtracted.
 ///
-/// For other values, short windows are added up again for each step, in order of time. A longer window is divided
-/// at the multiple of its length that lies in it: into the sums from each sample to this time, and one sum from
-/// there to the end. So the cost of a step does not depend on the length of the window, and the result at a step
-/// does not depend on the steps before. Thanks to compensation, it equals the sum in order of time.
+/// For other values, short windows are added up again for each step, in order of time. A longer window is split at the
+/// timestamp in it that is a multiple of the window length. Its sum is a precomputed sum from its first sample to the
+/// split point, plus a running sum from there to its end. So the cost of a step does not depend on the length of the
+/// window, and the result at a step does not depend on the steps before. Thanks to compensation, the result equals the
+/// sum in order of time.
 struct SumKernel: WindowKernel {
     let isAverage: Bool
     private var series: FloatSeries
     /// Windows that end before this time, in milliseconds, are split at the same point as the previous window.
     private var nextBorder = Int64.min
-    /// `suffixes[i]` is the sum from sample `suffixStart + i` up to the time at which windows are divided.
+    /// `suffixes[i]` is the sum from sample `suffixStart + i` up to the split point.
     private var suffixes: [Part] = []
     private var suffixStart = 0
     /// The sum from the split point up to `end`.
     private var tail = Part()
     private var end = 0
 
-    /// Whether all sums of samples in a row are exact.
+    /// Whether every sum of consecutive samples is free of rounding errors.
     private var isExact = false
     /// The sum of the samples in `summed`, if sums are exact.
     private var sum = 0.0
@@ -101,7 +102,7 @@ struct SumKernel: WindowKernel {
         return (first.sum.merged(with: tail.sum), max(first.largest, tail.largest))
     }
 
-    /// Begins a new first part, which includes the sample at the time of the division.
+    /// Moves the split point into `window` and recomputes `suffixes`, which include a sample exactly at that point.
     private mutating func split(_ window: Window) {
         let length = window.end.saturatingSubtract(window.start)
         let border = window.end.flooredDivision(by: length).saturatingMultiply(length)

@@ -1,10 +1,10 @@
 internal import MetricsModel
 
 extension WindowRunner {
-    /// Does the same as ``run`` for floats of which summaries have omitted some.
+    /// Does the same as ``run`` for a series from which summaries have omitted some floats.
     ///
-    /// The kernel computes what it would from all samples, because they are the same at the edges and at resets. Only
-    /// numbers of samples and of pairs have to be added.
+    /// Summaries keep the samples at window edges and at resets, so the kernel gets the same result as from all
+    /// samples. Only the counts of omitted samples and of their changes or resets have to be added.
     func run(
         _ series: FloatSeries,
         omitting omitted: UnsafeBufferPointer<OmittedSamples>,

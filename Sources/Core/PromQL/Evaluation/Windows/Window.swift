@@ -13,7 +13,7 @@ struct Window {
     let end: Int64
     /// The step of the grid.
     let step: Int
-    /// The number of samples between these that summaries have omitted.
+    /// The number of samples in the window that summaries have omitted.
     var omittedCount = 0
 
     var count: Int { values.count }
@@ -67,7 +67,7 @@ struct WindowGrid: Sendable {
 }
 
 extension WindowGrid {
-    /// The windows, if floats between them have no effect.
+    /// The windows, for reads that skip the floats between them; nil if no floats can be skipped.
     var withGaps: SampleWindows? {
         let first = end(0)
         // With `@`, all steps have the same window.

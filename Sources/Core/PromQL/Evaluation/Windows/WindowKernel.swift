@@ -24,7 +24,7 @@ struct FunctionKernel: WindowKernel {
 /// The closures are created where the type of the kernel is known, so that the compiler can specialise the
 /// loop.
 final class WindowRunner {
-    /// Computes the function at all steps into the column of the memory.
+    /// Computes the function at all steps into `memory.column`.
     ///
     /// Returns the number of samples in all windows; a sample in several windows counts for each.
     let run:
@@ -81,7 +81,8 @@ extension FloatSeries {
             let end = windows.end(step)
             let start = end.saturatingSubtract(windows.range)
             let bounds = windows.bounds(from: start, to: end)
-            // Mostly a window has as many samples as the one before. If they do not overlap, it begins after that.
+            // A window usually has as many samples as the previous window, so that count is tried first. If the two
+            // windows do not overlap, the search starts at the end of the previous one.
             let expected = upper - lower
             if expected > 0, times[upper - 1] <= bounds.after { lower = upper }
             while lower < times.count, times[lower] <= bounds.after { lower += 1 }

@@ -78,7 +78,7 @@ extension CanonicalText {
 
     // MARK: Operators and aggregations
 
-    /// The aggregation up to and including its opening parenthesis.
+    /// The text of the aggregation before the opening parenthesis of its arguments.
     static func head(_ aggregation: Aggregation) -> String {
         let name = aggregation.operation.rawValue
         if aggregation.isWithout { return "\(name) without (\(labels(aggregation.grouping))) " }
