@@ -13,10 +13,10 @@ package struct CalendarDate {
     package let minute: Int64
     package let second: Int64
 
-    /// Takes seconds since the Unix epoch.
+    /// Creates the date from seconds since the Unix epoch.
     ///
-    /// The days since 0000-03-01 are split into eras of 400 years, which all have 146 097 days;
-    /// years start in March, so that a leap day is the last of its year.
+    /// The days since 0000-03-01 are split into eras of 400 years, which all have 146 097 days; years start in March,
+    /// so that a leap day is the last of its year.
     package init(seconds: Int64) {
         let days = seconds.flooredDivision(by: 86_400)
         let secondOfDay = seconds - days * 86_400
@@ -39,7 +39,8 @@ package struct CalendarDate {
         dayOfYear = month <= 2 ? dayFromMarch - 306 + 1 : dayFromMarch + 59 + leapDay + 1
     }
 
-    /// Takes seconds as a float, truncated towards zero; an out-of-range value gives an arbitrary date.
+    /// Creates the date from Unix seconds as a float, truncated towards zero; an out-of-range value gives an arbitrary
+    /// date.
     package init(_ seconds: Double) {
         self.init(seconds: Int64(exactly: seconds.rounded(.towardZero)) ?? 0)
     }

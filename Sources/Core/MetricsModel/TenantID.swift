@@ -1,14 +1,14 @@
 /// The owner of data.
 ///
-/// No limit and no query crosses it.
+/// Limits and queries never cross tenant boundaries.
 ///
-/// 1 to 150 bytes of `0-9 a-z A-Z ! - _ . * ' ( )`, which Cortex also accepts in `X-Scope-OrgID`.
+/// The name has 1 to 150 bytes of `0-9 a-z A-Z ! - _ . * ' ( )`, which Cortex also accepts in `X-Scope-OrgID`.
 public struct TenantID: Sendable, Hashable, Comparable, CustomStringConvertible {
     public let name: String
 
     /// Names that Cortex reserves in object stores.
     ///
-    /// They are refused so that data can be migrated between both.
+    /// They are refused so that data can be migrated between Cortex and Engram.
     private static let reserved = [".", "..", "__markers__", "user-index.json.gz"]
 
     public static let maximumLength = 150

@@ -20,7 +20,7 @@ public struct TimeRange: Sendable, Hashable, Codable {
         !isEmpty && !other.isEmpty && start < other.end && other.start < end
     }
 
-    /// The smallest range that includes both.
+    /// The smallest range that includes this range and `other`.
     ///
     /// An empty range adds nothing.
     public func union(_ other: TimeRange) -> TimeRange {

@@ -67,7 +67,7 @@ package struct ByteReader<Failure: ByteReadingError> {
         ZigZag.decode(try varint())
     }
 
-    /// Skips the next `size` bytes, which is not negative, and returns them without copying.
+    /// Consumes the next `size` bytes and returns them without copying; `size` must not be negative.
     @inlinable
     package mutating func take(_ size: Int) throws(Failure) -> UnsafeRawBufferPointer {
         guard remaining >= size else { throw truncated(needed: size) }

@@ -1,7 +1,8 @@
-/// A user's text that is equal to another, hashed and ordered by its UTF-8 bytes.
+/// A user-supplied string that is compared, hashed and ordered by its UTF-8 bytes.
 ///
 /// `String` treats "é" and "e" with a combining accent as equal. In Prometheus' data model they are different names, so
-/// every key of a dictionary, a set or a cache that holds a user's text has this type. `ArchitectureTests` checks it.
+/// every key of a dictionary, a set or a cache that holds a user-supplied string has this type. `ArchitectureTests`
+/// checks it.
 public struct ByteString: Sendable, Hashable, Comparable {
     public let string: String
 
@@ -35,7 +36,7 @@ extension ByteString: ExpressibleByStringLiteral, CustomStringConvertible {
 }
 
 extension Dictionary where Key == ByteString {
-    /// The value for the bytes of a text.
+    /// The value whose key has the same UTF-8 bytes as `text`.
     public subscript(bytesOf text: String) -> Value? {
         get { self[ByteString(text)] }
         set { self[ByteString(text)] = newValue }

@@ -17,8 +17,8 @@ public enum FileText {
 
     /// The encoding, and the size of the byte-order mark.
     ///
-    /// As no text has zero bytes, UTF-16 without a mark can be told by the first character, which is ASCII in all
-    /// files that we read.
+    /// UTF-16 without a mark is detected by a zero byte in the first character. That character is ASCII in all files
+    /// that we read, and UTF-8 text has no zero bytes.
     private static func encoding(of bytes: [UInt8]) -> (Encoding, markSize: Int) {
         if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return (.utf8, 3) }
         if bytes.starts(with: [0xFF, 0xFE]) { return (.utf16(isBigEndian: false), 2) }
@@ -72,7 +72,7 @@ public enum FileText {
     }
 }
 
-/// The first byte of a file that is not text in the file's encoding.
+/// The error for a file that is not valid text; it names the first invalid byte.
 public struct FileTextError: Error, Equatable, CustomStringConvertible {
     /// The encoding that the file seems to have.
     public let encoding: String

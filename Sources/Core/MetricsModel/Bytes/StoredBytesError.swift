@@ -1,4 +1,4 @@
-/// Why bytes are not a histogram, exemplar or metadata; offsets count from the first byte of what was read.
+/// The error for an invalid encoding of a histogram, exemplar or metadata; offsets count from the start of the input.
 public enum StoredBytesError: Error, Equatable, Sendable {
     case truncated(offset: Int)
     /// The field that begins or ends at the offset has a value that no writer produces.
@@ -18,7 +18,7 @@ extension StoredBytesError: ByteReadingError {
 }
 
 extension ByteReader<StoredBytesError> {
-    /// Reads a size of at most `limit`, and returns as many bytes without copying them.
+    /// Reads a size of at most `limit`, and returns that many bytes without copying them.
     mutating func sized(
         _ field: String,
         limit: Int

@@ -36,7 +36,7 @@ public struct Fingerprint: Sendable, Hashable, Comparable, BitwiseCopyable {
         left.high != right.high ? left.high < right.high : left.low < right.low
     }
 
-    /// The bits are already a good hash, so they are not mixed again.
+    /// Hashes only the low half, because its bits are already a good hash.
     public func hash(into hasher: inout Hasher) { hasher.combine(low) }
 }
 

@@ -3,9 +3,9 @@
 /// Successive series mostly differ in the value of one label. So a list of keys is stored as the differences: the sizes
 /// of the shared beginning and of the shared end, and the bytes between them.
 package struct KeyDifference {
-    /// Bytes at the beginning that both keys have.
+    /// The length in bytes of the common prefix of the two keys.
     package let prefix: Int
-    /// Bytes at the end that both keys have.
+    /// The length in bytes of the common suffix of the two keys.
     package let suffix: Int
 
     package init(_ key: UnsafeRawBufferPointer, after before: UnsafeRawBufferPointer) {
@@ -40,7 +40,7 @@ package struct KeyDifference {
 }
 
 extension ByteReader {
-    /// Reads the difference from a key, and applies it.
+    /// Reads a ``KeyDifference`` and applies it to `key`, which holds the previous key.
     ///
     /// - Returns: The number of bytes shared with the previous key.
     @discardableResult

@@ -1,17 +1,16 @@
-/// The labels of some series in columns: each distinct label once, and for each series the numbers of its
-/// labels.
+/// The labels of some series in columns: each distinct label once, and for each series the indexes of its labels.
 ///
 /// It is meant for counting or comparing the labels of many series, because it needs no strings for a series.
 public struct LabelColumns: Sendable, Equatable {
     /// Names and values of the distinct labels without separators: the first name, its value, the second name,
     /// and so on.
     public var strings: [UInt8]
-    /// The end of each of these strings; two for each label.
+    /// The end offset in ``strings`` of each name and value; two for each label.
     public var stringEnds: [UInt32]
     public var fingerprints: [Fingerprint]
     /// For each series, the end of its labels in ``labelNumbers``.
     public var labelEnds: [UInt32]
-    /// The numbers of the series' labels; those of one series are in order of the names.
+    /// The labels of all series, as indexes of distinct labels; the labels of one series are sorted by name.
     public var labelNumbers: [UInt32]
 
     public init() {
@@ -24,8 +23,7 @@ public struct LabelColumns: Sendable, Equatable {
 
     public var seriesCount: Int { fingerprints.count }
 
-    /// Whether this piece has its largest size: 4096 series, 64 Ki labels of all series together, or 256 KiB of
-    /// strings.
+    /// Whether a size limit is reached: 4096 series, 64 Ki labels of all series together, or 256 KiB of strings.
     public var isFull: Bool {
         seriesCount >= 4096 || labelNumbers.count >= 64 << 10 || strings.count >= 256 << 10
     }
@@ -66,7 +64,7 @@ public struct LabelColumns: Sendable, Equatable {
     ///
     /// The caller must know that it is not there yet.
     ///
-    /// - Returns: The number of the label.
+    /// - Returns: The index of the label.
     public mutating func addLabel(
         name: some Collection<UInt8>,
         value: some Collection<UInt8>
@@ -87,7 +85,7 @@ public struct LabelColumns: Sendable, Equatable {
 
     /// Whether the columns are consistent with each other.
     ///
-    /// Must be checked first if they come from elsewhere.
+    /// Columns from another process must pass this check before they are used.
     public var isConsistent: Bool {
         stringEnds.count.isMultiple(of: 2) && labelEnds.count == seriesCount
             && Self.isAscending(stringEnds, upTo: strings.count)

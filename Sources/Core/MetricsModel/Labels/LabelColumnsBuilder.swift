@@ -55,7 +55,7 @@ public struct LabelColumnsBuilder: Sendable {
             }
         }
         pair.removeAll(keepingCapacity: true)
-        // The length is part of the key, because different labels may have the same bytes in a row.
+        // The name's length is part of the key, because ("ab", "c") and ("a", "bc") have the same concatenated bytes.
         withUnsafeBytes(of: UInt32(name.count)) { pair.append(contentsOf: $0) }
         pair.append(contentsOf: name)
         pair.append(contentsOf: value)

@@ -63,7 +63,7 @@ public struct LabelCursor {
 
     /// Reads a tag and a length.
     ///
-    /// Checks that as many bytes follow before `end`.
+    /// Returns nil unless that many bytes follow before `end`.
     private func field(_ tag: UInt8, _ offset: inout Int, _ end: Int) -> Int? {
         guard offset < end, bytes[offset] == tag else { return nil }
         offset += 1
@@ -75,7 +75,7 @@ public struct LabelCursor {
             offset += 1
             length |= Int(byte & 0x7f) << shift
             if byte < 0x80 {
-                // A longer encoding of the same length would make a second key for the same labels.
+                // A padded varint is refused, because it would allow a second key for the same labels.
                 guard byte != 0 || shift == 0 else { return nil }
                 return length <= end - offset ? length : nil
             }

@@ -17,7 +17,7 @@ public struct LabelMatcher: Sendable, Hashable {
     private let expression: RegularExpression?
     private var shortcut: Shortcut?
 
-    /// Spares a matcher that ``isCostly`` from running its expression.
+    /// A way for a matcher that ``isCostly`` to avoid running its regular expression.
     private indirect enum Shortcut {
         /// The hashes of the values that pass.
         case known(Set<Fingerprint>)
@@ -99,7 +99,7 @@ public struct LabelMatcher: Sendable, Hashable {
         return matcher
     }
 
-    /// Whether it may have refused values without testing them.
+    /// Whether the matcher was interrupted, and so may have rejected values without testing them.
     package var wasInterrupted: Bool {
         if case .interruption(let isOver) = shortcut { isOver() } else { false }
     }
@@ -132,7 +132,7 @@ public struct LabelMatcher: Sendable, Hashable {
         operation == .matches && expression?.matchesEverything ?? false
     }
 
-    /// Compares bytes: strings that only look the same are different.
+    /// Compares strings by their UTF-8 bytes, not by Unicode equivalence.
     public static func == (left: LabelMatcher, right: LabelMatcher) -> Bool {
         left.operation == right.operation && left.name.utf8.elementsEqual(right.name.utf8)
             && left.value.utf8.elementsEqual(right.value.utf8)

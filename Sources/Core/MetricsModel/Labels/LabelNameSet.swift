@@ -1,6 +1,6 @@
 /// A small set of label names, such as a `by` clause.
 ///
-/// It is compared with bytes without copying them.
+/// Names are looked up as raw bytes, without copying.
 public struct LabelNameSet: Sendable, Hashable {
     private let names: [[UInt8]]
 
@@ -21,7 +21,7 @@ public struct LabelNameSet: Sendable, Hashable {
         guard let last = names.last else { return false }
         while let (name, _) = cursor.next() {
             if contains(name) { return true }
-            // The labels of a key and the names are both sorted.
+            // The key's labels and `names` are both sorted, so no label after the last name can match.
             guard last.withUnsafeBufferPointer({ compareBytes(name, $0) < 0 }) else { break }
         }
         return false

@@ -5,19 +5,19 @@ public struct LabelProjection: Sendable, Hashable {
     /// Names that are removed in any case.
     private var dropped: LabelNameSet?
 
-    /// Keeps only the labels with some names.
+    /// Keeps only the labels with the given names.
     public init(keeping names: LabelNameSet) {
         self.names = names
         keeps = true
     }
 
-    /// Keeps all labels except those with some names.
+    /// Keeps all labels except those with the given names.
     public init(dropping names: LabelNameSet) {
         self.names = names
         keeps = false
     }
 
-    /// This projection, applied to labels from which some have already been removed.
+    /// Returns a projection that also removes the labels with the given names.
     public func after(dropping names: LabelNameSet) -> LabelProjection {
         var projection = self
         projection.dropped = names

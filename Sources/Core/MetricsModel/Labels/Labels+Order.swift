@@ -31,7 +31,7 @@ extension SeriesKey {
         return names != 0 ? names : compareBytes(leftValue, rightValue)
     }
 
-    /// The number of equal bytes at the beginning of both.
+    /// The length in bytes of the common prefix of two keys.
     private static func commonPrefix(
         _ left: UnsafeBufferPointer<UInt8>,
         _ right: UnsafeBufferPointer<UInt8>

@@ -1,4 +1,4 @@
-/// Matches a pattern with gaps against bytes without copying them.
+/// Matches a pattern with gaps (`.*` or `.+`) against bytes without copying them.
 ///
 /// The pattern owns the memory.
 struct GapMatcher: BitwiseCopyable {

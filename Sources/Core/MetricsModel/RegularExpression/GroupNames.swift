@@ -17,12 +17,12 @@ enum GroupNames {
         return String(decoding: result, as: UTF8.self)
     }
 
-    /// A part of a lengthened pattern as the original has it, for messages.
+    /// Converts a part of a ``lengthened(_:)`` pattern back to its original spelling, for error messages.
     static func original(_ part: String, of pattern: String) -> String {
         pattern.contains(part) ? part : part.replacing(long, with: short)
     }
 
-    /// Bytes of the quoted text, escape or character class that a pattern begins with; 1 for anything else.
+    /// The size in bytes of the quoted text, escape or character class that a pattern begins with; 1 for anything else.
     private static func sizeOfNextPart(_ pattern: ArraySlice<UInt8>) -> Int {
         if pattern.starts(with: #"\Q"#.utf8) {
             return sizeOfText(endingWith: #"\E"#, in: pattern) ?? pattern.count
@@ -47,7 +47,7 @@ enum GroupNames {
         return pattern.count - rest.dropFirst().count
     }
 
-    /// Bytes up to the first end mark, with the mark; nil if there is none.
+    /// The number of bytes up to and including the first occurrence of `end`; nil if there is none.
     private static func sizeOfText(
         endingWith end: String,
         in pattern: ArraySlice<UInt8>

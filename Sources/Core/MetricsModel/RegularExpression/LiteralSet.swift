@@ -1,4 +1,4 @@
-/// A set of literals in which bytes are searched without copying them: first by length, then by binary search.
+/// A set of literals that looks up bytes without copying them: first by length, then by binary search.
 struct LiteralSet: BitwiseCopyable {
     /// The literals in order of length; those of the same length are sorted.
     private let bytes: UnsafeBufferPointer<UInt8>

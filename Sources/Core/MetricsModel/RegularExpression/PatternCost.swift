@@ -1,15 +1,15 @@
 /// An estimate of what compiling a regular expression costs, made from its text alone.
 ///
 /// RE2 limits the size of the compiled program, but not the memory and time that it takes to get there: it keeps a copy
-/// of each Unicode class, writes out counted repetitions, and needs quadratic time for a chain of optional elements.
-/// The estimate of an invalid pattern has no meaning.
+/// of each Unicode class, expands counted repetitions, and needs quadratic time for a chain of optional elements. The
+/// estimate of an invalid pattern has no meaning.
 package struct PatternCost {
     /// The maximum size of the syntax tree in bytes; a list of alternatives that fills the longest query needs less.
     static let maximumTreeSize = 32 << 20
     /// The maximum number of optional elements in a row, which take about 60 ms to compile; `a{0,1000}` has 1000.
     static let maximumChain = 4096
 
-    /// A part of the pattern, with its repetitions written out.
+    /// A part of the pattern, with its repetitions expanded.
     private struct Part {
         var elementCount = 0.0
         var instructionCount = 0.0
@@ -33,7 +33,7 @@ package struct PatternCost {
     private var rest: ArraySlice<UInt8>
     private var outer: [Group] = []
     private var group = Group()
-    /// The bytes of the syntax tree before repetitions are written out.
+    /// The bytes of the syntax tree before repetitions are expanded.
     private var treeSize = 0
     private var whole = Part()
 
@@ -58,13 +58,14 @@ package struct PatternCost {
 
     /// The bytes that RE2 may use for the program and for the states that it caches while it matches.
     ///
-    /// A short pattern can fill any cache. With a smaller one, RE2 changes to a slower method earlier.
+    /// Even a short pattern can fill a cache of any size. With a smaller cache, RE2 falls back to a slower matching
+    /// method earlier.
     var memoryLimit: Int {
         let wanted = 384 << 10 + Self.clamped(3072 * whole.instructionCount)
         return min(wanted, Int(RegularExpression.maximumProgramSize))
     }
 
-    /// The bytes of the syntax tree after repetitions are written out.
+    /// The bytes of the syntax tree after repetitions are expanded.
     private var expandedSize: Int {
         treeSize + Self.clamped(8 * whole.elementCount + 200 * whole.optionalCount)
     }
@@ -151,7 +152,7 @@ package struct PatternCost {
             omittingEmptySubsequences: false
         )
         let counts = texts.map { UInt32(String(decoding: $0, as: UTF8.self)).map(Double.init) }
-        // RE2 refuses greater counts with a message of their own.
+        // Counts above 1000 are not expanded here, so that RE2 refuses them with its own, more specific error.
         guard counts.count <= 2, let least = counts[0], counts.allSatisfy({ $0 ?? 0 <= 1000 })
         else { return add(instructions: 1, size: 8) }
         rest = rest[(end + 1)...]

@@ -9,7 +9,7 @@
 struct PatternParser {
     /// The maximum number of bytes that may be copied to combine literals, gaps and groups with what comes before them.
     static let maximumExpansion = 1 << 16
-    /// The deepest nesting of groups.
+    /// The maximum nesting depth of groups.
     static let maximumDepth = 64
 
     private struct NotUnderstood: Error {}

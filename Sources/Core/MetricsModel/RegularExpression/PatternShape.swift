@@ -1,6 +1,6 @@
 /// One alternative of a pattern: literals with gaps between them that match any bytes.
 struct PatternShape: Sendable {
-    /// One more than there are gaps.
+    /// The literals around the gaps; there is one more literal than there are gaps.
     ///
     /// Only the first and the last one may be empty.
     private(set) var literals: [LiteralText]

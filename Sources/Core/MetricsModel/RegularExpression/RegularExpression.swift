@@ -15,7 +15,7 @@ public final class RegularExpression: Sendable {
     /// Unchecked, because it is immutable after `init`, and RE2 allows matching on any number of threads.
     nonisolated(unsafe) let engine: OpaquePointer
 
-    /// The largest compiled program in bytes.
+    /// The maximum size of a compiled program in bytes.
     ///
     /// RE2 refuses patterns that need more.
     public static let maximumProgramSize: Int64 = 8 << 20
@@ -57,7 +57,7 @@ public final class RegularExpression: Sendable {
 
     deinit { engram_re2_free(engine) }
 
-    /// Whether RE2 matches the texts, which can take milliseconds for each.
+    /// Whether matching needs RE2, which can take milliseconds for each value.
     package var needsEngine: Bool { shortcut == nil }
 
     /// The approximate number of bytes that the expression may take, with the states that RE2 caches while it matches.
@@ -72,7 +72,7 @@ public final class RegularExpression: Sendable {
         return text.withUTF8 { matches($0) }
     }
 
-    /// Matches with RE2 in any case.
+    /// Matches with RE2 even if there is a ``PatternShortcut``.
     ///
     /// ``matches(_:)-(UnsafeBufferPointer<UInt8>)`` must give the same result.
     package func engineMatches(_ text: UnsafeBufferPointer<UInt8>) -> Bool {

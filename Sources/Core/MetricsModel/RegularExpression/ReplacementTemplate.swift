@@ -26,7 +26,7 @@ public struct ReplacementTemplate: Sendable {
         parts.append(.text(String(rest)))
     }
 
-    /// Whether the text refers to any group.
+    /// Whether the text contains `$`, and so may refer to a group.
     public static func hasReferences(_ text: String) -> Bool {
         text.utf8.contains(UInt8(ascii: "$"))
     }

@@ -41,7 +41,7 @@ public struct RelabelRule: Sendable, Hashable {
 
     public init() {}
 
-    /// Compares bytes: strings that only look the same are different.
+    /// Compares strings by their UTF-8 bytes, not by Unicode equivalence.
     public static func == (left: RelabelRule, right: RelabelRule) -> Bool {
         left.action == right.action && left.modulus == right.modulus && left.texts == right.texts
     }

@@ -9,7 +9,7 @@ public final class Relabeling: Sendable, Equatable {
     public let rules: [RelabelRule]
     /// Names of the labels that are removed at the end.
     public let droppedLabels: [String]
-    /// Differs for different rules, so that series relabelled by other rules can be told apart.
+    /// A hash of the rules and dropped labels, so that series relabelled by other rules can be told apart.
     public let salt: UInt64
     private let steps: [Step]
 
@@ -19,7 +19,7 @@ public final class Relabeling: Sendable, Equatable {
         let expression: RegularExpression
         let replacement: ReplacementTemplate
         let target: ReplacementTemplate
-        /// Whether neither text refers to a group.
+        /// Whether neither the replacement nor the target label refers to a capture group.
         let isFixed: Bool
     }
 
@@ -89,8 +89,8 @@ public final class Relabeling: Sendable, Equatable {
         case .labeldrop, .labelkeep:
             for (name, _) in labels.pairs
             where step.expression.matches(name) == (rule.action == .labeldrop) {
-                // Without these labels, deltas would be read as a flat counter, or collide with the deltas of other
-                // senders.
+                // `labelkeep` keeps these labels. Without them, deltas would be read as a flat counter, or collide with
+                // the deltas of other senders.
                 if rule.action == .labelkeep, name == Labels.temporality || name == Labels.sender,
                     labels[Labels.temporality] == "delta"
                 {
@@ -213,7 +213,7 @@ private struct RelabeledSet {
         if let index = index(of: name) { pairs.remove(at: index) }
     }
 
-    /// Compares bytes: strings that only look the same are different names.
+    /// Finds a label by the UTF-8 bytes of its name, not by Unicode equivalence.
     private func index(of name: String) -> Int? {
         pairs.firstIndex { $0.name.utf8.elementsEqual(name.utf8) }
     }

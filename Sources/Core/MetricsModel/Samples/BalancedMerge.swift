@@ -1,6 +1,7 @@
-/// Merges many overlapping sources of one series in n log n; ``SampleMerge`` goes over all samples for each of them.
+/// Merges many overlapping sources of one series in O(n log n) time.
 ///
-/// If several sources have a sample with the same timestamp, the value of the first source is used.
+/// ``SampleMerge`` alone would pass over all samples once for each source. If several sources have a sample with the
+/// same timestamp, the value of the first source is used.
 package struct BalancedMerge {
     /// Results of consecutive sources; each has more than twice the samples of the next.
     private var runs: [SampleColumns] = []

@@ -12,7 +12,7 @@ public struct Exemplar: Sendable, Hashable {
 
     /// The maximum number of UTF-8 characters in all label names and values together (OpenMetrics 1.0, "Exemplars").
     public static let maximumLabelLength = 128
-    /// The largest key of such labels: 512 bytes of text, and less than 8 more for each of at most 64 labels.
+    /// The maximum size of the encoded labels: 512 bytes of text, and less than 8 more for each of at most 64 labels.
     public static let maximumKeySize = 1024
 
     public init(labels: Labels, timestamp: Int64, value: Double) {

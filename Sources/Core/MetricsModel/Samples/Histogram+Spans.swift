@@ -1,8 +1,8 @@
 extension Histogram.Buckets {
     /// Runs of neighbouring buckets, as Prometheus writes them.
     ///
-    /// The offset of the first one is its index; the others have the number of buckets since the one before. An empty
-    /// span bridges a gap that is too wide for one offset.
+    /// The first span's offset is the index of its first bucket; each later offset is the number of buckets skipped
+    /// since the previous span. An empty span bridges a gap that is too wide for one offset.
     package var spans: [(offset: Int32, length: UInt32)] {
         var spans: [(offset: Int32, length: UInt32)] = []
         var next: Int64 = 0
@@ -17,7 +17,7 @@ extension Histogram.Buckets {
                 spans.append((.max, 0))
                 gap -= Int64(Int32.max)
             }
-            // Two indexes have at most 2 × `Int32.max` buckets between them.
+            // Two indexes have at most 2 × `Int32.max` buckets between them, so the remaining gap fits.
             spans.append((Int32(gap), 1))
         }
         return spans

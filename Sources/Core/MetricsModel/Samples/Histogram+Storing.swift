@@ -1,6 +1,6 @@
 /// The properties that encodings need to store a histogram losslessly.
 extension Histogram {
-    /// The largest ``elementCount`` of one histogram; a hundred times what clients send.
+    /// The maximum ``elementCount`` of one histogram; a hundred times what clients send.
     public static let maximumElementCount = 1 << 14
 
     /// The number of elements in its lists: bucket counts of both signs, and custom bounds.
@@ -8,7 +8,8 @@ extension Histogram {
         positive.counts.count &+ negative.counts.count &+ customBounds.count
     }
 
-    /// The approximate number of bytes of its lists, without the bucket indexes, which histograms mostly share.
+    /// The approximate size in bytes of the bucket counts and bounds; the indexes are excluded, as they are usually
+    /// shared.
     package var listSize: Int { 8 * elementCount + 96 }
 
     /// Whether all encodings can store the histogram: its schema is known, bucket indexes ascend and have one
@@ -25,10 +26,9 @@ extension Histogram {
         (-4...8).contains(schema) || schema == customSchema
     }
 
-    /// Whether both have the same buckets and the same bits, apart from the reset hints.
+    /// Whether both histograms have the same buckets and the same bits, apart from the reset hints.
     ///
-    /// A hint describes the relation to the previous sample, so the same sample may be sent again with another
-    /// hint.
+    /// A hint describes the relation to the previous sample, so the same sample may be sent again with another hint.
     public func isIdentical(to other: Histogram) -> Bool {
         schema == other.schema
             && sum.bitPattern == other.sum.bitPattern
@@ -40,7 +40,7 @@ extension Histogram {
             && Self.areIdentical(customBounds, other.customBounds)
     }
 
-    /// Whether both have the same schema, zero threshold, bucket indexes and custom bounds.
+    /// Whether both histograms have the same schema, zero threshold, bucket indexes and custom bounds.
     public func hasLayout(of other: Histogram) -> Bool {
         schema == other.schema
             && zeroThreshold.bitPattern == other.zeroThreshold.bitPattern

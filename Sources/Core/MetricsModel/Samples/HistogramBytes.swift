@@ -1,10 +1,10 @@
-/// One histogram as bytes without loss of a bit, for log records and messages.
+/// The lossless encoding of one histogram, for log records and messages.
 ///
-/// Schema as signed varint · reset hint u8 · zero threshold, zero count, count, sum · positive and negative
-/// buckets · custom bounds. A number is the varint of its bits with the eight bytes in reverse order, so that a
-/// small whole number takes three bytes. Buckets: their number as varint, their indexes, their counts; the
-/// first index is a signed varint, each other one the number of free indexes before it as varint. Bounds: their
-/// number as varint, then the bounds.
+/// Schema as signed varint · reset hint u8 · zero threshold, zero count, count, sum · positive and negative buckets ·
+/// custom bounds. A float is the varint of its bits with the eight bytes in reverse order, so that a small whole number
+/// takes three bytes. Buckets: their number as varint, their indexes, their counts; the first index is a signed varint,
+/// each later index is a varint of the number of indexes skipped before it. Bounds: their number as varint, then the
+/// bounds.
 public enum HistogramBytes {
     /// The size of the smallest histogram.
     public static let minimumSize = 9
@@ -125,5 +125,5 @@ extension ByteReader<StoredBytesError> {
     }
 }
 
-/// Why bytes are not a histogram; offsets count from the histogram's first byte.
+/// The error for an invalid encoding of a histogram; offsets count from the histogram's first byte.
 public typealias HistogramBytesError = StoredBytesError

@@ -39,7 +39,7 @@ public struct MetricMetadata: Sendable, Hashable {
         self.unit = unit
     }
 
-    /// Compares bytes: strings that only look the same are different.
+    /// Compares strings by their UTF-8 bytes, not by Unicode equivalence.
     public static func == (left: MetricMetadata, right: MetricMetadata) -> Bool {
         left.kind == right.kind && left.name.hasSameBytes(as: right.name)
             && left.help.hasSameBytes(as: right.help) && left.unit.hasSameBytes(as: right.unit)

@@ -1,11 +1,12 @@
 /// The samples between two neighbouring samples of a summary; see `docs/design/summaries.md`.
 ///
-/// None of them is a staleness marker, nor is one of the two samples. Each window has all of them or none.
+/// Neither the omitted samples nor their two neighbours are staleness markers. A query window contains either all of
+/// these omitted samples or none.
 public struct OmittedSamples: Sendable, Equatable {
-    /// The time of the sample before them, in milliseconds.
+    /// The timestamp of the last sample before the omitted samples, in milliseconds.
     public var after: Int64
     public var count: Int
-    /// The number of changes or resets that the omitted samples add; 0 for other facts.
+    /// The number of changes or resets that the omitted samples add; 0 for any other ``SummaryFact``.
     public var pairCount: Int
 
     public init(after: Int64, count: Int, pairCount: Int = 0) {
@@ -29,7 +30,7 @@ public enum SummaryFact: Sendable, Hashable {
 }
 
 extension Double {
-    /// Whether `changes` counts the step to this value from the one before.
+    /// Whether `changes` counts this value as a change from `older`.
     @inlinable package func isChange(from older: Double) -> Bool {
         self != older && !(isNaN && older.isNaN)
     }

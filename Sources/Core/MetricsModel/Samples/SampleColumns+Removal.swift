@@ -40,7 +40,8 @@ extension SampleColumns {
         return ascending[first...].prefix { $0 < range.end }.count
     }
 
-    /// Appends samples that are later than all existing ones, or that continue them in another source.
+    /// Appends the samples of `more` without sorting; they must be later than the existing samples, or be merged
+    /// afterwards.
     public mutating func append(_ more: SampleColumns) {
         if startTimestamps.isEmpty, !more.startTimestamps.isEmpty {
             startTimestamps = [Int64](repeating: 0, count: timestamps.count)

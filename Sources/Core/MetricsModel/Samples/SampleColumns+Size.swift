@@ -18,7 +18,7 @@ extension HistogramColumns {
         return size
     }
 
-    /// Removes those of the histograms from an index on that are outside of a time range.
+    /// Removes the histograms that are outside of a time range, considering only indexes from `start` on.
     package mutating func keep(_ range: TimeRange, from start: Int) {
         let end = start + timestamps[start...].prefix { $0 < range.end }.count
         let first = start + timestamps[start..<end].prefix { $0 < range.start }.count

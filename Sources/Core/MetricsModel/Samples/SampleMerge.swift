@@ -17,7 +17,7 @@ public struct SampleMerge {
 
     /// Adds samples from one source in order of time.
     ///
-    /// Mostly they are later than all previous ones, and can stay where they were decoded.
+    /// Usually they are later than all previous samples, and can stay where they were decoded.
     ///
     /// - Parameter decode: Appends the samples.
     public mutating func add(_ decode: (inout SampleColumns) throws -> Void) rethrows {
@@ -34,7 +34,7 @@ public struct SampleMerge {
         }
     }
 
-    /// Whether all samples after the given counts are later than all before.
+    /// Whether the newly appended samples are all later than the first `floats` floats and `histograms` histograms.
     private func isInOrder(floats: Int, histograms: Int) -> Bool {
         let newest = max(
             floats > 0 ? columns.timestamps[floats - 1] : .min,
@@ -47,7 +47,7 @@ public struct SampleMerge {
         return min(firstFloat, firstHistogram) > newest
     }
 
-    /// Whether the source has only floats that are all there already, as a second replica mostly does.
+    /// Whether `run` has only floats whose timestamps are already in the result, as is usual for a second replica.
     private func repeats(_ run: SampleColumns) -> Bool {
         guard run.histograms.isEmpty, let first = run.timestamps.first else { return false }
         let start = columns.timestamps.partitioningIndex { $0 >= first }
@@ -64,7 +64,7 @@ public struct SampleMerge {
         var (times, values) = (
             exchange(&columns.timestamps, with: []), exchange(&columns.values, with: [])
         )
-        // The result grows downwards from the end, and leaves one free place for each repeated timestamp.
+        // The result is written backwards from the end, which leaves one unused slot for each duplicate timestamp.
         var place = old + new
         times.withUnsafeMutableBufferPointer { times in
             values.withUnsafeMutableBufferPointer { values in

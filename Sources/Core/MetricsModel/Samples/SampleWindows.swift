@@ -2,7 +2,7 @@
 ///
 /// With a step of an hour, `rate[5m]` needs one sample in twelve.
 public struct SampleWindows: Sendable, Hashable {
-    /// The last time of the first window, in milliseconds.
+    /// The inclusive end of the first window, in milliseconds.
     private let firstEnd: Int64
     /// Milliseconds from one window to the next one.
     private let step: Int64
@@ -13,8 +13,7 @@ public struct SampleWindows: Sendable, Hashable {
     /// Nil if there are no gaps, or if a time is out of range.
     ///
     /// - Parameters:
-    ///   - firstEnd: The last time of the first window, in milliseconds. A window begins just after its last time less
-    ///     its length.
+    ///   - firstEnd: The inclusive end of the first window, in milliseconds. A window covers `(end - length, end]`.
     ///   - step: Milliseconds from one window to the next one.
     public init?(firstEnd: Int64, step: Int64, length: Int64, count: Int) {
         guard count > 0, length >= 0, step > length else { return nil }
@@ -44,7 +43,7 @@ public struct SampleWindows: Sendable, Hashable {
     ) -> Int {
         guard let first = timestamps.first, let last = timestamps.last else { return 0 }
         return find(from: first, through: last, into: found) { time, start in
-            // The sample is mostly about as far away as in the window before, so short distances are tried first.
+            // The wanted sample is usually close to `start`, so the search tries short distances first.
             var low = start
             var distance = 8
             while low + distance < timestamps.count, timestamps[low + distance] <= time {
@@ -62,7 +61,7 @@ public struct SampleWindows: Sendable, Hashable {
 
     /// Finds the index ranges of the windows for evenly spaced timestamps.
     ///
-    /// - Precondition: `distance` is positive, and the last timestamp is a 64-bit number.
+    /// - Precondition: `distance` is positive, and the last timestamp fits into `Int64`.
     public func find(
         from first: Int64,
         every distance: Int64,
@@ -113,7 +112,7 @@ public struct SampleWindows: Sendable, Hashable {
 }
 
 extension SampleColumns {
-    /// Removes the floats that lie between windows; does nothing if there are other samples or start timestamps.
+    /// Removes the floats that lie between windows; does nothing if there are histograms or start timestamps.
     public mutating func removeFloats(outside windows: SampleWindows) {
         guard histograms.isEmpty, startTimestamps.isEmpty else { return }
         let capacity = min(windows.count, timestamps.count)

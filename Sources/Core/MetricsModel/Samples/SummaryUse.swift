@@ -1,6 +1,6 @@
 /// A query's requirements for a selector whose samples may be replaced by summaries.
 package struct SummaryUse: Sendable, Hashable {
-    /// The times at which one expression looks at the samples, in milliseconds.
+    /// The window boundaries (edges) of one expression at all of its steps, in milliseconds.
     package struct Edges: Sendable, Hashable {
         let firstEnd: Int64
         /// The time between steps; 0 if all steps look at the same time.
@@ -69,7 +69,7 @@ package struct SummaryUse: Sendable, Hashable {
         self.needs = needs
     }
 
-    /// The edges between two samples, ascending; nil if there are more than a limit.
+    /// The window edges in `first..<last`, ascending; nil if there are more than `limit`.
     package func times(from first: Int64, to last: Int64, limit: Int) -> [Int64]? {
         guard limit >= 0, SummarySlot.times.contains(first), SummarySlot.times.contains(last) else {
             return nil
@@ -102,7 +102,7 @@ package struct SummaryUse: Sendable, Hashable {
 
 /// The length of the slots into which a summary divides time.
 ///
-/// A slot ends with a multiple of its length. The summary keeps its first and its last sample, and all samples of its
+/// A slot ends at a multiple of its length. The summary keeps its first and its last sample, and all samples of its
 /// last minute. The raw value is the length in hours.
 package enum SummarySlot: UInt8, Sendable, CaseIterable {
     case hour = 1
@@ -111,7 +111,7 @@ package enum SummarySlot: UInt8, Sendable, CaseIterable {
 
     /// The margin in milliseconds for Grafana's `$__rate_interval`, which exceeds the step by one scrape interval.
     package static let margin: Int64 = 60_000
-    /// The times that summaries may have, in milliseconds; sums of a few of them do not overflow.
+    /// The range of timestamps that summaries support, in milliseconds; adding a few such timestamps cannot overflow.
     package static let times: ClosedRange<Int64> = -(1 << 60)...(1 << 60)
 
     /// The last millisecond of the slot that contains a time.
