@@ -4,14 +4,14 @@ package import MetricsModel
 package enum AccessRefusal: Error, Equatable, CustomStringConvertible {
     /// The request has no credentials.
     case missing
-    /// The credentials are not an access token that is in force.
+    /// The credentials are malformed, unknown or revoked, or have a wrong secret.
     case invalid
     /// The token is authentic but has expired.
     case expired
     case webToken(JWTRefusal)
     /// There is no token, and the mesh identity is forwarded by an untrusted address.
     case unknownProxy
-    /// There is no token, and the mesh identity comes through a sidecar that cannot read the request.
+    /// There is no token, and the mesh identity cannot be trusted, because the sidecar passes TLS through unread.
     case sidecarWithTLS
     /// The proxy of the mesh does not identify the client.
     case noIdentity

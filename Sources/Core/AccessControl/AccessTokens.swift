@@ -5,7 +5,7 @@ package struct AccessToken: Sendable {
     package var id: String
     /// ``PresentedToken/hash`` of the token.
     package var hash: String
-    /// The expiry time in milliseconds since the Unix epoch; nil if it is valid for ever.
+    /// The expiry time in milliseconds since the Unix epoch; nil if the token never expires.
     package var expiresAt: Int64?
     /// The caller that the token identifies.
     package var caller: Caller

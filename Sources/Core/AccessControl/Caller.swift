@@ -23,7 +23,7 @@ package struct Caller: Sendable, Equatable {
     package var name: String
     package var tenants: Tenants
     package var scopes: Set<Scope>
-    /// Reads return only series that match all of these.
+    /// The matchers that restrict the caller's reads; only series that match all of them are returned.
     package var visible: [LabelMatcher]
 
     package init(

@@ -1,13 +1,13 @@
-/// The few parts of ASN.1 that public keys and signatures consist of, as bytes.
+/// Encodes the few ASN.1 types that public keys and signatures consist of.
 enum DER {
     static func sequence(_ parts: [UInt8]...) -> [UInt8] { element(0x30, parts.flatMap(\.self)) }
 
-    /// A number that is not negative.
+    /// Encodes a non-negative integer.
     ///
-    /// - Parameter bytes: The most significant one first.
+    /// - Parameter bytes: The integer in big-endian order.
     static func integer(_ bytes: some Collection<UInt8>) -> [UInt8] {
         let digits = bytes.drop { $0 == 0 }
-        // The first bit is the sign.
+        // The first bit is the sign, so a zero byte is prepended if that bit is set.
         let isPositive = digits.first.map { $0 < 0x80 } ?? false
         return element(0x02, (isPositive ? [] : [0]) + digits)
     }

@@ -1,8 +1,10 @@
 /// The client identity that Envoy forwards in the header `x-forwarded-client-cert`.
 ///
-/// Each proxy on the way may add an element after a comma. Only the last one is by the proxy that connects to us.
+/// Each proxy on the way may add an element after a comma. Only the last element comes from the proxy that connects to
+/// us.
 ///
-/// It is read as bytes: as characters, the end of a client's element could merge with the comma behind it.
+/// The header is parsed as bytes, because the end of a client's element could form one `Character` with the comma after
+/// it.
 struct ForwardedCertificate {
     /// Keys in lower case, and their values; a key can repeat.
     private var fields: [(key: String, value: String)] = []
@@ -28,7 +30,7 @@ struct ForwardedCertificate {
         return identities.count == 1 && identities[0].hasPrefix("spiffe://") ? identities[0] : nil
     }
 
-    /// `Key=Value`, where a value with separators is in double quotes.
+    /// Parses `Key=Value`, where a value with separators is in double quotes.
     private static func field(_ rest: inout ArraySlice<UInt8>) -> (key: String, value: String)? {
         while skip(" ", &rest) {}
         let key = text(before: "=;,\"", &rest).lowercased()
@@ -45,7 +47,7 @@ struct ForwardedCertificate {
         return nil
     }
 
-    /// Takes the bytes up to the first of the separators.
+    /// Consumes and returns the text before the first separator.
     private static func text(before separators: String, _ rest: inout ArraySlice<UInt8>) -> String {
         let bytes = rest.prefix { !separators.utf8.contains($0) }
         rest = rest[bytes.endIndex...]

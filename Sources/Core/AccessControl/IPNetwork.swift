@@ -8,7 +8,7 @@ package struct IPNetwork: Sendable, Equatable, CustomStringConvertible {
     /// The prefix length in bits.
     private let length: Int
 
-    /// - Returns: nil if the text is not a network; host names are not.
+    /// - Returns: nil if the text is neither an IP address nor a CIDR range; host names are not accepted.
     package init?(_ text: String) {
         let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
         guard let first = parts.first, let address = Self.bytes(String(first)) else { return nil }
@@ -24,7 +24,7 @@ package struct IPNetwork: Sendable, Equatable, CustomStringConvertible {
         Self.bytes(host).map { hasSameBits(as: $0, count: length) } ?? false
     }
 
-    /// Whether some address is in both.
+    /// Whether the two networks have an address in common.
     func overlaps(_ other: IPNetwork) -> Bool {
         hasSameBits(as: other.address, count: min(length, other.length))
     }

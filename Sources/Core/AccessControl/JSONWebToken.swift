@@ -4,7 +4,7 @@ internal import JSONCoding
 ///
 /// Nothing in it can be trusted before ``verify(_:)``.
 struct JSONWebToken {
-    /// Largest size of a token, bytes.
+    /// The maximum size of a token in bytes.
     ///
     /// Tokens with hundreds of groups stay below it.
     static let maximumSize = 16 << 10
@@ -14,10 +14,10 @@ struct JSONWebToken {
     /// The members of the token's second part.
     private let claims: JSON
     private let signature: [UInt8]
-    /// The first two parts as they were sent.
+    /// The signed bytes: the encoded header and claims, exactly as they were sent.
     private let message: [UInt8]
 
-    /// Whether a text has the form of a token, which no ``PresentedToken`` has.
+    /// Whether a string has the three dot-separated parts of a JSON Web Token; a ``PresentedToken`` never does.
     static func isLike(_ text: String) -> Bool { text.utf8.count { $0 == UInt8(ascii: ".") } == 2 }
 
     init(_ text: String) throws(JWTRefusal) {

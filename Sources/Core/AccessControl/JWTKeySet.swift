@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// The public keys of the issuer of JSON Web Tokens (RFC 7517, section 5).
 package struct JWTKeySet: Sendable {
-    /// Why some bytes are not a key set.
+    /// The error for bytes that are not a usable key set.
     package enum Failure: Error, Equatable, CustomStringConvertible {
         case notJSON(offset: Int)
         /// There is no list `keys`.
@@ -24,7 +24,7 @@ package struct JWTKeySet: Sendable {
 
     private let keys: [VerificationKey]
 
-    /// Largest size of a key set, bytes.
+    /// The maximum size of a key set in bytes.
     package static let maximumSize = 1 << 20
 
     /// Reads a key set; keys for other purposes and of unknown kinds are ignored.
@@ -43,9 +43,9 @@ package struct JWTKeySet: Sendable {
     /// The number of usable keys.
     package var count: Int { keys.count }
 
-    /// The key of a token.
+    /// Returns the key that verifies a token.
     ///
-    /// - Parameter id: The `kid` of the token. Without one, only one key may be for the algorithm.
+    /// - Parameter id: The `kid` of the token. If it is nil, exactly one key must support the algorithm.
     func key(_ id: String?, for algorithm: SignatureAlgorithm) throws(JWTRefusal) -> VerificationKey
     {
         let id = id.map { ByteString($0) }

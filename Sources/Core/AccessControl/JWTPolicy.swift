@@ -5,13 +5,13 @@ internal import MetricsModel
 package struct JWTPolicy: Sendable, Equatable {
     /// The required `iss`, or ``wildcard``; while it is empty, every token is refused.
     package var issuer = ""
-    /// `aud` must have one of these, unless one is ``wildcard``; while there are none, every token is refused.
+    /// The accepted values of `aud`; ``wildcard`` accepts any, and while the list is empty, every token is refused.
     package var audiences: [String] = []
     /// The claim that lists the tenants; like all claim names here, it is a dot-separated path.
     package var tenantClaim = "tenants"
     /// The claims that list scopes; a token gets the union of their scopes.
     package var scopeClaims = ["scope"]
-    /// The text before and after the name of a scope in those claims.
+    /// The prefix and suffix around the name of a scope in the ``scopeClaims``.
     package var scopePrefix = ""
     package var scopeSuffix = ""
     /// The name of the claim with selectors; empty if no token has selectors.
@@ -21,7 +21,7 @@ package struct JWTPolicy: Sendable, Equatable {
 
     /// Stands for any issuer, or any audience.
     package static let wildcard = "*"
-    /// How far the clock of an issuer may be from ours, milliseconds.
+    /// The maximum clock skew between an issuer and this server, in milliseconds.
     static let leeway: Int64 = 30_000
     /// The maximum size in bytes of `sub`, which appears in logs.
     private static let maximumSubjectSize = 255
@@ -82,7 +82,7 @@ package struct JWTPolicy: Sendable, Equatable {
         guard isForUs else { throw .webToken(.wrongAudience) }
     }
 
-    /// A `NumericDate`: seconds since the Unix epoch, maybe with a fraction.
+    /// Converts a `NumericDate` (seconds since the Unix epoch, possibly fractional) to milliseconds.
     private static func milliseconds(_ json: JSON) -> Int64? {
         guard let seconds = json.number else { return nil }
         return Int64(min(max(seconds, 0), 1e12) * 1000)
@@ -100,7 +100,7 @@ package struct JWTPolicy: Sendable, Equatable {
         return .only(tenants)
     }
 
-    /// Scopes of other services are ignored.
+    /// Returns the scopes that the claims grant; scopes of other services are ignored.
     private func scopes(_ claims: JSON) throws(AccessRefusal) -> Set<Scope> {
         let present = scopeClaims.compactMap { name in
             claims.member(at: name[...]).map { (name, $0) }

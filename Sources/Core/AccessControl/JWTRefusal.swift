@@ -5,9 +5,9 @@ package enum JWTRefusal: Error, Equatable, CustomStringConvertible {
     case malformed(Part)
     /// The algorithm is not a supported public-key algorithm.
     case algorithm
-    /// The header has `crit`: it needs something that this version does not know.
+    /// The JWT header has `crit`, which demands extensions that are not supported.
     case criticalHeader
-    /// No key of the key set has the token's `kid` and is for its algorithm.
+    /// No key of the key set has the token's `kid` and supports its algorithm.
     case unknownKey
     case wrongSignature
     /// `nbf` is in the future.

@@ -9,7 +9,7 @@ package final class JWTVerifier: Sendable {
     private struct State {
         /// The key set; nil until the first one is known.
         var keys: JWTKeySet?
-        /// Counts the key sets.
+        /// Increases with each new key set, so that a token verified with replaced keys is not cached.
         var generation = 0
         var known = KnownCallers()
     }
@@ -21,7 +21,8 @@ package final class JWTVerifier: Sendable {
 
     /// - Parameters:
     ///   - selector: Parses a selector.
-    ///   - onUnknownKey: Called when a token needs a key that the key set does not have: it may be outdated.
+    ///   - onUnknownKey: Called when a token needs a key that the key set does not have, a sign that the set may be
+    ///     outdated.
     package init(
         _ policy: JWTPolicy,
         selector: @escaping @Sendable (String) throws -> [LabelMatcher],
@@ -32,7 +33,7 @@ package final class JWTVerifier: Sendable {
         self.onUnknownKey = onUnknownKey
     }
 
-    /// Puts a key set in force; tokens by keys that are not in it are refused from now on.
+    /// Replaces the key set; tokens signed by keys that are not in the new set are refused from now on.
     package func replace(_ keys: JWTKeySet) {
         state.withLock { state in
             state.keys = keys

@@ -15,7 +15,7 @@ struct KnownCallers {
     mutating func remember(_ token: Digest, _ caller: Caller, until expiresAt: Int64, at now: Int64)
     {
         if callers.count >= capacity { callers = callers.filter { now < $0.value.expiresAt } }
-        // A token that is forgotten costs one more check of its signature.
+        // Clearing the cache is harmless: an evicted token only costs one more check of its signature.
         if callers.count >= capacity { callers = [:] }
         callers[token] = (caller, expiresAt)
     }

@@ -18,7 +18,8 @@ package struct MeshAccess: Sendable, Equatable {
     /// - Parameters:
     ///   - header: The value of `x-forwarded-client-cert`.
     ///   - peer: The address that the request comes from.
-    ///   - hasTLS: Whether the connection has TLS. A sidecar passes that on unread, so the header is the client's own.
+    ///   - hasTLS: Whether the connection has TLS. A sidecar passes TLS through unread, so the header then comes from
+    ///     the client and cannot be trusted.
     package func caller(
         forwarded header: String,
         by peer: String,

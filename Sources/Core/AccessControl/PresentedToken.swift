@@ -36,7 +36,7 @@ package struct PresentedToken: Sendable {
     /// The SHA-256 of the text, as 64 hexadecimal digits.
     package var hash: String { Digest(text).hexadecimal }
 
-    /// Whether a stored hash is the one of this token; takes the same time for every hash.
+    /// Whether a stored hash equals this token's hash; the comparison takes constant time.
     func matches(_ stored: String) -> Bool {
         let (own, stored) = (Array(hash.utf8), Array(stored.utf8))
         return own.count == stored.count && CRYPTO_memcmp(own, stored, own.count) == 0

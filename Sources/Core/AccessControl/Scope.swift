@@ -6,6 +6,6 @@ package enum Scope: String, Sendable, CaseIterable {
     case read
     /// Shows and changes recording and alerting rules.
     case rules
-    /// Operates processes, and changes or deletes what tenants have.
+    /// Operates processes, and changes or deletes the data and settings of tenants.
     case admin
 }

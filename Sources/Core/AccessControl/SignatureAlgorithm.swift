@@ -12,13 +12,13 @@ enum SignatureAlgorithm: String {
     case es384 = "ES384"
     case es512 = "ES512"
     case edDSA = "EdDSA"
-    /// The newer name of the only curve that we have for EdDSA (RFC 9864).
+    /// The newer name for EdDSA with Ed25519, the only EdDSA curve that is supported (RFC 9864).
     case ed25519 = "Ed25519"
 
     /// The kind of key that the algorithm needs.
     enum KeyKind: Equatable {
         case rsa
-        /// An elliptic curve; each of the two numbers of a point and of a signature has `size` bytes.
+        /// An elliptic curve; each coordinate of a point and each half of a signature has `size` bytes.
         case curve(size: Int)
         case ed25519
     }

@@ -9,17 +9,17 @@ final class VerificationKey: @unchecked Sendable {
     /// The `kid` of the key.
     let id: ByteString?
     private let kind: SignatureAlgorithm.KeyKind
-    /// The only algorithm that the key is for; nil if any of its kind will do.
+    /// The only algorithm that the key may be used with (`alg`); nil allows every algorithm for its kind of key.
     private let algorithm: String?
     private let key: OpaquePointer
 
-    /// Smallest RSA key, in bytes of its modulus (RFC 7518, section 3.3).
+    /// The minimum size of an RSA modulus in bytes (RFC 7518, section 3.3).
     private static let minimumModulusSize = 256
     private static let maximumModulusSize = 2048
 
     /// Reads a JSON Web Key (RFC 7517).
     ///
-    /// - Returns: nil if it is not a public key for signatures that this version knows.
+    /// - Returns: nil if it is not a public signature key of a supported type.
     init?(_ json: JSON) {
         guard json["use"] == nil || json["use"] == .string("sig"),
             json["key_ops"] == nil || json["key_ops"]?.strings?.contains("verify") == true,
@@ -46,7 +46,7 @@ final class VerificationKey: @unchecked Sendable {
         kind == algorithm.keyKind && (self.algorithm ?? algorithm.rawValue) == algorithm.rawValue
     }
 
-    /// Whether the signature of a message is right; the key must be for the algorithm.
+    /// Whether the signature of a message is valid; the key must support the algorithm.
     func verifies(
         _ signature: [UInt8],
         of message: [UInt8],
@@ -60,7 +60,7 @@ final class VerificationKey: @unchecked Sendable {
                 DER.integer(signature.suffix(size))
             )
         }
-        // Errors stay in a thread-local queue, where other users of libcrypto would find them.
+        // Errors stay in a thread-local queue, where other users of libcrypto would find them, so it is cleared.
         defer { ERR_clear_error() }
         guard let context = EVP_MD_CTX_new() else { return false }
         defer { EVP_MD_CTX_free(context) }
@@ -71,7 +71,7 @@ final class VerificationKey: @unchecked Sendable {
         return EVP_DigestVerify(context, signature, signature.count, message, message.count) == 1
     }
 
-    /// The salt is as long as the digest (RFC 7518, section 3.5).
+    /// Selects PSS padding with a salt as long as the digest (RFC 7518, section 3.5).
     private static func usePSS(_ details: OpaquePointer?) -> Bool {
         EVP_PKEY_CTX_set_rsa_padding(details, RSA_PKCS1_PSS_PADDING) == 1
             && EVP_PKEY_CTX_set_rsa_pss_saltlen(details, RSA_PSS_SALTLEN_DIGEST) == 1
@@ -115,7 +115,7 @@ extension SignatureAlgorithm {
     }
 }
 
-/// Names of algorithms in ASN.1 (RFC 3279, RFC 5480 and RFC 8410).
+/// The ASN.1 object identifiers of algorithms (RFC 3279, RFC 5480 and RFC 8410).
 private enum ObjectID {
     /// The RSA algorithm identifier with its parameter, which is null.
     static let rsa: [UInt8] = DER.sequence(
