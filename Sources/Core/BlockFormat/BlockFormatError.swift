@@ -3,7 +3,7 @@ public import MetricsModel
 
 /// Why bytes cannot be decoded as a block or as a part of one.
 public enum BlockFormatError: Error, Equatable, Sendable {
-    /// The first bytes are not those of a block.
+    /// The input does not begin with the magic bytes of a block.
     case notABlock(found: [UInt8])
     /// The version is not supported.
     case unsupportedVersion(found: UInt8)

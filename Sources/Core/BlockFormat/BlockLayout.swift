@@ -23,7 +23,7 @@ public enum BlockLayout {
 
     /// First bytes of every block.
     static let magic: [UInt8] = [0x45, 0x47, 0x42, 0x4B]
-    /// Magic, version, three zeros, two directory sizes, checksum.
+    /// The header size in bytes: magic, version, three zeros, stored and uncompressed directory size, and checksum.
     static let headerSize = 24
     /// How many bytes of the header the checksum covers besides the directory.
     static let checkedHeaderSize = 16
@@ -45,7 +45,7 @@ public enum BlockLayout {
 ///
 /// Readers skip the pages of unknown sections. A change that readers must not skip needs a new block version.
 public enum BlockSection: UInt8, Sendable, CaseIterable {
-    /// The directory itself, which it does not list; used in errors.
+    /// The directory itself; this case appears in errors and size reports, but never in the stored list of sections.
     case directory = 0
     /// A label table for each metric.
     case labels = 1

@@ -5,7 +5,7 @@ public struct BlockSeries: Sendable {
     /// The label table that contains the series.
     let table: LabelTable
     let tableRow: Int
-    /// Number of the table in the selection.
+    /// The index of ``table`` in the selection's ``BlockTables``.
     let tableNumber: Int
     /// The series' fingerprint within the tenant.
     public let fingerprint: Fingerprint
@@ -17,7 +17,7 @@ public struct BlockSeries: Sendable {
         self.fingerprint = fingerprint
     }
 
-    /// Built on each access, in less than 1 µs.
+    /// The series' labels, which are built on each access, in less than 1 µs.
     public var labels: Labels { table.labels(of: tableRow) }
 
     /// Calls the body with the name of the metric; it is empty if there is none.
@@ -25,7 +25,7 @@ public struct BlockSeries: Sendable {
         table.metricName.withUnsafeBufferPointer(body)
     }
 
-    /// Appends some labels to `key`.
+    /// Appends the labels that `parts` selects to `key`.
     func append(_ parts: [LabelTable.KeyPart], to key: inout [UInt8]) {
         table.append(tableRow, parts, to: &key)
     }
@@ -42,10 +42,10 @@ public struct BlockSeries: Sendable {
     /// The number of columns and chunks with its samples.
     public var chunkCount: Int { valueColumns.count + histogramChunks.count }
 
-    /// The number of the series in the block, as in ``BlockDirectory/digests(in:)``.
+    /// The series' row in the block, which is also its index in the result of ``BlockDirectory/digests(in:)``.
     public var row: Int { table.firstRow + tableRow }
 
-    /// Where its floats are.
+    /// The position of the series' float samples in the block.
     public var floats: FloatPosition { table.floats(of: tableRow) }
 
     /// Whether all its samples are floats without start timestamps.

@@ -28,10 +28,12 @@ public struct BlockDirectory: Sendable {
     let digestPages: [BlockPage]
     let histogramPages: [BlockPage]
     let startPages: [BlockPage]
-    /// The last page is the index of the others.
+    /// The exemplar pages; the last one is an index of the pages before it.
     let exemplarPages: [BlockPage]
     let metadataPages: [BlockPage]
-    /// The summary pages; each list is empty or has an item for each row, and there are no values without times.
+    /// The pages with the timestamps and with the values of summaries.
+    ///
+    /// Each list is either empty or covers all rows. A block can have value pages only if it has timestamp pages.
     let summaryTimePages: [BlockPage]
     let summaryValuePages: [BlockPage]
     /// The end of the last page, as an offset into the body.
@@ -92,7 +94,7 @@ public struct BlockDirectory: Sendable {
 
     /// The size of the summaries, which ``sectionSizes`` omits; nil if there are none.
     ///
-    /// Its ``BlockSectionSize/section`` is that of values.
+    /// Summaries have no ``BlockSection`` case, so ``BlockSectionSize/section`` is set to `.values`.
     package var summarySize: BlockSectionSize? {
         guard !summaryTimePages.isEmpty else { return nil }
         let pages = summaryTimePages + summaryValuePages
@@ -155,7 +157,7 @@ public struct BlockDirectory: Sendable {
         return low
     }
 
-    /// Figures about the whole block.
+    /// The time range and the totals of the whole block.
     struct Summary: Sendable {
         var range: TimeRange
         var minTime: Int64

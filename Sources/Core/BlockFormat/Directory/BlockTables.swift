@@ -14,7 +14,7 @@ public struct BlockTables: Sendable {
         return tables.count - 1
     }
 
-    /// Whether any series may have one of some labels, not counting the metric name.
+    /// Whether any series may have a label with one of the given names, not counting `__name__`.
     public func hasLabels(in names: LabelNameSet) -> Bool {
         tables.contains { $0.hasColumn(in: names) }
     }
@@ -25,16 +25,14 @@ public struct BlockTables: Sendable {
     }
 }
 
-/// Writes the keys of a block's series, each without some of its labels.
+/// Writes the keys of a block's series without the labels that a projection drops.
 ///
 /// Label names are examined once for each table, so a series costs only the labels that remain.
 public struct BlockSeriesKeys: Sendable {
     /// For each table, the labels that remain.
     let parts: [[LabelTable.KeyPart]]
 
-    /// Appends the key of a series.
-    ///
-    /// It is canonical.
+    /// Appends the canonical key of a series' remaining labels.
     public func append(_ series: BlockSeries, to key: inout [UInt8]) {
         series.append(parts[series.tableNumber], to: &key)
     }

@@ -12,7 +12,7 @@ enum DirectoryCoding {
         var foreign: [UInt8] = []
     }
 
-    /// The sections of summaries, and those that they summarize.
+    /// Maps the number of each summary section to the section that it summarizes.
     private static let summarized: [UInt8: BlockSection] = [
         SummaryLayout.timesSection: .timestamps, SummaryLayout.valuesSection: .values,
     ]
@@ -24,9 +24,9 @@ enum DirectoryCoding {
 
     // MARK: Writing
 
-    /// A page for the directory.
+    /// The directory entry of a page.
     ///
-    /// Its position follows from the sizes of the pages before it.
+    /// The page's offset is not stored; it follows from the sizes of the pages before it.
     struct PageEntry {
         let storedSize: Int
         let size: Int

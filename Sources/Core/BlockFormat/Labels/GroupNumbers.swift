@@ -1,11 +1,11 @@
 internal import MetricsModel
 
-/// Numbers the distinct values of some labels in rows of label tables.
+/// Groups the rows of label tables by the labels that a projection keeps, and assigns a number to each group.
 struct GroupNumbers: Sendable {
     /// The labels of each group, by group number.
     private(set) var labels: [Labels] = []
     private var numbers: [[UInt8]: UInt32] = [:]
-    /// The labels of the current table that remain.
+    /// The labels of the current table that the projection keeps.
     private var parts: [LabelTable.KeyPart] = []
     /// The columns of those labels, each with the index of its value in the previous row.
     private var columns: [(column: LabelColumn, index: Int)] = []

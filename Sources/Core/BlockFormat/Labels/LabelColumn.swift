@@ -56,7 +56,7 @@ struct LabelColumn: Sendable {
         }
     }
 
-    /// Returns the value with an index of at least 1.
+    /// Returns the label value at `index`, which counts from 1.
     func value(_ index: Int) -> ArraySlice<UInt8> {
         bytes[values[index - 1]]
     }
@@ -83,7 +83,7 @@ struct LabelColumn: Sendable {
         case same(Int)
         /// One byte for each row, beginning at this offset.
         case bytes(start: Int)
-        /// Two bytes for each row, beginning at this offset, the low one first.
+        /// A little-endian 16-bit index for each row, beginning at this offset.
         case words(start: Int)
     }
 }

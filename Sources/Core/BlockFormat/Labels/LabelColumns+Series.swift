@@ -29,7 +29,7 @@ extension LabelColumns {
         let place = table.columns.firstIndex {
             Labels.metricName.utf8.lexicographicallyPrecedes(table.labelNames[$0.name])
         }
-        // For each column and value the number of its label, set when the first series has it.
+        // Maps column and value index to the label's number in the piece; an entry is set on first use.
         var numbers = table.columns.map { [UInt32?](repeating: nil, count: $0.valueCount + 1) }
         var labels: [UInt32] = []
         for one in series {

@@ -1,17 +1,17 @@
 internal import CHashing
 internal import MetricsModel
 
-/// Tells which values labels may have in a label page, in about a hundredth of the page's memory.
+/// Tests whether a label page may contain a label value, using about a hundredth of the page's memory.
 ///
 /// It is a Bloom filter: it has no false negatives, and a false-positive rate of about 1 in 270.
 public struct LabelPageFilter: Sendable {
     private var words: [UInt64]
 
     private static let bitsPerValue = 12
-    /// How many bits each value sets; the best number for twelve bits would be eight, which takes longer.
+    /// The number of bits that each value sets; eight would be optimal for 12 bits per value, but slower.
     private static let probes = 6
 
-    /// Nil for pages without labels.
+    /// Builds the filter of a label page; returns nil for other kinds of pages.
     public init?(_ page: OpenPage) {
         guard case .labels(let tables) = page.content else { return nil }
         let values = tables.reduce(0) { $0 + $1.columns.reduce(0) { $0 + $1.valueCount } }
@@ -56,7 +56,7 @@ public struct LabelPageFilter: Sendable {
 struct WantedValues: Sendable {
     private let hashes: [UInt64]
 
-    /// Nil if the test also passes other values, or series without the label.
+    /// Returns nil unless the block has the label and the matcher accepts only a fixed list of non-empty values.
     init?(_ test: LabelTest) {
         guard let name = test.name, !test.matcher.matchesEmpty,
             let values = test.matcher.literals

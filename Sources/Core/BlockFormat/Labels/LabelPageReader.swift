@@ -42,7 +42,7 @@ enum LabelPageReader {
 }
 
 extension [OpenPage] {
-    /// The tables of some metrics in label pages, in the order of rows.
+    /// The label tables of the given metrics in these pages, in row order.
     func tables(of metrics: [Int]) -> [LabelTable] {
         let wanted = Set(metrics)
         return flatMap { page -> [LabelTable] in

@@ -1,9 +1,9 @@
 internal import MetricsModel
 
-/// Numbers for the label names and values of a block that is being built.
+/// Assigns numbers to the label names and values of a block that is being built.
 ///
-/// Series arrive sorted, so that most labels of a series equal those of the previous one. These cost only a
-/// comparison; the others are hashed.
+/// Series arrive sorted, so most labels of a series are the same as in the previous series. A repeated label costs only
+/// a comparison; any other label costs a hash table lookup.
 struct LabelSymbols: Sendable {
     /// One label of a series.
     struct Label: Sendable {

@@ -28,11 +28,11 @@ final class LabelTable: Sendable {
 
     var rowCount: Int { floatCounts.count }
 
-    /// Reads a table except its label columns; this determines the position of the next table.
+    /// Reads a table, including its label columns.
     ///
     /// - Parameters:
-    ///   - reader: Its position is at the table, and afterwards behind it.
-    ///   - place: The numbers of rows and value columns before this table.
+    ///   - reader: Positioned at the start of the table; advanced to its end.
+    ///   - place: The table's first row, columns and histogram chunk in the block; advanced to the next table.
     init(
         _ reader: inout PageReader,
         place: inout Place,
@@ -151,9 +151,7 @@ final class LabelTable: Sendable {
         return Labels(unchecked: key)
     }
 
-    /// The fingerprints of some rows.
-    ///
-    /// They are kept for later calls.
+    /// Returns the fingerprints of the given rows, and caches them for later calls.
     func fingerprints(of rows: [Int], seed: TenantSeed) -> [Fingerprint] {
         fingerprints.withLock { known in
             if known.isEmpty { known = [Fingerprint?](repeating: nil, count: rowCount) }
@@ -184,7 +182,7 @@ final class LabelTable: Sendable {
         Self.append(labelNames[column.name], column.value(index), to: &key)
     }
 
-    /// All labels in their order.
+    /// All labels of the table, including `__name__`, in the order of a series key.
     var parts: [KeyPart] {
         var parts = columns.indices.map(KeyPart.column)
         if !metricName.isEmpty { parts.insert(.metricName, at: columnsBehindName) }
@@ -202,7 +200,7 @@ final class LabelTable: Sendable {
         }
     }
 
-    /// Appends some labels of one row to `key`.
+    /// Appends the labels of one row that `parts` selects to `key`.
     func append(_ row: Int, _ parts: [KeyPart], to key: inout [UInt8]) {
         for part in parts { append(row, part, to: &key) }
     }
@@ -215,7 +213,7 @@ final class LabelTable: Sendable {
         }
     }
 
-    /// Whether any of some label names has a column.
+    /// Whether the table has a column for any of the given label names.
     func hasColumn(in names: LabelNameSet) -> Bool {
         columns.contains { column in
             labelNames[column.name].withUnsafeBufferPointer { names.contains($0) }

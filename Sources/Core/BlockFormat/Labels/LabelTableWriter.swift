@@ -2,12 +2,12 @@ internal import MetricsModel
 
 /// Writes rows of one metric as a label table, with a dictionary-encoded column for each label name.
 enum LabelTableWriter {
-    /// One series, as far as its label table needs it.
+    /// The data that a label table stores for one series.
     struct Row {
         /// The labels, ordered by ascending name, without `__name__`.
         let labels: [LabelSymbols.Label]
         let floatCount: Int
-        /// 0 if there are no floats.
+        /// The number in the block of the series' first timestamp column; 0 if it has no floats.
         let firstTimestampColumn: Int
         let hasStarts: Bool
         let histogramCount: Int
@@ -36,8 +36,10 @@ enum LabelTableWriter {
     /// A larger table is sparse if it has more cells than this for each label.
     private static let cellsPerLabel = 32
 
-    /// Encodes the table: metric, number of rows, size of the rest, sample counts, timestamp columns, since
-    /// version 2 what rows have besides plain floats, and label columns.
+    /// Encodes the rows as one table.
+    ///
+    /// The fields are: metric, row count, size of the remaining bytes, float counts, first timestamp columns, the
+    /// fields of ``OtherSampleSummary`` (since version 2), and label columns.
     static func encode(
         _ rows: ArraySlice<Row>,
         metric: Int,
@@ -123,7 +125,7 @@ struct LabelPageWriter {
     private var tableCount = 0
     private var rowCount = 0
     private var firstRow = 0
-    /// The number of columns in this page and in all pages before it.
+    /// The column counts of the open page (`columns`) and of all pages before it (`firstColumns`).
     private var columns = ColumnCounts()
     private var firstColumns = ColumnCounts()
 

@@ -6,10 +6,9 @@ struct OtherSampleSummary: Sendable {
     /// The chunks with its histograms, by number in the block.
     var histogramChunks = 0..<0
 
-    /// Reads what the rows of a table have besides plain floats: flags, numbers of histograms, numbers of their
-    /// chunks.
+    /// Reads each row's start timestamp flag, histogram count and histogram chunk count.
     ///
-    /// - Parameter place: The numbers of start columns and histogram chunks before this table; moved behind it.
+    /// - Parameter place: The table's first start column and histogram chunk; advanced to the next table.
     static func read(
         _ fields: inout PageReader,
         floatCounts: [Int],

@@ -1,9 +1,9 @@
-/// Builds the series keys of rows of a table, each from the one before.
+/// Builds the series keys of a table's rows by updating the key of the previous row.
 ///
-/// Rows are sorted by their labels, so that neighbours differ in few of them.
+/// Rows are sorted by their labels, so neighbouring rows differ in only a few labels.
 struct RowKeys {
     let table: LabelTable
-    /// For each label, the index of its value in the key, and its bytes there.
+    /// For each label in `key`, the dictionary index of its current value and its encoded size in bytes.
     private var labels: [(part: LabelTable.KeyPart, index: Int, size: Int)]
     private var key: [UInt8] = []
     private var label: [UInt8] = []

@@ -46,10 +46,10 @@ public struct BlockExemplars: Sendable {
         }
     }
 
-    /// The possible times of exemplars in a block with samples between two times.
+    /// Widens a time range by ``maximumDistance`` on both sides.
     ///
-    /// It also works in the other direction: the possible times of samples in blocks with exemplars between two
-    /// times.
+    /// Given the time range of a block's samples, the result covers the block's exemplars. Given a time range of
+    /// exemplars, the result overlaps the time range of every block that may contain them.
     public static func times(around samples: ClosedRange<Int64>) -> ClosedRange<Int64> {
         let (lower, isBefore) = samples.lowerBound.subtractingReportingOverflow(maximumDistance)
         let (upper, isBeyond) = samples.upperBound.addingReportingOverflow(maximumDistance)

@@ -28,7 +28,7 @@ struct ColumnPage: Sendable {
         self.bounds = bounds
     }
 
-    /// Numbers of the columns in it.
+    /// The numbers of the columns in this page.
     var items: Range<Int> { page.items }
 
     /// Calls the body with the bounds of the columns and the bytes.
@@ -51,9 +51,8 @@ struct ColumnPage: Sendable {
 
 /// The open pages of one section, in order of their columns.
 ///
-/// Threads that read series at the same time must not touch the reference counts of the pages: each would wait for the
-/// others. So columns are found through pointers, which are valid as long as this value, because the arrays of the pages
-/// never change.
+/// Concurrent readers would contend on the reference counts of the pages, so columns are accessed through unsafe
+/// pointers. The pointers stay valid for the lifetime of this value, because the pages' arrays never change.
 struct ColumnPages: @unchecked Sendable {
     private struct PageView {
         let items: Range<Int>
@@ -92,7 +91,7 @@ struct ColumnPages: @unchecked Sendable {
 
     func location(of column: Int) -> BlockLocation { pages[index(of: column)].location(of: column) }
 
-    /// The first page that ends after a column.
+    /// The index of the first page that does not end before `column`; the page count if there is none.
     private func index(of column: Int) -> Int {
         guard !views.isEmpty else { return 0 }
         // The search is branchless to avoid mispredictions: the mask is all ones if a page ends before the column.

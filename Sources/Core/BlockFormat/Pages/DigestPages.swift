@@ -4,7 +4,7 @@ internal import MetricsModel
 struct DigestPageWriter {
     private(set) var pages = PageWriter()
     private var digests: [SeriesDigest] = []
-    /// A digest takes 16 + at most 5 + 8 bytes, so a page has about its target size.
+    /// The maximum number of digests per page; at up to 16 + 5 + 8 bytes each, they roughly fill the target size.
     private static let digestsPerPage = BlockLayout.pageTargetSize / 32
 
     mutating func append(

@@ -1,15 +1,15 @@
 internal import MetricsModel
 
-/// Writes exemplars into pages, and an index of these into the last page of the section.
+/// Writes exemplars into pages, and an index of those pages into the last page of the section.
 ///
-/// Pages: number of exemplars varint · number of rows varint · for each row: its number less that of the
-/// previous row (0 before the first) varint, number of its exemplars varint · the exemplars, each as in
-/// ``ExemplarBytes`` relative to the previous one (0 before the first). A row with many exemplars continues in
-/// the next page.
+/// A page contains the exemplar count · the row count · for each row, its distance from the previous row and its
+/// exemplar count · the exemplars as ``ExemplarBytes``, each timestamp relative to the previous one. A row with many
+/// exemplars continues in the next page.
 ///
-/// Index: number of pages varint · for each page: first row less the first row of the previous page (0 before
-/// the first) varint · last row less first row varint · earliest time signed varint · latest time less earliest
-/// time varint.
+/// The index contains the page count and, for each page: its first row minus the first row of the previous page · last
+/// row minus first row · earliest time (signed) · latest time minus earliest time.
+///
+/// All these numbers are varints, and the first difference of each sequence is relative to 0.
 struct ExemplarPageWriter {
     private(set) var pages = PageWriter()
     private var rows: [UInt8] = []

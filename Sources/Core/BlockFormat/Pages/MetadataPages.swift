@@ -2,7 +2,7 @@ public import MetricsModel
 
 /// Writes metadata into pages: number of entries as varint, then the entries as in ``MetadataBytes``.
 ///
-/// Names ascend through all pages.
+/// Entries are sorted by metric name across all pages.
 struct MetadataPageWriter {
     private(set) var pages = PageWriter()
     private var entries: [UInt8] = []

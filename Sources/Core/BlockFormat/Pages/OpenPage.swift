@@ -14,7 +14,7 @@ public struct OpenPage: Sendable {
         case exemplarIndex([ExemplarPageBounds])
         case exemplars(ExemplarPage)
         case metadata([MetricMetadata])
-        /// The digests of rows, beginning with this one.
+        /// The digests of consecutive rows, beginning with row `first`.
         case digests(first: Int, [SeriesDigest])
         case summaryTimes(SummaryTimesPage)
     }
@@ -107,7 +107,7 @@ public struct NeededPage: Sendable, Hashable {
 }
 
 extension [NeededPage] {
-    /// Opens pages whose stored bytes are in the same order.
+    /// Verifies and opens the pages; `stored` has the bytes of each page, in the same order.
     func open(
         _ stored: [[UInt8]],
         directory: BlockDirectory

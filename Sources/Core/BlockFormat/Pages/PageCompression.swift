@@ -10,7 +10,7 @@ internal import Synchronization
 struct PageCompressor: ~Copyable, @unchecked Sendable {
     /// The compression level of flushes.
     ///
-    /// Every sample is compressed once with it.
+    /// It has to be fast, because every ingested sample is compressed once at this level.
     static let fastLevel = 1
 
     private typealias Parameter = (name: ZSTD_cParameter, value: Int32)
@@ -34,9 +34,9 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
 
     /// Returns the bytes to store for a page.
     ///
-    /// Higher levels are for merged blocks, of which a long query reads many pages. These get only long matches and no
-    /// Huffman codes, unless that costs more than an eighth: packed numbers gain little from the rest, and it takes most
-    /// of the time to decompress them.
+    /// Higher levels are for merged blocks, from which a long query reads many pages. Their pages use only long matches
+    /// and no Huffman coding of literals, unless the result is more than an eighth larger than at ``fastLevel``. Short
+    /// matches and Huffman coding hardly shrink bit-packed numbers, but take most of the decompression time.
     func compress(_ page: [UInt8]) throws(BlockBuildError) -> [UInt8] {
         let fast = try compress(page, [(ZSTD_c_compressionLevel, Int32(Self.fastLevel))])
         guard level != Self.fastLevel else { return fast }
@@ -78,7 +78,7 @@ struct PageDecompressor: ~Copyable {
 
     /// A pool of idle decompression contexts, stored as addresses; each takes about 100 kB.
     ///
-    /// A new context asks the processor for its features, which is slow in a virtual machine.
+    /// Contexts are reused because creating one queries the CPU features, which is slow in a virtual machine.
     private static let idle = Mutex<[Int]>([])
     private static let maximumIdleCount = 16
 

@@ -95,7 +95,7 @@ struct PageReader {
         }
     }
 
-    /// Skips `size` bytes, which is not negative, and returns their position.
+    /// Skips `size` bytes and returns their range; `size` must not be negative.
     mutating func take(_ size: Int) throws(BlockFormatError) -> Range<Int> {
         try require(size)
         defer { offset += size }
@@ -120,7 +120,7 @@ struct PageReader {
         try stored { (bytes) throws(StoredBytesError) in try MetadataBytes.read(bytes) }
     }
 
-    /// Reads a value that determines its own size.
+    /// Reads a value with `read`, which also returns the number of bytes that it consumed.
     private mutating func stored<Value>(
         _ read: (UnsafeRawBufferPointer) throws(StoredBytesError) -> (Value, Int)
     ) throws(BlockFormatError) -> Value {

@@ -39,10 +39,10 @@ public struct SeriesDigest: Sendable, Hashable {
     ///
     /// It does not depend on their encoding.
     ///
-    /// For plain floats it is their checksum. Otherwise that checksum is the seed of an XXH3-64 over 64-bit
-    /// words: the start timestamps of the floats after their number; then for each histogram timestamp, start
-    /// timestamp, schema and hint (`schema << 8 | hint`), zero threshold, zero count, count, sum, and each list
-    /// after its number of elements.
+    /// For plain floats it equals ``checksum(timestamps:values:)``. Otherwise that checksum seeds an XXH3-64 over
+    /// 64-bit words. First come the count and the values of the floats' start timestamps. Then each histogram adds its
+    /// timestamp, start timestamp, `schema << 8 | hint`, zero threshold, zero count, count, sum, and its positive
+    /// buckets, negative buckets and custom bounds, each list preceded by its length.
     public static func checksum(of samples: SampleColumns) -> UInt64 {
         let floats = checksum(timestamps: samples.timestamps.span, values: samples.values.span)
         let hasStarts = samples.startTimestamps.contains { $0 != 0 }
@@ -69,7 +69,7 @@ public struct SeriesDigest: Sendable, Hashable {
     /// A checksum of floats that does not depend on their encoding: XXH3-64 of the values' bits, seeded with
     /// the XXH3-64 of the timestamps.
     ///
-    /// Both are little-endian 64-bit words, as in memory.
+    /// Timestamps and values are hashed as little-endian 64-bit words, as they are in memory.
     public static func checksum(timestamps: Span<Int64>, values: Span<Double>) -> UInt64 {
         let seed = timestamps.withUnsafeBytes { engram_xxh3_64($0.baseAddress, $0.count) }
         return values.withUnsafeBytes {

@@ -6,7 +6,7 @@ struct SharedTimestamps: @unchecked Sendable {
     /// A column in use.
     private struct Column: Sendable {
         var uses: Int32 = 0
-        /// The number of timestamps, according to the first series that uses the column.
+        /// The number of timestamps, according to the last series that uses the column.
         var count: Int32 = 0
     }
 
@@ -14,18 +14,18 @@ struct SharedTimestamps: @unchecked Sendable {
     private var columns: [Column] = []
     /// The timestamps by column number, beginning with ``first``; empty if a column is not kept.
     private var decoded: [[Int64]] = []
-    /// The content of the arrays in `decoded`, which do not change; see ``ColumnPages``.
+    /// Pointers into the arrays of `decoded`, which never change; ``ColumnPages`` explains why pointers are used.
     private var buffers: [UnsafeBufferPointer<Int64>] = []
     /// The lowest column number in use.
     private var first = 0
     /// Bytes of all timestamps that are kept.
     private(set) var size = 0
 
-    /// The maximum number of bytes to keep.
+    /// The maximum total size of the decoded timestamps, in bytes.
     ///
-    /// Series with their own timestamps gain nothing from this.
+    /// Columns that only one series uses are not kept, because that would save no decoding.
     private static let maximumSize = 8 << 20
-    /// The largest range of column numbers for which this is done.
+    /// The maximum range of column numbers that the series may use; beyond it, no columns are shared.
     private static let maximumSpan = 1 << 16
 
     /// - Parameter series: Series whose timestamp columns exist.

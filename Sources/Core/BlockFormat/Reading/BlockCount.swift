@@ -2,12 +2,12 @@ package import MetricsModel
 
 /// Determines which matching series in some label pages are present at the end of a time range.
 ///
-/// It does no IO itself: supply the ``neededPages`` until there are none. It builds no labels of single series, and
-/// reads samples only of series whose summaries do not tell.
+/// It does no IO itself: supply the ``neededPages`` until that property is nil. It builds labels only for groups, and
+/// reads the samples of a series only if no summary shows whether the series is present.
 package struct BlockCount: Sendable {
     private enum Phase {
         case labels([NeededPage])
-        /// Digests for the fingerprints, and the times of summaries.
+        /// Waiting for the digest pages, which contain the fingerprints, and for the timestamp pages of summaries.
         case digests([NeededPage])
         case samples(floats: BlockSamples, others: BlockSamples)
         case done
@@ -17,9 +17,9 @@ package struct BlockCount: Sendable {
     private let range: TimeRange
     private let projection: LabelProjection
     private var phase: Phase
-    /// The matching rows of each table, counted from its first one.
+    /// The matching rows of each table, as indexes within that table.
     private var tables: [(table: LabelTable, rows: [Int])] = []
-    /// The series whose samples are read; the age of their rows is still unknown.
+    /// The series whose samples have to be read to find the age of their newest sample.
     private var floats: [FloatPosition] = []
     private var floatRows: [CountedRow] = []
     private var others: [(series: BlockSeries, group: UInt32)] = []
@@ -30,7 +30,9 @@ package struct BlockCount: Sendable {
     /// The labels of each ``CountedRow/group``.
     package var groups: [Labels] { groupNumbers.labels }
 
-    /// The maximum number of rows and, approximately, bytes of samples of one part, unless a single label page has more.
+    /// The maximum row count of a part, and the approximate maximum size of its samples in bytes.
+    ///
+    /// A part that consists of a single label page may exceed both limits.
     private static let (partRowCount, partSize) = (1 << 16, 16 << 20)
     /// The approximate maximum size in bytes of the label pages of a part; only long labels reach it.
     private static let partLabelSize = 4 << 20
@@ -153,7 +155,7 @@ package struct BlockCount: Sendable {
         phase = .samples(floats: floats, others: others)
     }
 
-    /// Returns false if the summary does not tell whether the series has a sample in the range.
+    /// Counts a series by its summary; returns false if only its samples can show whether it is present.
     private mutating func add(
         _ fingerprint: Fingerprint,
         _ group: UInt32,
@@ -182,7 +184,7 @@ package struct BlockCount: Sendable {
 
     private mutating func addFloats(_ samples: BlockSamples) throws(BlockFormatError) {
         var (times, values) = ([Int64](), [Double]())
-        // Series of one scrape have the same timestamps, and mostly follow each other.
+        // The result is cached by timestamp column: series of one scrape share that column and are mostly adjacent.
         var known: [Int: (index: Int, time: Int64)?] = [:]
         var (previous, newest) = (-1, (index: Int, time: Int64)?.none)
         for (position, row) in zip(floats, floatRows) {

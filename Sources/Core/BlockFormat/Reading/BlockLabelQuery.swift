@@ -10,7 +10,7 @@ public struct BlockLabelQuery: Sendable {
         /// The values of the label with this name.
         case labelValues(String)
 
-        /// Compares bytes: names that only look the same are different.
+        /// Compares label names byte by byte, not by Unicode equivalence.
         public static func == (left: Question, right: Question) -> Bool {
             left.label == right.label
         }
@@ -31,7 +31,7 @@ public struct BlockLabelQuery: Sendable {
     private var found: Set<[UInt8]> = []
     /// The approximate number of bytes of the names or values that were found.
     package private(set) var size = 0
-    /// Whether ``keepFirst(_:)`` has dropped any.
+    /// Whether ``keepFirst(_:)`` has dropped any names or values.
     package private(set) var isCutOff = false
 
     /// - Parameter matchers: A series must pass all of them. Without matchers all series match.
@@ -56,7 +56,7 @@ public struct BlockLabelQuery: Sendable {
         }
     }
 
-    /// The pages to supply, in order; empty when the answer is complete.
+    /// The pages to supply, in order; empty when the query is complete.
     public var neededPages: [NeededPage] { isDone ? [] : pages }
 
     /// The pages to supply, without those in which no series can match; see ``BlockSelection/neededPages(_:)``.
@@ -64,7 +64,7 @@ public struct BlockLabelQuery: Sendable {
         plan.narrow(neededPages, filter)
     }
 
-    /// The byte ranges of the body to supply, ascending; empty when the answer is complete.
+    /// The byte ranges of the body to supply, ascending; empty when the query is complete.
     public var need: [Range<Int>] { neededPages.map(\.range) }
 
     /// The names or values, ascending.
@@ -92,7 +92,7 @@ public struct BlockLabelQuery: Sendable {
         isDone = true
     }
 
-    /// Drops names or values that cannot be among the first ones.
+    /// Keeps only the first `count` names or values in byte order, once about twice as many have been found.
     package mutating func keepFirst(_ count: Int) {
         guard found.count / 2 > count else { return }
         let first = found.sorted { $0.lexicographicallyPrecedes($1) }.prefix(count)
@@ -104,7 +104,7 @@ public struct BlockLabelQuery: Sendable {
         if found.insert(text).inserted { size += text.count + 64 }
     }
 
-    /// Finds the answer in the list of metrics; this is possible if all series of each metric match.
+    /// Computes the result from the directory's list of metrics, which is enough if all series of each metric match.
     private mutating func answerFromDirectory() {
         for index in plan.metrics {
             let metric = directory.metrics[index]

@@ -1,7 +1,7 @@
 internal import ChunkCoding
 public import MetricsModel
 
-/// Tells when series have samples.
+/// Finds the times at which series have samples.
 extension BlockSamples {
     /// The series among the given ones that have samples in a time range.
     ///

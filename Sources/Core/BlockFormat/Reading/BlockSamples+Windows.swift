@@ -5,7 +5,7 @@ package import MetricsModel
 extension BlockSamples {
     /// Appends the floats around the kept times, and a summary of the omitted floats for the query function.
     ///
-    /// After an error the columns are of no use.
+    /// After an error the columns may be inconsistent and must be discarded.
     ///
     /// - Parameter started: The series, if its start timestamps are needed.
     package func summarize(
@@ -78,7 +78,9 @@ extension BlockSamples {
         columns.fillStarts()
     }
 
-    /// The timestamps of a column if they are known without decoding; otherwise nil, and decoding detects any damage.
+    /// The timestamps of a column if they are cached or evenly spaced; otherwise nil.
+    ///
+    /// A damaged column also gives nil; the caller gets the error when it decodes the column.
     private func knownTimes(_ column: Int, count: Int) -> ColumnTimes? {
         if let list = shared.column(column, count: count) { return ColumnTimes(list) }
         guard let bytes = try? timestamps.column(column),
@@ -87,7 +89,7 @@ extension BlockSamples {
         return ColumnTimes(from: even.first, every: even.step, count: count)
     }
 
-    /// Appends the samples of two columns that lie in windows.
+    /// Decodes a timestamp column and its value column, and appends the samples that lie in `windows`.
     func decode(
         _ timeColumn: Int,
         _ valueColumn: Int,

@@ -107,7 +107,7 @@ public struct BlockSamples: Sendable {
         return pages.indices.filter { isWanted[$0] }.map { pages[$0] }
     }
 
-    /// The pages to supply, in the order of the body; empty when all are there.
+    /// The pages to supply, in the order of the body; empty once they have been supplied.
     public var neededPages: [NeededPage] {
         isDone
             ? []
@@ -116,7 +116,7 @@ public struct BlockSamples: Sendable {
             }
     }
 
-    /// The byte ranges of the body to supply, ascending; empty when all are there.
+    /// The byte ranges of the body to supply, ascending; empty once they have been supplied.
     public var need: [Range<Int>] { neededPages.map(\.range) }
 
     /// Opens pages.
@@ -177,7 +177,7 @@ public struct BlockSamples: Sendable {
 
     /// Decodes the floats at a position.
     ///
-    /// - Parameter windows: If there are any, floats outside of them are omitted, and `needed` has no effect.
+    /// - Parameter windows: If not nil, floats outside these windows are omitted, and `needed` has no effect.
     public func decode(
         _ floats: FloatPosition,
         needed: NeededValues,
@@ -238,14 +238,14 @@ public struct BlockSamples: Sendable {
         )
     }
 
-    /// Decodes a series within a limit on memory; a few stored bytes can stand for megabytes of samples.
+    /// Decodes a series within a memory limit, because a few stored bytes can expand to megabytes of samples.
     ///
     /// - Parameters:
     ///   - range: Histograms outside of it are omitted; nil keeps all.
-    ///   - mayGrow: Called with the bytes of the floats before they are decoded, and with those of each chunk of
-    ///     histograms before the next one is. If it returns false, the call throws ``BlockFormatError/cancelled``.
+    ///   - mayGrow: Called with the size in bytes of the floats before they are decoded, and of each histogram chunk
+    ///     after it is decoded. If it returns false, the call throws ``BlockFormatError/cancelled``.
     ///   - kept: The times around which histograms are needed; nil for all.
-    /// - Returns: The histograms that were omitted between these times.
+    /// - Returns: The position and length of each run of histograms that was omitted because of `kept`.
     @discardableResult
     package func decode(
         _ series: BlockSeries,
@@ -290,7 +290,7 @@ public struct BlockSamples: Sendable {
         return omitted
     }
 
-    /// Appends the start timestamps of the floats, beginning with number `first`.
+    /// Appends the start timestamps of the floats from index `first` on.
     func decodeStarts(
         _ numbers: Range<Int>,
         from first: Int,

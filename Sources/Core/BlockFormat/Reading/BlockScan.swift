@@ -20,7 +20,7 @@ public struct BlockScan: Sendable {
     /// The series of the current label page.
     private var series: [BlockSeries] = []
     private var index = 0
-    /// The samples of some series, including that at ``index``.
+    /// The sample reader for the series in `slice`, which includes the current series.
     private var samples: BlockSamples?
     /// The exemplars of all series of the label page; nil if the block has none.
     private var readExemplars: BlockExemplars?
@@ -73,10 +73,10 @@ public struct BlockScan: Sendable {
         labelSize * 4 + sampleSize + series.count * 64 + (readExemplars?.count ?? 0) * 128
     }
 
-    /// Whether the current series comes before that of another block: in order of metric, then of labels.
+    /// Whether the current series sorts before the current series of `other`, by metric and then by labels.
     ///
     /// - Parameters:
-    ///   - labels: The labels of ``current``, which the caller makes only once.
+    ///   - labels: The labels of ``current``; the caller passes them so that they are built only once.
     ///   - other: A scan that also has a current series.
     public func precedes(_ other: BlockScan, labels: Labels, otherLabels: Labels) -> Bool {
         guard let own = metricName, let others = other.metricName else { return metricName != nil }
@@ -129,10 +129,9 @@ public struct BlockScan: Sendable {
         try samples?.decode(current, into: &columns)
     }
 
-    /// Decodes the samples into the columns, unless the samples take more than a number of bytes; the columns are
-    /// then unchanged.
+    /// Appends the samples of ``current`` to the columns, unless they take more than `maximumSize` bytes.
     ///
-    /// - Returns: The bytes that the samples take; nil if they are too many.
+    /// - Returns: The size of the samples in bytes; nil, with the columns unchanged, if it exceeds `maximumSize`.
     package func decode(
         into columns: inout SampleColumns,
         maximumSize: Int
@@ -184,7 +183,7 @@ public struct BlockScan: Sendable {
     /// The metric name of the current series; nil at the end.
     private var metricName: [UInt8]? { index < series.count ? series[index].metricName : nil }
 
-    /// The series, beginning with the given one, that are read together.
+    /// Chooses the next batch of series from index `start` on, and returns its range and its sample reader.
     private static func slice(
         of series: [BlockSeries],
         from start: Int,

@@ -64,10 +64,10 @@ public struct BlockSelection: Sendable {
         }
     }
 
-    /// Whether the order of the series that may match is also that of their labels.
+    /// Whether ``series`` is guaranteed to be sorted by labels.
     ///
-    /// Blocks sort by metric first. That is the order of labels unless metrics have labels whose names are before
-    /// `__name__`, or no name.
+    /// Blocks sort by metric first. That equals the order by labels, unless a metric has no name, or has a label whose
+    /// name sorts before `__name__`.
     public var isSortedByLabels: Bool {
         guard plan.metrics.count > 1 else { return true }
         let names = directory.labelNameBytes
@@ -105,9 +105,9 @@ public struct BlockSelection: Sendable {
         isDone = true
     }
 
-    /// Reads the next of these pages.
+    /// Adds the matching series of the next label pages, and calls `check` before each table.
     ///
-    /// - Returns: The bytes that the selection keeps of them: the pages with matching series, and those series.
+    /// - Returns: The memory in bytes that the selection retains for the added series and their pages.
     @discardableResult
     package mutating func add<Failure: Error>(
         _ open: [OpenPage],

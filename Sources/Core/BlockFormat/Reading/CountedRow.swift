@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// The newest sample of a series in a time range, as far as counting series needs it.
+/// The group of a series and the age of its newest sample in a time range, for counting series.
 package struct CountedRow: Sendable {
     /// The ``group`` of a series whose newest sample is a staleness marker.
     package static let stale = UInt32.max

@@ -6,7 +6,7 @@ struct SelectionPlan: Sendable {
     let metrics: [Int]
     /// The tests that have to be made with the label tables.
     let tests: [LabelTest]
-    /// The tests that only few values pass.
+    /// The accepted values of each test that has a fixed list of values; they are checked against page filters.
     private let wanted: [WantedValues]
 
     init(_ matchers: [LabelMatcher], directory: BlockDirectory) {
@@ -53,7 +53,7 @@ struct SelectionPlan: Sendable {
 
     /// The metrics whose name matches.
     ///
-    /// They are searched for if a matcher gives some names or a prefix.
+    /// It uses binary search if a matcher has a fixed list of names or a literal prefix.
     private static func candidates(
         _ matchers: [LabelMatcher],
         directory: BlockDirectory
@@ -84,7 +84,7 @@ extension BlockDirectory {
         return index
     }
 
-    /// The indexes of the metrics whose name begins with some bytes.
+    /// The indexes of the metrics whose name begins with `prefix`.
     func metrics(startingWith prefix: [UInt8]) -> Range<Int> {
         let start = firstMetric { !$0.lexicographicallyPrecedes(prefix) }
         let end = firstMetric {
@@ -93,7 +93,7 @@ extension BlockDirectory {
         return start..<end
     }
 
-    /// The first metric whose name passes a test that all later ones pass, too.
+    /// Finds the first metric whose name passes a test by binary search; all later metrics must pass the test too.
     private func firstMetric(where passes: ([UInt8]) -> Bool) -> Int {
         var low = 0
         var high = metrics.count

@@ -12,7 +12,7 @@ package struct BlockSummaries: Sendable {
     private let hasValues: Bool
     private var values = ColumnPages(.values)
 
-    /// Where a summary is; valid as long as the ``BlockSummaries`` that found it.
+    /// The location of one series' summary; valid for the lifetime of the ``BlockSummaries`` that returned it.
     ///
     /// `@unchecked Sendable`: it points into pages, which never change; see ``ColumnPages``.
     package struct Position: @unchecked Sendable {
@@ -106,7 +106,7 @@ package struct BlockSummaries: Sendable {
         let count = position.times.omitted.count
         omitted.append(contentsOf: position.times.omitted)
         guard count > 0, let column = Self.column(of: fact, position.kind) else { return }
-        // The numbers are decoded behind the values, which saves an array.
+        // The fact column is decoded onto the end of `columns.values`, which avoids a temporary array.
         let (end, first) = (columns.values.count, omitted.count - count)
         try decode(column: column, of: position, count: count, into: &columns.values)
         guard fact == .changes || fact == .resets else {
@@ -153,7 +153,9 @@ package struct BlockSummaries: Sendable {
         }
     }
 
-    /// Moves the last values, which have no timestamps yet, to the positions of the omitted samples.
+    /// Inserts the minimum or maximum of each omitted run as a sample, 1 ms after the kept sample before the run.
+    ///
+    /// On entry, these extremes are at the end of `columns.values` and have no timestamps.
     private static func insertExtremes(
         after omitted: UnsafeBufferPointer<OmittedSamples>,
         into columns: inout SampleColumns
@@ -177,7 +179,7 @@ package struct BlockSummaries: Sendable {
 }
 
 extension [SummaryTimesPage] {
-    /// The summary times of a row; nil if it has no summary, or its page is not among the sorted pages here.
+    /// The summary times of a row; nil if it has no summary or its page is not in this array, which must be sorted.
     func times(ofRow row: Int) -> SummaryTimes? {
         var (low, high) = (0, count)
         while low < high {

@@ -11,7 +11,7 @@ struct ColumnSummarizer {
 
     /// The replacement for the samples between two kept samples.
     private struct Replacement {
-        /// The value of one sample that stands for them.
+        /// The value of a single sample that replaces the run: its sum, minimum or maximum; nil if none is needed.
         var value: Double?
         var pairCount = 0
     }
@@ -21,7 +21,7 @@ struct ColumnSummarizer {
 
     /// Appends the kept samples.
     ///
-    /// - Parameter known: The timestamps of the column; nil if all of them were appended already.
+    /// - Parameter known: The timestamps of the column; nil if the caller has already appended them to `timestamps`.
     func summarize(
         _ bytes: Span<UInt8>,
         at known: ColumnTimes?,
@@ -112,7 +112,8 @@ struct ColumnSummarizer {
         in values: UnsafeMutableBufferPointer<Double>?
     ) -> Replacement? {
         guard let values = values.map({ UnsafeBufferPointer($0) }) else { return Replacement() }
-        // If one of the kept neighbours is a staleness marker, a window may begin or end with an omitted sample.
+        // The run stays if a kept neighbour may be a staleness marker, because a window could then begin or end with an
+        // omitted sample.
         guard !values[run.lowerBound - 1].isNaN, !values[run.upperBound].isNaN,
             !values[run.upperBound + 1].isNaN
         else { return nil }
@@ -121,7 +122,8 @@ struct ColumnSummarizer {
                 Replacement(value: $0)
             }
         }
-        // Each value is compared with the one before or with itself; a NaN fails both.
+        // A counter value is compared with the previous value to detect resets, and any other value with itself. A NaN
+        // fails either comparison, so its run is kept.
         let distance = fact == .counter ? 1 : 0
         var passed = 0
         for index in run.lowerBound..<run.upperBound + 1 {
@@ -145,7 +147,7 @@ extension UnsafeBufferPointer<Double> {
     ///
     /// The loop has no branches, so that the compiler can add several values at a time.
     fileprivate var exactSum: Double? {
-        // The lowest bits of a sum with this number are those of the rounded value.
+        // Adding 2^52 rounds a value to an integer and leaves that integer in the low bits of the mantissa.
         let shift = 0x1p52
         guard self[0] + shift - shift == self[0] else { return nil }
         var (sum, faults): (UInt64, UInt64) = (0, 0)

@@ -14,7 +14,7 @@ struct ColumnTimes {
 
     subscript(index: Int) -> Int64 { list?[index] ?? first &+ Int64(index) &* step }
 
-    /// Searches from an index that is not after the result.
+    /// The index of the first timestamp at or after `time`; `start` must be a lower bound of the result.
     func index(notBefore time: Int64, from start: Int) -> Int {
         guard time > self[0] else { return 0 }
         guard time <= self[count - 1] else { return count }

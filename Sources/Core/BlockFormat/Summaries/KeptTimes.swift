@@ -3,14 +3,16 @@ package import MetricsModel
 /// The times around which one query needs the samples of one block; see `docs/design/summaries.md`.
 package final class KeptTimes: Sendable {
     package let needs: SummaryUse.Needs
-    /// false if a series has both kinds of samples, because a list of omitted samples has only one kind.
+    /// Whether floats may be omitted.
+    ///
+    /// It is false if a series has floats and histograms, because a list of omitted samples describes only one kind.
     package let omitsFloats: Bool
     /// The time ranges, ascending by start; the samples in each are kept, with two before and one after it.
     private let ranges: [TimeRange]
 
     /// - Parameters:
     ///   - edges: The last timestamp of each window, and the last timestamp before each window.
-    ///   - whole: A time in which other samples are merged in, or some are hidden, so that none may be omitted.
+    ///   - whole: A time range in which no sample may be omitted, because samples are merged in or hidden there.
     package init(edges: [Int64], whole: TimeRange, needs: SummaryUse.Needs, omitsFloats: Bool) {
         self.omitsFloats = omitsFloats
         let points = edges.map { TimeRange(start: $0 + 1, end: $0 + 1) }
@@ -32,9 +34,11 @@ package final class KeptTimes: Sendable {
     /// The maximum number of ranges that ``find(in:into:)`` writes.
     var capacity: Int { ranges.count + 2 }
 
-    /// Finds the samples to keep of a column, among them the first one and the last three: a pair and a marker.
+    /// Writes the index ranges of the samples to keep from a column into `found`.
     ///
-    /// - Returns: The number of ranges; at least two samples lie between neighbours.
+    /// The first sample and the last three are always kept, so that two values remain before a final staleness marker.
+    ///
+    /// - Returns: The number of ranges; at least two samples lie between neighbouring ranges.
     func find(
         in times: ColumnTimes,
         into found: UnsafeMutableBufferPointer<Range<Int>>

@@ -3,13 +3,13 @@ internal import MetricsModel
 
 /// Chooses the samples that the summary of a series keeps, and encodes it.
 ///
-/// Its memory is used again for each series.
+/// Its buffers are reused for each series.
 struct SeriesSummarizer: Sendable {
-    /// The timestamps of the latest series, as an item of a page of times; empty if it has no summary.
+    /// The encoded timestamps of the most recently summarized series; empty if that series has no summary.
     private(set) var times: [UInt8] = []
-    /// The summary's values, as an item of a page of values.
+    /// The encoded values of that series' summary.
     private(set) var values: [UInt8] = []
-    /// Indexes of samples, ascending.
+    /// The indexes of the samples that the summary keeps, ascending.
     private var kept: [Int] = []
     private var facts: [OmittedFacts] = []
     private var numbers: [Double] = []
@@ -18,10 +18,9 @@ struct SeriesSummarizer: Sendable {
     /// The maximum number of resets of a counter; a series with more is treated as a gauge, and its resets are only
     /// counted.
     private static let maximumResets = 16
-    /// The usual lookback, in milliseconds.
+    /// The longest gap between samples that a summary with hourly slots may hide, in milliseconds: the usual lookback.
     ///
-    /// If samples are frequent, both sides of a longer pause are kept, so that the summary tells when the series is
-    /// present.
+    /// The samples on both sides of a longer gap are kept, so that the summary shows when the series is present.
     private static let longestPause: Int64 = 300_000
     /// The last two values of a slot are kept for `irate` if they are at most this many milliseconds apart.
     ///
@@ -50,7 +49,7 @@ struct SeriesSummarizer: Sendable {
         if values.isEmpty { values.append(SummaryLayout.Kind.absent.rawValue) }
     }
 
-    /// The shortest slot that mostly has 36 samples or more.
+    /// The shortest slot that holds at least 36 samples at the series' median sample interval; a day if there is none.
     private static func slot(of timestamps: UnsafeBufferPointer<Int64>) -> SummarySlot {
         SummarySlot.allCases.first { slot in
             let longest = Int64(slot.rawValue) * 100_000

@@ -6,15 +6,15 @@ enum SummaryLayout {
     static let version: UInt8 = 1
     /// The numbers of the two sections in the directory.
     ///
-    /// They are not cases of ``BlockSection``, which is released. Messages count their pages as further pages of
-    /// timestamps and of values.
+    /// They are not cases of ``BlockSection``, because that enum is released public API. Error messages number summary
+    /// pages as if they followed the pages of the timestamp and value sections.
     static let timesSection: UInt8 = 9
     static let valuesSection: UInt8 = 10
     /// The target size of a summary page; it is smaller than for other pages, so that a query of few series reads little.
     static let pageTargetSize = 16 << 10
-    /// The minimum number of series at which a flushed block gets pages of times, which are used to count series.
+    /// The minimum number of series for which a flushed block gets summary timestamps, which are used to count series.
     static let fewestSeries = 1024
-    /// A series of which more samples would have to be kept has no summary.
+    /// The maximum number of kept samples per summary; a series that needs more gets no summary.
     static let maximumKeptCount = 2048
 
     /// The first byte of the values of a row.

@@ -6,7 +6,7 @@ internal import MetricsModel
 final class SummaryTimesPage: @unchecked Sendable {
     /// The rows of the block that this page covers.
     let items: Range<Int>
-    /// For each row, the number of its list, from 1 on; 0 if it has no summary.
+    /// For each row, its index in `lists` plus one; 0 if it has no summary.
     private let numbers: [Int32]
     private let lists: [SummaryTimes]
     private let content: Content
@@ -18,7 +18,7 @@ final class SummaryTimesPage: @unchecked Sendable {
         var markers: [Int64] = []
     }
 
-    /// A list, with the ends of its parts in the content.
+    /// The fields of one list, and the indexes at which its elements end in the arrays of ``Content``.
     private struct Entry {
         let slot: SummarySlot
         let sampleCount: Int

@@ -5,14 +5,14 @@ struct SummaryWriter {
     private var summarizer = SeriesSummarizer()
     private(set) var times = PageWriter()
     private(set) var values = PageWriter()
-    /// The distinct lists of the open page of times, with their numbers from 1 on, and their bytes in that order.
+    /// Numbers the distinct timestamp lists of the open page, starting at 1; `lists` has their bytes in that order.
     private var numbers: [[UInt8]: Int] = [:]
     private var lists: [UInt8] = []
-    /// For each row of that page, the number of its list.
+    /// For each row of the open timestamp page, the number of its list as a varint; 0 if the row has no summary.
     private var rows: [UInt8] = []
     private var rowCount = 0
     private var openValues = ColumnPageWriter(targetSize: SummaryLayout.pageTargetSize)
-    /// For each page of values, including the open one, the samples of its rows.
+    /// For each page of values, including the open one, the total sample count of its rows.
     private var sampleCounts = [0]
 
     /// Summaries enlarge a block by at most `1 / share` of its size.
@@ -47,9 +47,10 @@ struct SummaryWriter {
         if lists.count + rows.count >= SummaryLayout.pageTargetSize { try closeTimes(compressor) }
     }
 
-    /// Closes the pages, and drops as many as are needed to stay within the share.
+    /// Closes the open pages, and empties value pages until the summaries take at most `1 / share` of `blockSize`.
     ///
-    /// The pages that save the fewest samples per byte are dropped first.
+    /// The pages that cover the fewest samples per byte are emptied first. If that is not enough, or if it empties
+    /// every value page, the block gets no summaries.
     ///
     /// - Parameter blockSize: Bytes of all other pages.
     mutating func finish(
@@ -89,7 +90,7 @@ struct SummaryWriter {
     private mutating func number(of list: [UInt8]) -> Int {
         if let number = numbers[list] { return number }
         lists.append(contentsOf: list)
-        // A copy, so that the summarizer can use its memory again.
+        // The key is a copy of `list`, so that the summarizer can reuse its buffer without a copy-on-write.
         numbers[Array(lists.suffix(list.count))] = numbers.count + 1
         return numbers.count
     }

@@ -4,7 +4,7 @@ public struct BlockDamage: Sendable, Equatable, CustomStringConvertible {
     public enum Problem: Sendable, Equatable {
         /// The bytes cannot be decoded.
         case format(BlockFormatError)
-        /// Bytes are missing in the store; the text is its message.
+        /// Bytes are missing in the store; the associated value is the store's error message.
         case missing(String)
         /// Two parts of the block contradict each other.
         case disagreement(what: String, expected: String, found: String)

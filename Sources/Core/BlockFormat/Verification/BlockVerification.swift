@@ -11,7 +11,7 @@ public struct BlockVerification: Sendable {
     /// The bytes of a range, or why they are missing.
     public enum Supply: Sendable {
         case bytes([UInt8])
-        /// The store does not have the bytes; the text is its message.
+        /// The store does not have the bytes; the associated value is the store's error message.
         case missing(String)
     }
 
@@ -43,7 +43,7 @@ public struct BlockVerification: Sendable {
 
     /// The maximum number of defects that are listed; further ones are only counted.
     public static let maximumListed = 100
-    /// How many pages that no series uses are read at once.
+    /// The maximum number of pages per step in the last phase, which reads the pages that no series uses.
     private static let restPerStep = 64
 
     private let facts: Facts
@@ -102,7 +102,7 @@ public struct BlockVerification: Sendable {
         case labels(Int)
         /// The samples of the rows of a page of labels.
         case samples(Int, [BlockSeries], [Int: SeriesDigest])
-        /// Pages that no series uses, beginning with this one.
+        /// Pages that no series uses; the associated value is the index in `allPages` at which the next step begins.
         case rest(Int)
         case done
     }
@@ -185,9 +185,9 @@ public struct BlockVerification: Sendable {
         phase = pending.isEmpty ? .done : .rest(next)
     }
 
-    /// The pages that can be read.
+    /// Opens the pending pages and returns the readable ones.
     ///
-    /// Each of the others is reported as damage once.
+    /// Each unreadable page is reported as damage once.
     private mutating func openPages(_ supplies: [Supply]) -> [OpenPage] {
         guard let directory = rows?.directory else { return [] }
         var open: [OpenPage] = []

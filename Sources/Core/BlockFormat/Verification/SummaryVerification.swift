@@ -61,7 +61,7 @@ extension BlockSummaries {
 }
 
 extension SummaryTimes {
-    /// The indexes of the kept timestamps among all; nil if they are not there.
+    /// The indexes of the kept timestamps in `all`; nil if the summary does not match `all`.
     fileprivate func keptIndexes(in all: [Int64]) -> [Int]? {
         guard sampleCount == all.count else { return nil }
         var (next, runs) = (0, omitted[...])
@@ -72,7 +72,7 @@ extension SummaryTimes {
         return indexes.map { all[$0] }.elementsEqual(timestamps) ? indexes : nil
     }
 
-    /// Whether the format allows to omit the samples between two kept ones.
+    /// Whether the format allows omitting the samples between the kept samples at both ends of `run`.
     fileprivate func mayOmit(within run: ClosedRange<Int>, of all: [Int64]) -> Bool {
         let slotEnd = slot.end(of: all[run.lowerBound])
         return all[run.upperBound] <= slotEnd

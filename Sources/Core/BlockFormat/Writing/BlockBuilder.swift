@@ -102,7 +102,7 @@ public struct BlockBuilder: Sendable {
     private func sortedSeries() -> [PendingSeries] {
         var byMetric: [[UInt8]: [Int]] = [:]
         for index in series.indices { byMetric[series[index].metric, default: []].append(index) }
-        // Sorting numbers is cheaper than moving series.
+        // Sorting indexes is cheaper than moving series.
         let labels = series.map(\.labels)
         var sorted: [PendingSeries] = []
         sorted.reserveCapacity(series.count)
@@ -121,7 +121,7 @@ struct PendingSeries: Sendable {
     let metric: [UInt8]
     let digest: SeriesDigest
     let floatCount: Int
-    /// Columns and chunks are numbered within their arenas.
+    /// The index of the first timestamp column in its arena; the fields below also refer to arenas, not to the block.
     let firstTimestampColumn: Int
     let firstValueColumn: Int
     /// Nil if no sample has a start timestamp.

@@ -17,7 +17,7 @@ struct BlockLayoutPass {
     private var metadata = MetadataPageWriter()
     /// The writer of summaries; the caller adds either all series to it or none.
     var summaries = SummaryWriter()
-    /// The position in the block of each list of timestamps that was written, by its first column in the arena.
+    /// Maps the first arena column of each timestamp list that was written to its first column in the block.
     private var placedTimestamps: [Int: Int] = [:]
     private var timestampColumnCount = 0
     private var rowCount = 0

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Fields that only pages have.
+/// Writes the field types that are specific to blocks.
 extension [UInt8] {
     /// Appends a base-128 varint of a number that is not negative.
     mutating func appendVarint(_ value: Int) {

@@ -5,7 +5,7 @@ struct ColumnArena: Sendable {
     private var ends: [Int] = []
     /// The number of columns that were removed.
     ///
-    /// Later columns continue their numbers.
+    /// Column numbers are not reused, so this is also the number of the first column in `bytes`.
     private var forgottenCount = 0
 
     /// The number of columns appended so far.

@@ -75,7 +75,7 @@ struct SeriesEncoder: Sendable {
 
     /// Frees all columns after they were written.
     ///
-    /// Known lists of timestamps stay known.
+    /// The hashes of timestamp lists are kept, so later series can still share the columns that were written.
     mutating func forgetColumns() { arenas.forgetAll() }
 
     /// Updates the earliest and the latest timestamp.

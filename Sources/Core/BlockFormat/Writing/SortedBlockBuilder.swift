@@ -1,9 +1,9 @@
 public import MetricsModel
 
-/// Builds one block from series that arrive in the block's order, and writes each of them at once.
+/// Builds one block from series that arrive in the block's order, and writes each series into pages immediately.
 ///
-/// In memory are the compressed pages so far, one open page of each section, and the label values of one
-/// metric, but never all samples. Equal series always give equal bytes.
+/// It keeps the compressed pages, one open page per section, and the label values of one metric in memory, but never
+/// all uncompressed samples. The same series always produce the same bytes.
 public struct SortedBlockBuilder: ~Copyable, Sendable {
     private var encoder: SeriesEncoder
     private var layout: BlockLayoutPass
@@ -32,10 +32,10 @@ public struct SortedBlockBuilder: ~Copyable, Sendable {
         )
     }
 
-    /// Begins a block of series that come from elsewhere.
+    /// Begins a block whose series do not come from existing blocks.
     ///
     /// - Parameters:
-    ///   - labelNames: All names that the series have.
+    ///   - labelNames: All label names that the series have.
     ///   - version: A version of the format that can hold their samples.
     package init(
         range: TimeRange,
@@ -96,7 +96,7 @@ public struct SortedBlockBuilder: ~Copyable, Sendable {
         metadata: [MetricMetadata] = []
     ) throws(BlockBuildError) -> EncodedBlock {
         let summary = encoder.summary(seriesCount: seriesCount)
-        // Moved out of `self`, so that its pages are not copied when the last ones are written.
+        // The layout is moved out of `self`, so that appending the last pages does not copy all earlier ones.
         var pages = BlockLayoutPass(
             symbols: LabelSymbols(names: []),
             version: BlockLayout.version
