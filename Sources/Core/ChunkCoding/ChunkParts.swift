@@ -39,7 +39,7 @@ struct ChunkParts {
 
     // MARK: Reading
 
-    /// - Parameter maximumCount: The maximum number of samples that the caller accepts to allocate.
+    /// - Parameter maximumCount: The maximum number of samples; a chunk with more is rejected.
     init(
         _ bytes: Span<UInt8>,
         kind: EncodedChunk.Kind,

@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 extension ChunkView {
-    /// Appends the values, and a byte key that is equal only for chunks with the same timestamps.
+    /// Appends the values to `values`, and a key to `times` that is equal only for chunks with the same timestamps.
     ///
     /// - Returns: false, with nothing appended, if the chunk does not consist of plain floats.
     public func decodeValues(
@@ -30,7 +30,8 @@ extension ChunkView {
         }
     }
 
-    /// Appends the fields that are checked against the timestamps, and their bytes.
+    /// Appends the key of the timestamps: the chunk's kind, time range and count, then the size and bytes of
+    /// `timestamps`.
     private func append(_ timestamps: UnsafeRawBufferPointer, to times: inout [UInt8]) {
         let fields = (Int64(bytes[0]), minTime, maxTime, Int64(count), Int64(timestamps.count))
         withUnsafeBytes(of: fields) { times.append(contentsOf: $0) }

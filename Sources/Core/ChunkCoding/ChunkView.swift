@@ -2,7 +2,7 @@ public import MetricsModel
 
 /// A chunk whose bytes are part of a larger buffer; see ``EncodedChunk``.
 ///
-/// It is decoded where it is. Valid as long as the buffer.
+/// The chunk is decoded in place, without copying. The view is valid for the lifetime of the buffer.
 public struct ChunkView {
     /// Timestamp of the first sample, in milliseconds.
     public let minTime: Int64
@@ -147,7 +147,7 @@ public struct ChunkView {
         }
     }
 
-    /// Finds both columns in `bytes`.
+    /// Finds the ranges of the timestamp column and the value column in `bytes`.
     func columns(
         maximumCount: Int
     ) throws(ChunkError) -> (timestamps: Range<Int>, values: Range<Int>) {

@@ -14,7 +14,7 @@ extension EncodedChunk {
 
     /// The maximum total number of bucket counts and custom bounds in the histograms of one chunk.
     ///
-    /// This limits what decoding allocates: a few bytes can say that many counts are equal.
+    /// It limits the memory that decoding allocates, because a few bytes can encode a large number of equal counts.
     public static let maximumElementCount = 1 << 15
 
     /// The kind of the samples according to the first byte; nil if it is unknown.

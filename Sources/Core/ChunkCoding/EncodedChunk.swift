@@ -15,7 +15,7 @@ public struct EncodedChunk: Sendable, Hashable {
     /// The chunk's bytes, described in `docs/reference/formats/chunk.md`.
     public let bytes: [UInt8]
 
-    /// Wraps a chunk from elsewhere.
+    /// Wraps the bytes of a chunk that is already encoded.
     ///
     /// Its bytes are checked when they are decoded.
     public init(minTime: Int64, maxTime: Int64, count: Int, bytes: [UInt8]) {
@@ -58,7 +58,7 @@ public struct EncodedChunk: Sendable, Hashable {
     /// Decodes streams, too. For other kinds it throws; use ``decode(maximumCount:into:)``.
     ///
     /// - Parameters:
-    ///   - maximumCount: The maximum number of samples that the caller accepts to allocate.
+    ///   - maximumCount: The maximum number of samples; a chunk with more is rejected before memory is allocated.
     ///   - needed: Which values the caller needs.
     public func decode(
         maximumCount: Int,
@@ -81,7 +81,7 @@ public struct EncodedChunk: Sendable, Hashable {
     /// After an error the columns are unchanged.
     ///
     /// - Parameters:
-    ///   - maximumCount: The maximum number of samples that the caller accepts to allocate.
+    ///   - maximumCount: The maximum number of samples; a chunk with more is rejected before memory is allocated.
     ///   - needed: Which values of floats the caller needs.
     public func decode(
         maximumCount: Int,

@@ -1,8 +1,8 @@
 public import MetricsModel
 
-/// The bytes of a chunk of histograms.
+/// Encodes and decodes chunks of histograms.
 ///
-/// They need no other data to be decoded; blocks store them unchanged.
+/// A chunk is self-contained, and blocks store its bytes unchanged.
 public enum HistogramChunk {
     /// Appends the chunk to `out`.
     ///
@@ -32,7 +32,7 @@ public enum HistogramChunk {
     ///
     /// - Parameters:
     ///   - bytes: The whole chunk and nothing after it. Not trusted.
-    ///   - maximumCount: The maximum number of samples that the caller accepts to allocate.
+    ///   - maximumCount: The maximum number of samples; a chunk with more is rejected before memory is allocated.
     public static func decode(
         _ bytes: Span<UInt8>,
         maximumCount: Int,
@@ -56,11 +56,12 @@ public enum HistogramChunk {
         out.fillStarts()
     }
 
-    /// Appends the wanted samples and all that matter for resets, and says how many lie between them.
+    /// Appends the wanted samples and the samples around possible counter resets, and records the gaps in `omitted`.
     ///
-    /// After an error the columns are of no use.
+    /// After an error the columns may be inconsistent and must be discarded.
     ///
-    /// - Parameter wanted: Gets the timestamps, and returns indexes that include the first and the last one.
+    /// - Parameter wanted: Given the chunk's timestamps, returns the index ranges to keep. They must include the first
+    ///   and the last sample.
     /// - Returns: The number of samples in the chunk.
     package static func summarize(
         _ bytes: Span<UInt8>,

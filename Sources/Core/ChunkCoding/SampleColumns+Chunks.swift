@@ -1,7 +1,7 @@
 public import MetricsModel
 
 extension SampleColumns {
-    /// Compresses some of the floats.
+    /// Compresses the floats in an index range into one chunk.
     ///
     /// - Precondition: The range is not empty.
     public func floatChunk(_ part: Range<Int>) -> EncodedChunk {
@@ -12,7 +12,7 @@ extension SampleColumns {
         )
     }
 
-    /// Compresses some of the histograms; those with many buckets become several chunks.
+    /// Compresses the histograms in an index range, into several chunks if they have too many buckets for one.
     public func appendHistogramChunks(_ part: Range<Int>, to chunks: inout [EncodedChunk]) {
         var start = part.lowerBound
         while start < part.upperBound {

@@ -9,7 +9,7 @@ internal import MetricsModel
 /// sample, and appending changes only the end. Streams are kept in memory and sent in responses to queries, as
 /// a chunk of their own kind.
 public enum SampleStream {
-    /// Bytes of the first sample.
+    /// The encoded size of the first sample, in bytes.
     public static let firstSize = 16
     /// The maximum number of bytes that ``write(step:change:to:)`` may write.
     public static let maximumSize = 19
@@ -26,8 +26,8 @@ public enum SampleStream {
     /// Writes one later sample and returns its size.
     ///
     /// - Parameters:
-    ///   - step: The time step less the previous time step.
-    ///   - change: The value's bits XOR those of the previous value.
+    ///   - step: The time step minus the previous time step (delta of deltas).
+    ///   - change: The XOR of the bit patterns of this value and the previous value.
     ///   - target: Room for ``maximumSize`` bytes.
     @inlinable @inline(__always)
     public static func write(
@@ -57,7 +57,7 @@ public enum SampleStream {
             )
             position &+= 1
         }
-        // Without a branch for unchanged values: the processor cannot predict them.
+        // Unchanged values get no branch of their own, because the CPU could not predict it.
         let below = (change.trailingZeroBitCount &>> 3) & 7
         let size = 8 &- below &- (change.leadingZeroBitCount &>> 3)
         control |= UInt8(truncatingIfNeeded: below &<< 4 | size)
@@ -150,7 +150,7 @@ public enum SampleStream {
         }
     }
 
-    /// Fills both buffers as far as the bytes are valid.
+    /// Decodes samples into `timestamps` and `values` until they are full or the bytes are invalid.
     ///
     /// - Parameters:
     ///   - bytes: At least ``firstSize`` bytes and ``padding``.
@@ -209,7 +209,7 @@ public enum SampleStream {
 
     /// Whether an open chunk is an earlier state of another one, before later samples were appended.
     ///
-    /// - Parameters: Bytes of chunks of kind ``EncodedChunk/Kind/stream``.
+    /// Both arguments are the bytes of chunks of kind ``EncodedChunk/Kind/stream``.
     public static func isPrefix(_ earlier: ArraySlice<UInt8>, of later: ArraySlice<UInt8>) -> Bool {
         guard earlier.count <= later.count, earlier.count > padding,
             earlier.first == EncodedChunk.Kind.stream.rawValue
@@ -239,10 +239,10 @@ extension EncodedChunk {
         self.init(minTime: minTime, maxTime: maxTime, count: count, bytes: bytes)
     }
 
-    /// The size of the chunk for a stream of this size, bytes.
+    /// The size in bytes of the chunk that holds a stream of `size` bytes.
     public static func size(ofStream size: Int) -> Int { 1 + size + SampleStream.padding }
 
-    /// Writes the bytes of a chunk into memory of its size.
+    /// Writes a stream chunk into `target`, which must have exactly ``size(ofStream:)`` bytes.
     ///
     /// - Parameter copy: Writes the stream.
     public static func writeStream(

@@ -2,8 +2,8 @@ public import MetricsModel
 
 /// Series of one tenant in one array of bytes, in the order of their fingerprints.
 ///
-/// An item has the size of the series key (u32), the key, the number of chunks (u32), and for each chunk its first and last
-/// time (i64), its number of samples and its size (u32), and its bytes. Integers are little-endian.
+/// Each series is one item: the key size (u32), the series key, the chunk count (u32), and for each chunk its first and
+/// last time (i64), its sample count and size (u32), and its bytes. Integers are little-endian.
 public struct SeriesPage: Sendable {
     /// The fingerprint of each item, in ascending order.
     public let fingerprints: [Fingerprint]
@@ -12,17 +12,17 @@ public struct SeriesPage: Sendable {
     /// All items.
     public let bytes: [UInt8]
 
-    /// The size of the smallest item, bytes.
+    /// The size in bytes of an item with an empty key and no chunks.
     public static let leastItemSize = 8
-    /// First and last time, number of samples, number of bytes.
+    /// The size in bytes of the fields before each chunk: first and last time, sample count and size.
     public static let chunkHeaderSize = 24
 
     /// Builds a page from series of known sizes, allocating its byte array once.
     ///
     /// - Parameters:
     ///   - items: In ascending order; together less than 4 GiB.
-    ///   - write: Writes the whole item with this index. The bytes of its chunks may follow until the last call
-    ///     ends.
+    ///   - write: Writes the item at the given index. Copying the bytes of its chunks may be deferred, but must be
+    ///     complete when the last call returns.
     public init(
         _ items: [(fingerprint: Fingerprint, size: Int)],
         write: (Int, inout SeriesItemWriter) -> Void
@@ -46,7 +46,7 @@ public struct SeriesPage: Sendable {
     }
 }
 
-/// Writes one item of ``SeriesPage`` into memory of its size.
+/// Writes one item of a ``SeriesPage`` into a buffer of exactly the item's size.
 public struct SeriesItemWriter {
     private let target: UnsafeMutableRawBufferPointer
     private var position = 0
@@ -72,7 +72,7 @@ public struct SeriesItemWriter {
         position = 8 + size
     }
 
-    /// Writes a chunk before those that were written: the last one comes first.
+    /// Prepends a chunk to the chunks written so far, so callers write the last chunk first.
     ///
     /// - Parameter fill: Writes the chunk's bytes.
     public mutating func writeChunkBefore(
@@ -90,7 +90,7 @@ public struct SeriesItemWriter {
         fill(buffer(at: chunksStart + SeriesPage.chunkHeaderSize, size))
     }
 
-    /// Writes a chunk before those that were written.
+    /// Prepends a chunk to the chunks written so far.
     public mutating func writeChunkBefore(_ chunk: EncodedChunk) {
         writeChunkBefore(
             minTime: chunk.minTime,

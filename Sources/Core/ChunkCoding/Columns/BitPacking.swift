@@ -125,9 +125,9 @@ enum BitPacking {
         }
     }
 
-    /// Unpacks numbers of at most 8 bits: eight of them are in one word, which takes half of the time.
+    /// Unpacks numbers of at most 8 bits by loading eight at a time, which is twice as fast as loading each one.
     ///
-    /// - Parameter indexes: From one multiple of 8 to another.
+    /// - Parameter indexes: A range whose bounds are multiples of 8.
     @inline(__always)
     private static func unpackNarrow(
         _ packed: UnsafeRawPointer,

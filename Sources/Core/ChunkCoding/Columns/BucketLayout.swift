@@ -7,9 +7,9 @@ internal import MetricsModel
 /// positive and negative indexes as spans · custom bounds: their count as varint and, unless it is 0, the size
 /// of a ``ValueColumn`` as varint and the column.
 ///
-/// Spans are runs of neighbouring buckets: their count as varint, then for each its position and its length
-/// less one (varint). The position is the first index for the first span (signed varint), and otherwise the
-/// number of free indexes since the previous span, less one (varint).
+/// Spans are runs of neighbouring buckets. They are stored as their count (varint), then each span's position and its
+/// length minus one (varint). The position of the first span is its first index (signed varint); that of a later span
+/// is the number of skipped indexes since the previous span, minus one (varint).
 struct BucketLayout {
     let schema: Int8
     let zeroThreshold: Double
@@ -17,7 +17,7 @@ struct BucketLayout {
     let negative: [Int32]
     let customBounds: [Double]
 
-    /// How many counts each histogram has.
+    /// The number of positive and negative buckets in each histogram.
     var bucketCount: Int { positive.count &+ negative.count }
 
     /// The number of elements that each histogram counts towards ``EncodedChunk/maximumElementCount``.
@@ -61,7 +61,7 @@ struct BucketLayout {
 
     // MARK: Reading
 
-    /// - Parameter limit: The largest ``elementCount`` that the caller accepts to allocate.
+    /// - Parameter limit: The maximum ``elementCount``; a larger layout is rejected before it is allocated.
     init(_ reader: inout ColumnReader, limit: Int) throws(ChunkError) {
         let offset = reader.offset
         let found = try reader.signedVarint()

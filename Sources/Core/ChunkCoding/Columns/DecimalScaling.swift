@@ -15,7 +15,7 @@ enum DecimalScaling {
     /// Writes each value as an integer; dividing it by ten to the power of the returned exponent gives the
     /// value.
     ///
-    /// Values for which this is not exact are added to `exceptions`; in `integers` they repeat their neighbour.
+    /// Values for which this is not exact are added to `exceptions`, and get a neighbour's integer as a placeholder.
     ///
     /// - Returns: The exponent; nil if too many values have no short decimal form.
     static func scale(

@@ -4,10 +4,10 @@ extension DeltaColumn {
     /// Reads a column of which only some integers are needed.
     ///
     /// - Parameters:
-    ///   - order: Not ``DeltaOrder/second``, for which all integers matter.
-    ///   - indexes: Which integers; ascending, less than `count`.
-    ///   - out: Gets these integers, one after the other.
-    /// - Returns: true only if no integer of the column is lower than the one before.
+    ///   - order: Must not be ``DeltaOrder/second``, which requires decoding every integer.
+    ///   - indexes: The index ranges of the wanted integers; ascending and below `count`.
+    ///   - out: Receives the wanted integers, without gaps.
+    /// - Returns: true if the integers are known never to decrease; false if they may decrease.
     static func decode(
         _ reader: inout ColumnReader,
         order: DeltaOrder,
@@ -15,7 +15,7 @@ extension DeltaColumn {
         only indexes: UnsafeBufferPointer<Range<Int>>,
         into out: UnsafeMutablePointer<Int64>
     ) throws(ChunkError) -> Bool {
-        // This fits on the stack.
+        // A buffer for one frame is small enough to be allocated on the stack.
         try withUnsafeTemporaryAllocation(of: Int64.self, capacity: IntegerFrames.frameCount) {
             (memory) throws(ChunkError) in
             guard let memory = memory.baseAddress else { return false }
@@ -85,7 +85,7 @@ private struct WantedIntegers {
         }
     }
 
-    /// Reads a frame of any form; both closures get ascending indexes in the frame.
+    /// Reads a packed or unpacked frame through two closures, which are called with ascending indexes in the frame.
     @inline(__always)
     mutating func take(count: Int, number: (Int) -> Int64, sumBefore: (Int) -> Int64) {
         let end = start &+ count
@@ -102,7 +102,7 @@ private struct WantedIntegers {
                 for index in part { out[index &- part.lowerBound] = number(index) }
             }
             out += part.count
-            // The rest is in the next frame.
+            // A range that extends past this frame is continued in the next one.
             guard range.upperBound <= end else { break }
             done &+= 1
         }

@@ -10,17 +10,17 @@ enum DeltaOrder: UInt8 {
     case second = 2
 }
 
-/// Integers as differences of the order that packs best, in frames.
+/// Encodes integers in bit-packed frames, using the ``DeltaOrder`` that packs best.
 ///
 /// The first one or two numbers are signed varints, the others are in ``IntegerFrames``. Additions and
 /// subtractions wrap around, so that every integer can be restored.
 enum DeltaColumn {
-    /// To choose the order, one of every three runs of this many numbers is examined.
+    /// The length of the runs that are sampled to choose the delta order; every third run is examined.
     private static let lookedAt = 32
 
     // MARK: Writing
 
-    /// Estimates the order whose numbers are closest together.
+    /// Estimates which delta order gives the smallest spread, and therefore packs into the fewest bits.
     ///
     /// - Parameter allowsNone: Whether the numbers themselves may be packed.
     static func bestOrder(
@@ -40,8 +40,8 @@ enum DeltaColumn {
             looked &+= end &- start
             start &+= 3 &* lookedAt
         }
-        // Differences of independent numbers have more outliers than the numbers themselves; half a bit
-        // compensates for that.
+        // Differences of independent numbers have more outliers than the numbers themselves, so each higher order gets
+        // a penalty of half a bit per number.
         let handicap = looked &* Spread.logarithmOfTwo / 2
         let first = logarithms.first &+ handicap
         let second = logarithms.second &+ 2 &* handicap
@@ -107,7 +107,7 @@ enum DeltaColumn {
         }
     }
 
-    /// For each order, the sum of the distances of a run's numbers from a middle one.
+    /// For each delta order, the sum of the absolute deviations of a run's numbers from a typical value.
     ///
     /// Unlike the range from lowest to highest number, this is not dominated by a single outlier.
     private struct Spread {

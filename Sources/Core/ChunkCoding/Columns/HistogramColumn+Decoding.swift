@@ -20,7 +20,7 @@ extension HistogramColumn {
         try decode(bytes, count: count, keeping: &all, into: &out)
     }
 
-    /// Appends only some histograms, unless `kept` is nil.
+    /// Appends the histograms that `kept` selects, or all histograms if it is nil.
     ///
     /// - Parameter kept: Extended by the rows around each count decrease, staleness marker, and change of layout or hint.
     static func decode(

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The histograms of one series as bytes, without loss of a bit.
+/// Encodes and decodes the histograms of one series losslessly.
 ///
 /// The first byte holds the format version (high four bits) and the encoding (low four), of which there is only
 /// `0`: reset hints in runs · layouts in runs, each for neighbouring histograms with the same buckets · zero
@@ -10,9 +10,9 @@ public import MetricsModel
 public enum HistogramColumn {
     static let version: UInt8 = 1
 
-    /// Tells how many histograms fit into one column.
+    /// Tracks whether another histogram fits into a column.
     ///
-    /// A writer closes the column before it exceeds either limit.
+    /// A column holds at most `maximumCount` histograms and ``EncodedChunk/maximumElementCount`` elements.
     public struct Capacity: Sendable {
         private let maximumCount: Int
         private var count = 0
@@ -20,11 +20,9 @@ public enum HistogramColumn {
 
         public init(maximumCount: Int) { self.maximumCount = maximumCount }
 
-        /// Adds a histogram if there is room for it.
+        /// Counts a histogram if it fits into the column, and returns whether it fits.
         ///
-        /// Returns whether there was.
-        ///
-        /// There is always room for the first one.
+        /// The first histogram always fits.
         public mutating func add(_ histogram: Histogram) -> Bool {
             let elements = elementCount &+ histogram.elementCount
             guard count < maximumCount, elements <= EncodedChunk.maximumElementCount else {
@@ -61,8 +59,7 @@ public enum HistogramColumn {
         for run in runs { appendCounts(histograms[run], to: &out) }
     }
 
-    /// Appends runs of reset hints: their count, then for each run its length less one, with the hint in the
-    /// low two bits.
+    /// Appends the reset hints with run-length encoding: the run count, then `(length - 1) << 2 | hint` for each run.
     private static func appendHints(
         _ histograms: ArraySlice<Histogram>,
         to out: inout [UInt8]

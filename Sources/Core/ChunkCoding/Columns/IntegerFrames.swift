@@ -64,7 +64,7 @@ enum IntegerFrames {
 
     /// Writes a frame with exceptions.
     ///
-    /// In `values` these are overwritten with the reference.
+    /// The exceptions in `values` are overwritten with the reference.
     private static func encodeFrame(
         _ values: UnsafeMutablePointer<Int64>,
         count: Int,
@@ -136,7 +136,7 @@ enum IntegerFrames {
 
     /// Reads the next frame, and leaves it packed if ``PackedSums`` can read it.
     ///
-    /// - Returns: nil if the integers are in `out` instead.
+    /// - Returns: The packed frame; nil if the frame was decoded into `out` instead.
     @inline(__always)
     static func openFrame(
         _ reader: inout ColumnReader,

@@ -9,7 +9,7 @@ struct KeptRows {
 
     subscript(row: Int) -> Bool { isKept[row] }
 
-    /// Keeps a row, the pair before it and the row after it.
+    /// Keeps a row, the two rows before it and the row after it.
     mutating func keep(around row: Int) {
         for near in (row - 2..<row + 2).clamped(to: isKept.indices) { isKept[near] = true }
     }
@@ -28,7 +28,7 @@ struct KeptRows {
         }
     }
 
-    /// Removes the elements of rows that are not kept from the end of a list.
+    /// Removes the elements of rows that are not kept; `list` must end with one element for each row.
     func filter(_ list: inout [Int64]) {
         let first = list.count - isKept.count
         let kept = isKept.indices.filter { isKept[$0] }.map { list[first + $0] }

@@ -10,7 +10,7 @@ struct OutlierPlan {
     /// How many numbers are listed separately; at least 1.
     let exceptionCount: Int
 
-    /// Finds the smallest size; nil if listing numbers separately does not save anything.
+    /// Finds the width that gives the smallest frame; nil if listing outliers separately saves nothing.
     ///
     /// - Parameter outliersAreHigh: Whether most numbers are at the low end of the range and outliers above
     ///   them.
@@ -21,7 +21,7 @@ struct OutlierPlan {
         highest: Int64,
         outliersAreHigh: Bool
     ) {
-        // Element w: how many numbers need exactly w bits, counted from the end with most numbers.
+        // `needing[w]` counts the numbers whose distance from the dense end of the range needs exactly w bits.
         var needing = InlineArray<65, UInt8>(repeating: 0)
         for index in 0..<count {
             let distance = outliersAreHigh ? values[index] &- lowest : highest &- values[index]

@@ -1,17 +1,17 @@
 /// Adds up numbers that ``BitPacking`` has stored, without unpacking them.
 ///
-/// A word holds a group of numbers. Every second one is added to its neighbour, which leaves room for carries. One
-/// multiplication then adds all these pairs in the highest bits.
+/// A 64-bit word holds a group of numbers. Adjacent numbers are first added in pairs, each in a field of twice the
+/// width, which leaves room for carries. One multiplication then accumulates all pair sums in the highest bits.
 struct PackedSums {
     let width: Int
     /// The binary logarithm of the group size; a group fits into a word, and its sum fits into the bits of two numbers.
     private let groupShift: Int
-    /// The bits of every second number of a group.
+    /// A mask that selects every second number of a group.
     private var everySecond: UInt64 = 0
     /// A factor with one bit set for each pair, so that multiplying moves the pair to the highest bits.
     private var multiplier: UInt64 = 0
 
-    /// Two numbers must fit into a word.
+    /// The maximum supported width in bits: two numbers must fit into one unaligned 64-bit load.
     static let widest = BitPacking.widestPacked / 2
 
     init(width: Int) {

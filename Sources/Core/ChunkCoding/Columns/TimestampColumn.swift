@@ -94,13 +94,13 @@ public enum TimestampColumn {
         }
     }
 
-    /// Appends only the timestamps in windows.
+    /// Appends only the timestamps that lie in `windows`.
     ///
     /// After an error `out` is unchanged.
     ///
-    /// - Parameter found: Room for as many ranges as there are windows or timestamps. Gets the indexes in the column of
-    ///   the timestamps in each window that has some.
-    /// - Returns: The number of these windows.
+    /// - Parameter found: Receives the index range in the column of each window that contains timestamps. It needs room
+    ///   for `min(windows.count, count)` ranges.
+    /// - Returns: The number of ranges written to `found`.
     public static func decode(
         _ bytes: Span<UInt8>,
         count: Int,
@@ -150,7 +150,7 @@ public enum TimestampColumn {
         bytes.count > 0 && bytes[0] == version &<< 4 | Encoding.even.rawValue
     }
 
-    /// The first timestamp and the distance of a column of evenly spaced ones; nil for others, and for a single one.
+    /// The first timestamp and the step of an evenly spaced column; nil for other encodings or fewer than two samples.
     package static func evenTimes(
         _ bytes: Span<UInt8>,
         count: Int

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The values of a series' samples as bytes, without loss of a bit.
+/// Encodes and decodes the float values of one series losslessly.
 ///
 /// The first byte holds the format version (high four bits), whether exceptions follow the body (bit 3) and the
 /// encoding (low three bits): `0` constant · `1` integers divided by a power of ten · `2` XOR.
@@ -32,7 +32,8 @@ public enum ValueColumn {
             }
             let start = out.count
             appendDecimal(scratch, exponent: exponent, exceptions: exceptions, into: &out)
-            // With many exceptions, even a column of small numbers can be longer than the plain bits.
+            // With many exceptions, the decimal encoding can be longer than XOR even for small numbers, so both are
+            // tried.
             if exceptions.count &* 16 > values.count {
                 var other: [UInt8] = []
                 appendXOR(values, scratch: scratch, into: &other)
@@ -178,11 +179,14 @@ public enum ValueColumn {
         }
     }
 
-    /// Decodes only some values if the others can stay packed, and returns whether it did.
+    /// Appends the values at `indexes` if that is possible without unpacking the whole column, and returns whether it
+    /// is.
     ///
-    /// No value of such a column is NaN, except perhaps the last, where a series that ends has its staleness marker.
+    /// If it succeeds, only the column's last value can be NaN, such as the staleness marker of a series that has
+    /// ended.
     ///
-    /// - Parameter ifRising: Whether the encoding must also show that no value before the last one falls.
+    /// - Parameter ifRising: If true, it succeeds only if the encoding proves that the values never decrease, except
+    ///   perhaps at the last one.
     package static func decodeQuickly(
         _ bytes: Span<UInt8>,
         count: Int,
@@ -227,7 +231,7 @@ public enum ValueColumn {
         }
     }
 
-    /// Appends room for some values, which stays only if `fill` returns true.
+    /// Extends `out` by one element per index for `fill` to write, and undoes that unless `fill` returns true.
     @inline(__always)
     private static func append(
         _ indexes: UnsafeBufferPointer<Range<Int>>,
@@ -279,7 +283,7 @@ public enum ValueColumn {
         let header = bytes[0]
         let encoding = Encoding(rawValue: header & 0x07)
         guard header &>> 4 == version, header & exceptionsFlag == 0 else { return true }
-        // As a constant, a marker takes nine bytes.
+        // A constant staleness marker takes nine bytes after the header, so a shorter constant column has none.
         return encoding == .constant ? bytes.count > 9 : encoding != .decimal && encoding != .xor
     }
 
@@ -337,7 +341,7 @@ public enum ValueColumn {
     }
 }
 
-/// How the integers of a column become values.
+/// The parameters of the decimal encoding, which convert a column's integers back to floats.
 private struct DecimalForm {
     private let exponent: Int
     private let shift: Int64

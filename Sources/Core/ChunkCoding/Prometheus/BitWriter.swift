@@ -5,14 +5,14 @@ struct BitWriter {
     private var pending: UInt64 = 0
     private var pendingCount = 0
 
-    /// - Parameter header: Whole bytes in front.
+    /// - Parameter header: The bytes that precede the bit stream.
     init(header: [UInt8]) { bytes = header }
 
     /// Writes the low bits of a value.
     ///
     /// - Parameter count: At most 64.
     mutating func write(_ value: UInt64, bits count: Int) {
-        // Seven pending bits and 32 new ones fit into the word.
+        // Wide values are written in two parts, so that the new bits and up to seven pending bits fit into 64 bits.
         if count > 32 {
             write(value >> 32, bits: count - 32)
             return write(value, bits: 32)
@@ -40,7 +40,7 @@ struct BitWriter {
 
     /// Whether a value fits into a signed field of the given width.
     ///
-    /// Its range is shifted by one against two's complement: the pattern of the lowest number stands for a positive one.
+    /// The range is shifted up by one compared with two's complement: 3 bits hold -3…4 instead of -4…3.
     static func fits(_ value: Int64, bits: Int) -> Bool {
         let half = Int64(1) << Int64(bits - 1)
         return value > -half && value <= half
@@ -73,7 +73,7 @@ extension BitWriter {
     }
 }
 
-/// Writes each float as its difference from the one before (Gorilla paper, section 4.1.2).
+/// Writes each float as its XOR with the previous float (Gorilla paper, section 4.1.2).
 struct XORDifference {
     private var last: UInt64
     /// The leading and trailing zero counts of the current XOR window; nil until the first window is written.
@@ -82,8 +82,8 @@ struct XORDifference {
     init(after value: Double) { last = value.bitPattern }
 
     /// - Parameters:
-    ///   - lastWindow: The code in front of bits in the window of the last value.
-    ///   - newWindow: The code in front of a new window.
+    ///   - lastWindow: The prefix code of a value that reuses the current XOR window.
+    ///   - newWindow: The prefix code of a value that starts a new XOR window.
     mutating func write(
         _ value: Double,
         lastWindow: (code: UInt64, bits: Int) = (0b10, 2),
@@ -107,7 +107,7 @@ struct XORDifference {
         let size = 64 - leading - trailing
         bits.write(newWindow.code, bits: newWindow.bits)
         bits.write(UInt64(leading), bits: 5)
-        // 0 stands for 64.
+        // The field has six bits, so a size of 64 is written as 0.
         bits.write(UInt64(size), bits: 6)
         bits.write(difference >> UInt64(trailing), bits: size)
         window = (leading, trailing)

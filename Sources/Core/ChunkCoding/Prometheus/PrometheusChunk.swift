@@ -1,14 +1,14 @@
 package import MetricsModel
 
-/// Samples in a chunk of Prometheus, for clients that read them as Prometheus stores them.
+/// A chunk in the storage format of Prometheus, for clients that request samples in that format.
 ///
-/// The documentation of its storage describes the format on the page "Chunks disk format".
+/// The page "Chunks disk format" of the Prometheus storage documentation describes the format.
 package struct PrometheusChunk: Sendable, Equatable {
     /// The chunk encodings, numbered as in Prometheus.
     package enum Encoding: UInt8, Sendable {
         case floats = 1
         case floatHistograms = 3
-        /// XOR2. Versions of Prometheus without start timestamps read neither this nor the next one.
+        /// XOR2; like `floatHistogramsWithStarts`, it needs a Prometheus version that supports start timestamps.
         case floatsWithStarts = 4
         case floatHistogramsWithStarts = 6
 
@@ -29,7 +29,7 @@ package struct PrometheusChunk: Sendable, Equatable {
     /// The maximum number of samples in a chunk, which is the usual chunk length in Prometheus.
     package static let maximumCount = 120
 
-    /// The chunks of a series, by time.
+    /// Encodes the samples of a series as chunks, in order of time.
     ///
     /// - Parameter keepingStarts: Whether samples with start timestamps get the encodings that hold them.
     package static func chunks(
@@ -50,7 +50,7 @@ package struct PrometheusChunk: Sendable, Equatable {
         return interleaved(floats, histograms, samples)
     }
 
-    /// Chunks must not overlap, so floats between histograms need chunks of their own.
+    /// Orders float and histogram chunks by time; if they overlap, it cuts new chunks wherever the sample kind changes.
     private static func interleaved(
         _ floats: [PrometheusChunk],
         _ histograms: [PrometheusChunk],

@@ -1,8 +1,8 @@
 internal import MetricsModel
 
-/// Writes native histograms into chunks of Prometheus, with floats as counts.
+/// Writes native histograms as Prometheus float histogram chunks.
 ///
-/// All histograms of a chunk have the same buckets, and no count gets smaller, because readers take that for granted.
+/// A change of buckets or a counter reset starts a new chunk, because readers assume that a chunk contains neither.
 enum PrometheusHistograms {
     static func chunks(of columns: HistogramColumns) -> [PrometheusChunk] {
         var chunks: [PrometheusChunk] = []
@@ -90,7 +90,7 @@ enum PrometheusHistograms {
         bits.write(zeroThreshold)
     }
 
-    /// The largest bound that is written as a whole number of thousandths.
+    /// The maximum of `bound * 1000` that is encoded as an integer; larger bounds are written as floats.
     private static let maximumThousandths = 33_554_430.0
 
     private static func write(bound: Double, to bits: inout BitWriter) {
@@ -111,7 +111,7 @@ extension Histogram {
         [count, zeroCount, sum] + positive.counts + negative.counts
     }
 
-    /// Whether it can be in the same chunk as the sample before.
+    /// Whether this histogram can follow `last` in the same chunk.
     fileprivate func continues(_ last: Histogram) -> Bool {
         guard hasLayout(of: last), !isStaleMarker, !last.isStaleMarker, resetHint != .reset,
             (resetHint == .gauge) == (last.resetHint == .gauge)

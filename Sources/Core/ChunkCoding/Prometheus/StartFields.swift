@@ -1,8 +1,9 @@
 internal import MetricsModel
 
-/// Writes the start timestamps of a chunk of Prometheus, each behind its sample.
+/// Writes the start timestamps of a Prometheus chunk, each after its sample.
 ///
-/// Samples have a field only from the first change on, so a chunk with one start timestamp pays for it once.
+/// After the first sample, the field is omitted until the start timestamp first changes, so a constant one is stored
+/// once.
 struct StartFields {
     private let starts: [Int64]
     private let timestamps: [Int64]
@@ -20,7 +21,10 @@ struct StartFields {
         firstChange = range.dropFirst().first { starts[$0] != starts[$0 - 1] }
     }
 
-    /// The top bit says whether the first sample has a start; the others where the first change is.
+    /// The header byte for start timestamps.
+    ///
+    /// Bit 7 is set if the first sample has a start timestamp. Bits 6–0 hold the index in the chunk of the first
+    /// change, or 0 if there is none.
     var header: UInt8 { (starts[first] == 0 ? 0 : 0x80) | UInt8((firstChange ?? first) - first) }
 
     func write(_ index: Int, to bits: inout BitWriter) {
