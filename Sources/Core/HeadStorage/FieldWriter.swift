@@ -1,7 +1,7 @@
 internal import Glibc
 internal import MetricsModel
 
-/// Writes fields into memory that is known to have room for them; `ByteReader` reads them.
+/// Writes fields for `ByteReader` without bounds checks; the caller must provide enough memory.
 struct FieldWriter {
     private(set) var position: UnsafeMutableRawPointer
 

@@ -36,7 +36,7 @@ extension Head {
 
     /// Appends one sample to each series, stopping at the first unknown series or sample that is not in order.
     ///
-    /// - Parameter start: The first index in the three columns.
+    /// - Parameter start: The index in `timestamps`, `values` and `series` at which to begin.
     /// - Returns: The index of the first sample that was not appended.
     package mutating func appendInOrder(
         timestamps: [Int64],
@@ -89,7 +89,7 @@ extension Head {
                 place: place(ofInstance: number)
             )
         )
-        // The record does not tell whether the newest sample is a histogram.
+        // Whether the newest sample is a histogram is tracked in `others`, not in the record, so it is reset there.
         if record.pointee.flags.contains(.others) { noteNewestIsFloat(number) }
     }
 
@@ -109,7 +109,7 @@ extension Head {
         return UInt32(truncatingIfNeeded: record.pointee.fingerprintLow >> 32)
     }
 
-    // MARK: Late samples
+    // MARK: Out-of-order samples
 
     /// Handles a sample that is not newer than the newest one of its series.
     @inline(never)
@@ -130,7 +130,8 @@ extension Head {
         lookup.add(.init(value), at: timestamp, key)
         windows.note(timestamp, segment: segment, settings)
         counts.samples += 1
-        // Inserting a chunk walks the series' chunk list, so a series with many chunks gets larger ones.
+        // Inserting a chunk walks the series' chunk list. A series with a lookup table has many chunks, so it collects
+        // 16 times as many samples per chunk.
         let count = outOfOrder[number]?.count ?? 0
         if count >= settings.samplesPerChunk,
             count >= 16 * settings.samplesPerChunk || lookup.completeThrough(key) == .min

@@ -8,7 +8,7 @@ internal import MetricsModel
 extension Head {
     /// A value that changes whenever a cut begins or ends, and when series leave memory or get new numbers.
     ///
-    /// Copies of series belong together only if it stays the same.
+    /// Copies made in several calls are consistent with each other only if this value did not change in between.
     public struct CutState: Sendable, Equatable {
         let latestMark: UInt32
         let pendingCount: Int
@@ -30,7 +30,7 @@ extension Head {
     /// Whether a cut has begun or ended and its work is not done yet, so that the head cannot be copied.
     public var isCutting: Bool { unvisited != nil || finishing != nil }
 
-    /// Copies what the head knows besides its series: its windows and pending cuts.
+    /// Copies the head's state apart from series and labels, mainly its windows and pending cuts.
     ///
     /// - Precondition: not ``isCutting``.
     public func copyOutline() -> [UInt8] {
@@ -52,7 +52,7 @@ extension Head {
     /// Copies labels that were added since the last copy; call it before ``copySeries(_:definedIn:after:)``.
     ///
     /// - Parameter copied: The labels that earlier copies already contain.
-    /// - Returns: The copy, and whether it has all labels.
+    /// - Returns: The copy, and whether all labels have now been copied.
     public func copyLabels(
         _ copied: inout CopiedLabels,
         after header: [UInt8] = []
@@ -62,14 +62,14 @@ extension Head {
         return (bytes, isWhole)
     }
 
-    /// Strings and pairs that are copied at once, so that no write waits for long.
+    /// The maximum number of strings, and of label pairs, per copy; it keeps writes from being blocked for long.
     private static let labelsPerCopy = 50_000
 
     /// Copies series with the table positions of their labels, and all their samples.
     ///
     /// - Parameters:
     ///   - numbers: A part of ``seriesNumbers``.
-    ///   - segment: The copy says of each series whether this log segment defines it.
+    ///   - segment: A log segment; the copy records for each series whether this segment contains its definition.
     ///   - header: Bytes to put before the copy.
     public func copySeries(
         _ numbers: Range<Int>,

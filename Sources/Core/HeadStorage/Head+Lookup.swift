@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Finds the sample that a series already has at a timestamp.
 extension Head {
-    /// If a lookup decodes or passes this many chunks, the samples of its window are put into a table.
+    /// The numbers of decoded or visited chunks at which a lookup builds a ``SampleLookup`` table for its window.
     private static let costlyLookup = (decodedCount: 3, passedCount: 256)
 
     /// The size in bytes of the lookup tables for out-of-order samples, which are far larger than the samples.
@@ -47,7 +47,7 @@ extension Head {
         var (decodedCount, passedCount, sampleCount) = (0, 0, 0)
         var value: KnownValue?
         var chunk = newestChunk(of: key.series)
-        // No chunk crosses the border of a window.
+        // No chunk crosses a window boundary, so the walk can stop at the first chunk that starts before the window.
         while value == nil, let (found, header) = chunk, header.minTime >= key.window {
             if header.minTime <= timestamp, timestamp <= header.maxTime {
                 value = lookup.value(
@@ -63,8 +63,8 @@ extension Head {
             chunk = self.chunk(header.older)
         }
         let costly = Self.costlyLookup
-        // Only series far longer than scraped ones get this extra table capacity, which keeps the total cost of
-        // lookups linear.
+        // An expensive lookup raises the size limit of the tables, which keeps the total cost of lookups linear. Only
+        // series with far more samples than scraping produces reach this threshold.
         if case let work = passedCount + sampleCount / 16, work >= costly.passedCount {
             lookup.countLookup(weight: work / 4)
         }
@@ -74,7 +74,7 @@ extension Head {
         return value
     }
 
-    /// Puts the samples of a window into a table, if there is room for them.
+    /// Adds the series' samples in a window to its lookup table, unless that would exceed the tables' size limit.
     private mutating func extendTable(_ key: SampleLookup.Key) {
         let through = lookup.completeThrough(key)
         let missing = TimeRange(

@@ -95,10 +95,10 @@ extension Head {
         counts.samples += 1
     }
 
-    /// Closes the open chunk of plain floats, because its next time step would count from a sample that it does
-    /// not contain.
+    /// Closes the open float chunk before a newer sample is stored in `others`.
     ///
-    /// Also closes the chunk of other samples if its window has ended.
+    /// Otherwise the chunk's next time step would be relative to a sample that it does not contain. The series'
+    /// ``OtherSamples`` are closed too if `timestamp` is in a new window.
     private mutating func closeOpenSamples(of number: UInt32, before timestamp: Int64) {
         let record = records[number]
         precondition(record.pointee.flags.contains(.live), "series \(number) left memory")
@@ -110,7 +110,7 @@ extension Head {
         }
     }
 
-    /// Closes the chunk of other samples if it has no room for one more sample with this many elements.
+    /// Closes the series' ``OtherSamples`` if one more sample with `elementCount` elements would not fit into a chunk.
     private mutating func makeRoomForOther(_ number: UInt32, for elementCount: Int) {
         guard let samples = others[number] else { return }
         let limit = min(settings.samplesPerChunk, OtherSamples.samplesPerChunk)

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Removes series before they are idle, and gives their memory back.
+/// Removes empty series without waiting for them to become idle, and frees their memory.
 extension Head {
     /// The series that have no samples in memory.
     ///
@@ -45,7 +45,7 @@ extension Head {
             && (!flags.contains(.others) || others[number]?.isEmpty != false)
     }
 
-    /// Gives the series the lowest numbers and frees the other records, if that saves a third of them or more.
+    /// Renumbers the series without gaps and frees the unused records, if at least a third of the records are unused.
     ///
     /// Does nothing while a cut is pending or being freed, because a cut lists its series by number. References to series
     /// that were moved are no longer valid, and the log has to define these series again.

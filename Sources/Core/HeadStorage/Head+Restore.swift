@@ -8,7 +8,7 @@ public import MetricsModel
 extension Head {
     /// Restores windows and pending cuts; call it before ``restoreSeries(_:define:)``.
     ///
-    /// - Throws: Also if the head has windows of another length.
+    /// - Throws: If the outline is malformed, or its window duration differs from this head's setting.
     public mutating func restore(_ outline: UnsafeRawBufferPointer) throws(StoredBytesError) {
         var reader = ByteReader<StoredBytesError>(outline)
         guard try reader.varint() == UInt64(settings.windowDuration) else {
@@ -45,8 +45,8 @@ extension Head {
 
     /// Adds the series of a copy, whose labels were restored before.
     ///
-    /// - Parameter define: Called for each series that the log segment of the copy defines, with the number that it had
-    ///   in the copied head.
+    /// - Parameter define: Called with the old number and the new reference of each series that is defined in the log
+    ///   segment for which the copy was made.
     /// - Returns: The newest timestamp, ms; `Int64.min` without samples.
     public mutating func restoreSeries(
         _ copy: UnsafeRawBufferPointer,
@@ -126,7 +126,7 @@ extension Head {
         let bytes: UnsafeRawBufferPointer
     }
 
-    /// - Parameter found: Memory for the chunks of the series.
+    /// - Parameter found: A scratch buffer that is reused between series.
     private mutating func restoreChunks(
         of number: UInt32,
         _ reader: inout ByteReader<StoredBytesError>,
@@ -198,7 +198,7 @@ extension UnsafeMutablePointer<SeriesRecord> {
 }
 
 extension ByteReader<StoredBytesError> {
-    /// Reads a number that has to fit its type.
+    /// Reads a varint, and throws if it does not fit into `Number`.
     fileprivate mutating func number<Number: FixedWidthInteger>(
         _ field: String
     ) throws(StoredBytesError) -> Number {

@@ -1,11 +1,13 @@
-/// Floats whose start timestamp stays the same, as that of a counter does: they use the open chunk.
+/// Stores floats in the open chunk as long as their start timestamp stays the same, as is usual for counters.
 extension Head {
     /// The start timestamp of all samples in the open chunk; 0 if it is unknown.
     func openStart(of number: UInt32) -> Int64 {
         records[number].pointee.flags.contains(.hasStart) ? latestStarts[number].pointee : 0
     }
 
-    /// Appends the newest sample of a series, unless its start seems to change with every sample, as that of a delta does.
+    /// Appends an in-order sample to the open chunk, unless the start timestamp seems to change with every sample.
+    ///
+    /// That is typical of series with delta temporality.
     ///
     /// - Returns: Whether it was appended.
     mutating func appendToOpenChunk(
@@ -31,7 +33,7 @@ extension Head {
         return true
     }
 
-    /// - Precondition: No sample of the open chunk has another start.
+    /// - Precondition: No sample of the open chunk has a start timestamp other than `start`.
     mutating func setLatestStart(_ start: Int64, of number: UInt32) {
         while latestStarts.count <= number { latestStarts.append(0) }
         latestStarts[number].pointee = start

@@ -5,7 +5,7 @@ package import MetricsModel
 extension Head {
     /// Removes the samples of a series that have these timestamps and values.
     ///
-    /// - Returns: The timestamps of the removed samples; those of a sealed cut stay.
+    /// - Returns: The timestamps of the removed samples. Samples in a sealed cut are not removed.
     @discardableResult
     package mutating func withdraw(_ withdrawn: WithdrawnSamples) -> Set<Int64> {
         guard let number = find(withdrawn.series) else { return [] }
@@ -38,7 +38,7 @@ extension Head {
         return removed
     }
 
-    /// The closed chunks that may have some samples and belong to no sealed cut, each with the mark of its cut.
+    /// The closed chunks that may contain any of `samples` and belong to no sealed cut, each with the mark of its cut.
     private func unsealedChunks(
         of number: UInt32,
         around samples: SampleColumns
@@ -78,7 +78,7 @@ extension Head {
 }
 
 extension SampleColumns {
-    /// The timestamps at which these sorted samples have the same value as others.
+    /// The timestamps at which these samples, which must be sorted, have the same value as `others`.
     fileprivate func timestamps(sharedWith others: SampleColumns) -> Set<Int64> {
         let floats = zip(others.timestamps, others.values)
             .filter { value(at: $0)?.isFloat($1) == true }

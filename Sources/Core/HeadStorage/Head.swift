@@ -2,7 +2,7 @@ internal import CHashing
 public import MetricsModel
 internal import Synchronization
 
-/// The recent samples of one tenant in memory: appends, selects, and cuts what is due for storage.
+/// Holds the recent samples of one tenant in memory, and supports appending, selecting and cutting them for a flush.
 ///
 /// A series is a number that points into flat tables: a record with its open chunk, and chains of cells with
 /// its closed chunks, including those of pending cuts. Three kinds of samples are kept apart: out-of-order
@@ -17,11 +17,13 @@ public struct Head: ~Copyable, Sendable {
     ///
     /// Series keep their entry when it is empty.
     var others: [UInt32: OtherSamples] = [:]
-    /// The start timestamp of each series' newest float that has one, by series number, up to the last such series.
+    /// The most recent start timestamp of each series' floats, by series number.
+    ///
+    /// The table only extends to the highest series number that has had a start timestamp.
     var latestStarts = PagedTable<Int64>(pageShift: 12)
     var lookup = SampleLookup()
     var labelIndex = LabelIndex()
-    /// How many label indexes were replaced so far; numbers of labels are valid in one generation.
+    /// The number of label index rebuilds so far; serials and label numbers are valid only within one generation.
     public internal(set) var labelGeneration: UInt64 = 0
     /// The next label index while it is being built; otherwise empty.
     var rebuild = LabelIndexRebuild()
@@ -72,8 +74,8 @@ public struct Head: ~Copyable, Sendable {
 
     /// Looks up many fingerprints, and prefetches the records that appending to their series will change.
     ///
-    /// Senders repeat their series in the order in which these were created, so the record after the last one is tried
-    /// first.
+    /// Clients usually send series in the order in which the series were created, so the record after the previous
+    /// match is tried before the index.
     ///
     /// - Parameter references: Set to one entry for each fingerprint, in order; nil if it is unknown.
     public func lookUp(_ wanted: [Fingerprint], into references: inout [SeriesReference?]) {
@@ -127,11 +129,10 @@ public struct Head: ~Copyable, Sendable {
         }
     }
 
-    /// Prefetches what appending to some series will change: their records, and the cells of open chunks that
-    /// are full.
+    /// Prefetches the memory that appending to the series will touch: their records and the cells of full open chunks.
     ///
-    /// The cells of one chunk can only be read one after the other. Walking many chains at the same time lets
-    /// their waits for memory overlap, which halves the time to close a chunk when there are many series.
+    /// The cells of one chunk can only be read sequentially. Walking many chains at once overlaps their cache misses,
+    /// which halves the time to close a chunk when there are many series.
     ///
     /// - Parameter series: References of this head to series in memory; nil is skipped.
     public func prefetch(_ series: [SeriesReference?]) {
@@ -227,7 +228,7 @@ public struct Head: ~Copyable, Sendable {
         records[series.number].pointee.introducedSegment == SeriesRecord.mark(ofSegment: segment)
     }
 
-    /// Calls the body for each series that a log segment does not define yet, and records that it does.
+    /// Calls `define` for each series that a log segment does not define yet, and marks the series as defined in it.
     package mutating func introduce(
         _ numbers: [UInt32],
         in segment: UInt64,
@@ -278,7 +279,7 @@ public struct Head: ~Copyable, Sendable {
         )
     }
 
-    /// The part of the head's bytes that a flush adds while it is under way: a cell for each series of the cut, and their list.
+    /// The extra memory in bytes that a running flush uses: one cell per series of the cut, and the cuts' series lists.
     package var flushOverhead: Int {
         let count = max(cuts.last?.series.count ?? 0, finishing?.cut.series.count ?? 0)
         return CellArena.size(ofCells: count) + cuts.reduce(0) { $0 + $1.series.capacity * 4 }
@@ -338,7 +339,7 @@ public struct Head: ~Copyable, Sendable {
         var otherBytes = 0
         var created: UInt64 = 0
         var removed: UInt64 = 0
-        /// How often series got new numbers.
+        /// The number of times that ``Head/compactSeries(moved:)`` has renumbered the series.
         var compactions: UInt64 = 0
     }
 }

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// Why a head cannot take a series.
+/// Why a head cannot create a series.
 public enum HeadError: Error, Equatable {
     /// The key is not a canonical series key.
     case invalidKey(LabelsError)

@@ -13,11 +13,11 @@ public struct HeadSettings: Sendable, Equatable {
     /// Merging four chunks of 120 samples saves a sixth of their bytes, three headers and half of the time to
     /// read them, and costs 8 ns a sample.
     public var chunksPerMerge = 4
-    /// The first chunk of a series in a window is shorter by 0 ..< this many samples, depending on its instance, but
-    /// never empty.
+    /// The number of different lengths for a series' first chunk in a window, which staggers the closing of chunks.
     ///
-    /// Most series begin at the same time. Without this, all of them would close their chunks at the same time,
-    /// too. Those of one scrape target still do: chunks with the same timestamps are faster to read.
+    /// That chunk is shortened by `0..<firstChunkSpread` samples, depending on the `instance` label, but is never
+    /// empty. Most series begin at the same time, and would otherwise all close their chunks at once. Series of one
+    /// scrape target still close theirs together, because chunks with the same timestamps are faster to read.
     public var firstChunkSpread = 90
 
     public init() {}
@@ -39,7 +39,7 @@ public struct HeadSettings: Sendable, Equatable {
         return overflow ? .min : start
     }
 
-    /// The first timestamp after a window, or the highest possible one.
+    /// The exclusive end of a window, clamped to `Int64.max`.
     func windowEnd(ofStart start: Int64) -> Int64 {
         // The lowest window may begin before the lowest timestamp; it ends where the next one begins.
         guard start != .min else {

@@ -70,7 +70,7 @@ struct PagedTable<Element>: ~Copyable, @unchecked Sendable {
         return UInt32(first)
     }
 
-    /// Removes the elements from a number on, and frees their pages except the first one.
+    /// Keeps the first `count` elements and frees the pages that become unused; the first page is never freed.
     ///
     /// - Precondition: There are at least `count` elements.
     mutating func truncate(to count: Int) {
@@ -105,7 +105,7 @@ struct PagedTable<Element>: ~Copyable, @unchecked Sendable {
         pages[0].deallocate()
         pages[0] = larger
         lastPageCapacity = capacity
-        // The first page has its full size and no room for these elements.
+        // If the elements do not fit even into the full-size first page, they start a second page.
         if count + size > capacity {
             count = capacity
             pages.append(Self.allocate(pageCapacity))

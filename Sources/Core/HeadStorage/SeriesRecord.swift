@@ -23,7 +23,7 @@ struct SeriesRecord {
     var fingerprintLow: UInt64 = 0
     /// Time between the last two samples of the open chunk, ms.
     var lastDelta: UInt32 = 0
-    /// Time from the newest sample to the end of the open chunk's window, excluded, ms.
+    /// The time from the newest sample to the exclusive end of the open chunk's window, in milliseconds.
     ///
     /// Limited to what 32 bits can hold.
     var windowLeft: UInt32 = 0
@@ -84,12 +84,12 @@ struct SeriesRecord {
 
 /// Changes to the open chunk, through a pointer to the record.
 extension UnsafeMutablePointer<SeriesRecord> {
-    /// The tail is the first field.
+    /// A pointer to `tail`, which is the record's first field.
     private var tailBytes: UnsafeMutableRawPointer { UnsafeMutableRawPointer(self) }
 
     /// Starts an open chunk.
     ///
-    /// - Parameter windowEnd: The first time after the window, or the highest possible one.
+    /// - Parameter windowEnd: The exclusive end of the window, clamped to `Int64.max`.
     /// - Precondition: There is no open chunk.
     func startChunk(timestamp: Int64, value: Double, windowEnd: Int64, limit: Int) {
         SampleStream.writeFirst(timestamp: timestamp, bits: value.bitPattern, to: tailBytes)
@@ -162,7 +162,7 @@ extension UnsafeMutablePointer<SeriesRecord> {
         }
     }
 
-    /// Copies the open chunk's stream together with the chains of other series.
+    /// Adds the copying of the open chunk's stream to a batch, which ``ChainCopies/finish(in:)`` completes.
     func copyStream(
         to target: UnsafeMutableRawPointer,
         from arena: borrowing CellArena,
@@ -228,7 +228,7 @@ extension UnsafeMutablePointer<SeriesRecord> {
 
     /// Removes the open chunk's samples.
     ///
-    /// The newest sample stays known.
+    /// The record keeps the timestamp and value of the newest sample.
     func dropOpenChunk(in arena: inout CellArena) {
         arena.give(backChain: pointee.spilled)
         pointee.flags.remove(.hasStart)

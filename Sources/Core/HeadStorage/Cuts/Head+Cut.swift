@@ -3,9 +3,8 @@ internal import MetricsModel
 
 /// Cuts: samples before a time are set apart, stored elsewhere, and then dropped.
 ///
-/// A cut takes effect at once, but its work is done in slices, or for a single series before it next changes.
-/// This keeps the lock on the head short, and the result is the same as if all work had been done at the
-/// beginning.
+/// A cut takes effect immediately, but visits the series incrementally, in slices. A series that is about to change is
+/// visited first. This keeps the head locked only briefly, with the same result as visiting all series at the start.
 extension Head {
     /// Begins a cut of all samples before a time.
     ///
@@ -15,9 +14,9 @@ extension Head {
     /// ``continueCut(limit:)`` does the work.
     ///
     /// - Parameters:
-    ///   - id: The name of the cut; no pending cut may have it.
-    ///   - end: Milliseconds, excluded.
-    /// - Returns: false, with nothing changed, if there cannot be such a sample or `id` is already pending.
+    ///   - id: The ID of the cut; it must differ from the IDs of all pending cuts.
+    ///   - end: The exclusive end of the cut, in milliseconds.
+    /// - Returns: false, with nothing changed, if no window before `end` has uncut samples or `id` is already pending.
     public mutating func startCut(id: UInt64, before end: Int64) -> Bool {
         guard !cuts.contains(where: { $0.id == id }), windows.mayHaveSamples(before: end) else {
             return false
@@ -41,7 +40,7 @@ extension Head {
     ///
     /// - Parameter limit: The maximum number of series to visit; it is fewer if many buckets of histograms have to
     ///   be compressed.
-    /// - Returns: Whether there is more to do. The cut can be read only once there is not.
+    /// - Returns: Whether there is more to do. The cut can be read only after this method has returned false.
     public mutating func continueCut(limit: Int) -> Bool {
         guard let first = unvisited else { return false }
         let last = first + UInt32(min(limit, records.count - Int(first)))
@@ -62,7 +61,7 @@ extension Head {
         return false
     }
 
-    /// The number of buckets in one slice; compressing them takes a few milliseconds.
+    /// The number of histogram buckets at which a slice ends; compressing that many takes a few milliseconds.
     private static let elementsPerSlice = 1 << 17
 
     /// Begins a cut and does all its work.
@@ -110,7 +109,7 @@ extension Head {
         if markChunks(of: number, before: end) { cuts[cuts.count - 1].series.append(number) }
     }
 
-    /// Closes all samples of a series before a time.
+    /// Moves all samples of a series before `end` into closed chunks.
     mutating func closeSamples(of number: UInt32, before end: Int64) {
         let record = records[number]
         if record.pointee.sampleCount > 0, record.pointee.firstTimestamp < end {
@@ -161,7 +160,7 @@ extension Head {
 
     /// Marks the closed chunks of a series before a time as part of the newest cut.
     ///
-    /// - Returns: Whether there are any.
+    /// - Returns: Whether any chunk was marked.
     private mutating func markChunks(of number: UInt32, before end: Int64) -> Bool {
         let list = records[number].pointee.chunks
         var crossing: [UInt32] = []

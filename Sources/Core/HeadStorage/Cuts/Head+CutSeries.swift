@@ -18,11 +18,10 @@ extension Head {
         }
     }
 
-    /// Like ``cutSeries(_:window:slice:)``, but quick for a cut of many windows, which are read from the newest to the
-    /// oldest.
+    /// Like ``cutSeries(_:window:slice:)``, but faster for a cut with many windows if they are read newest first.
     ///
-    /// It remembers a chunk of each series from which the older windows are reached. Otherwise each window would take a
-    /// walk over the chunks of all newer ones.
+    /// For each series it remembers the position in the chunk list at which the search for the next older window
+    /// begins. Otherwise, reading a window would walk past the chunks of all newer windows.
     ///
     /// - Parameters:
     ///   - count: The maximum number of series to look at.
@@ -88,7 +87,7 @@ extension Head {
 
     /// Lists the chunks that a series has in a cut and a window, the oldest first.
     ///
-    /// - Parameter start: A chunk of the series that is not older than those of the window.
+    /// - Parameter start: The chunk at which the walk begins; the cut must have no newer chunk in the window.
     private func findChunks(
         of cut: HeadCut,
         window: Int64,
@@ -100,7 +99,7 @@ extension Head {
         var chunk = start
         while chunk != CellArena.none {
             let header = chunks.header(chunk)
-            // Older chunks start earlier.
+            // The list is sorted by descending start time, so no further chunk can be in the window.
             guard header.pointee.minTime >= window else { break }
             if header.pointee.cut == cut.mark, header.pointee.minTime < end { list.append(chunk) }
             chunk = header.pointee.older
@@ -121,7 +120,7 @@ extension Head {
 package struct CutPosition: Sendable {
     /// Positions in the cut, in 0 ..< ``Head/cutSeriesCount(_:)``.
     package var series: Range<Int>
-    /// The chunks of the first of these series that were read.
+    /// The number of chunks that were already read from the first series in ``series``.
     fileprivate var chunkCount = 0
 
     package init(_ series: Range<Int>) { self.series = series }

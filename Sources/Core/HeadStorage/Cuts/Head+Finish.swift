@@ -2,9 +2,9 @@
 extension Head {
     /// Drops the samples of a cut: from now on neither reads nor appends see them.
     ///
-    /// ``continueFinishing(limit:)`` then frees their memory, and that of idle series without samples.
+    /// ``continueFinishing(limit:)`` then frees their memory and removes idle series without samples.
     ///
-    /// An unknown cut is ignored: after a restart, its beginning may have been dropped with its samples.
+    /// An unknown cut is ignored: after a restart, the log may no longer contain the cut's start or its samples.
     ///
     /// - Parameter idle: Series without samples leave memory if their newest sample was before this time (ms).
     ///   The end of the cut if nil.
@@ -38,7 +38,7 @@ extension Head {
         while continueFinishing(limit: .max) {}
     }
 
-    /// Frees a part of the memory that was dropped.
+    /// Does one slice of the cleanup after a cut: frees its chunks, removes idle series, or rebuilds the label index.
     ///
     /// - Parameter limit: How many series to visit.
     /// - Returns: Whether there is more to do.

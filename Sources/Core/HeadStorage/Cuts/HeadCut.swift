@@ -1,6 +1,6 @@
-/// Samples that are being stored elsewhere.
+/// The samples of a head that are set apart to be flushed.
 ///
-/// They are still read, and no sample is added to them.
+/// Queries still read them, and no sample is added to the cut.
 struct HeadCut {
     let id: UInt64
     /// The mark in the headers of the cut's chunks; never 0.
@@ -16,13 +16,14 @@ struct HeadCut {
     /// Start and end of the window of the last chunk that was added.
     var latestWindow: (start: Int64, end: Int64)?
     var sampleCount = 0
-    /// Whether some of it may be in a block, so that no sample can be withdrawn any more.
+    /// Whether part of the cut may already be in a block; if so, its samples can no longer be withdrawn.
     var isSealed = false
     /// The newest timestamp in the cut, ms; `Int64.min` if there is none.
     var newest = Int64.min
-    /// For each of `series`, its newest chunk in the oldest window read so far that has one; initially no chunk.
+    /// For each of `series`, the chunk at which the search for the next older window begins.
     ///
-    /// Empty if the cut has a single window.
+    /// It is the series' newest chunk in the oldest window read so far that has any; initially `CellArena.none`.
+    /// The array is empty if the cut has a single window.
     var reached: [UInt32] = []
     /// The start of the window that was read last.
     var lastRead = Int64.max
@@ -33,7 +34,7 @@ struct FinishingCut {
     let cut: HeadCut
     /// Series without samples leave memory if their newest sample was before this time (ms).
     let idleBefore: Int64
-    /// How many series of the cut are done.
+    /// The number of series of the cut whose chunks have been freed.
     var freedCount = 0
     /// How many series of the head were checked for being idle.
     var lookedAtCount = 0

@@ -49,7 +49,7 @@ struct WindowSegments {
         cachedStart = .max
         cachedEnd = .min
         let touched = segments.filter { $0.key < end }
-        // A window that ends after this time may have later samples in the same segment.
+        // A window that extends past `end` keeps its entry, because the segment may also hold its later samples.
         segments = segments.filter { settings.windowEnd(ofStart: $0.key) > end }
         return touched.values.min()
     }

@@ -22,7 +22,7 @@ struct FingerprintIndex: ~Copyable, @unchecked Sendable {
     }
 
     private var slots: UnsafeMutablePointer<Slot>
-    /// Number of slots less one; the number of slots is a power of two.
+    /// The number of slots minus one; the number of slots is a power of two.
     private var mask: Int
     private(set) var count = 0
 
@@ -47,7 +47,7 @@ struct FingerprintIndex: ~Copyable, @unchecked Sendable {
     @inline(__always)
     func start(_ fingerprint: Fingerprint) -> Probe { Probe(index: home(Self.tag(fingerprint))) }
 
-    /// The next number whose series may have the fingerprint.
+    /// The number of the next series that may have the fingerprint; nil if there are no more candidates.
     @inline(__always)
     func next(_ fingerprint: Fingerprint, _ probe: inout Probe) -> UInt32? {
         let tag = Self.tag(fingerprint)
@@ -63,7 +63,7 @@ struct FingerprintIndex: ~Copyable, @unchecked Sendable {
     ///
     /// - Parameter number: Less than `UInt32.max`.
     mutating func insert(_ fingerprint: Fingerprint, number: UInt32) {
-        // At most three quarters full: beyond it, runs of taken slots grow quickly.
+        // The load factor is kept at or below 3/4, because probe sequences grow quickly beyond that.
         if (count + 1) * 4 > (mask + 1) * 3 { grow() }
         count += 1
         place(Slot(tag: Self.tag(fingerprint), entry: number + 1))
@@ -79,7 +79,7 @@ struct FingerprintIndex: ~Copyable, @unchecked Sendable {
         count -= 1
         var index = (gap + 1) & mask
         while slots[index].entry != 0 {
-            // A slot may move into the gap if the gap is not before its home.
+            // An entry may move into the gap unless that would put it before its home slot, where probing begins.
             let distance = (index - home(slots[index].tag)) & mask
             if distance >= (index - gap) & mask {
                 slots[gap] = slots[index]

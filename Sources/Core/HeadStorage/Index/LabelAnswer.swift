@@ -1,7 +1,6 @@
 public import MetricsModel
 
-/// The result of a search for label names or values over all series, kept so that it can be returned again
-/// without a search.
+/// The cached result of a search for label names or values over all series.
 ///
 /// For each name or value it knows the time of one sample. The result is valid for every time range that
 /// contains all these times, as long as none of the samples has left memory and no new name or value has been

@@ -8,8 +8,8 @@ extension LabelIndex {
     ///
     /// - Parameters:
     ///   - copied: The labels that earlier copies already contain.
-    ///   - limit: How many strings, and how many pairs, to copy at a time.
-    /// - Returns: Whether the tables are complete now.
+    ///   - limit: The maximum number of strings, and of pairs, to copy in this call.
+    /// - Returns: Whether the tables have now been copied completely.
     func copyTables(_ copied: inout CopiedLabels, limit: Int, to bytes: inout [UInt8]) -> Bool {
         let symbolEnd = min(symbols.count, copied.symbols + limit)
         bytes.appendVarint(UInt64(symbolEnd - copied.symbols))
@@ -20,7 +20,7 @@ extension LabelIndex {
             }
         }
         copied.symbols = symbolEnd
-        // Names and pairs refer to strings.
+        // Names, pairs and shapes depend on the strings, so they are copied only after all strings.
         let isWhole = symbolEnd == symbols.count
         let nameEnd = isWhole ? pairs.names.count : copied.names
         bytes.appendVarint(UInt64(nameEnd - copied.names))
@@ -44,7 +44,7 @@ extension LabelIndex {
         return isWhole && pairEnd == pairs.pairs.count
     }
 
-    /// The bytes of a series: its shape, and the place of each value among those of its name.
+    /// The encoded labels of a series: its shape number, then the position of each value among its label's values.
     func labelPositions(of serial: UInt32) -> UnsafeRawBufferPointer {
         let start = start(of: serial)
         var end = start
@@ -116,7 +116,7 @@ public struct CopiedLabels: Sendable {
 }
 
 extension ByteReader<StoredBytesError> {
-    /// Reads the index of something that exists.
+    /// Reads a table index, and throws unless it is below `count`.
     fileprivate mutating func index(below count: Int) throws(StoredBytesError) -> Int {
         let index = try varint()
         guard index < UInt64(count) else { throw .invalidField("index", offset: offset) }

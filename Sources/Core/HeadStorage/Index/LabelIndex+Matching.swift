@@ -4,9 +4,9 @@ extension LabelIndex {
     /// Finds candidates: serials of series that may match, ascending, and the tests that are left to apply to
     /// them.
     ///
-    /// The most selective matcher determines the candidates. Either it names its values, whose postings are
-    /// read, or all values of its label are tested, each once. The postings of other matchers are intersected
-    /// with the candidates if that is cheaper than testing the labels of each candidate.
+    /// The most selective matcher determines the candidates. If it has a fixed list of values, their postings are read;
+    /// otherwise each value of its label is tested once. The postings of other matchers are intersected with the
+    /// candidates if that is cheaper than testing the labels of each candidate.
     func candidates(
         for matchers: [LabelMatcher]
     ) -> (serials: [UInt32], tests: [PairTest]) {
@@ -39,7 +39,7 @@ extension LabelIndex {
 
     /// The pairs of a label name with the given values, omitting pairs that no series ever had.
     ///
-    /// Each value is given once.
+    /// `values` must not contain duplicates.
     private func pairs(name: String, values: [String]) -> [UInt32] {
         guard let name = self.name(name) else { return [] }
         return values.compactMap { pair(name: name, value: $0) }
@@ -49,7 +49,7 @@ extension LabelIndex {
         pairs.reduce(0) { $0 + self.pairs.serialCount(with: $1) }
     }
 
-    /// Serials of the series that have one of some pairs with the same name, ascending.
+    /// The ascending serials of the series that have any of the given pairs, which must share one label name.
     private func serials(with pairs: [UInt32]) -> [UInt32] {
         var all: [UInt32] = []
         all.reserveCapacity(serialCount(with: pairs))
@@ -64,8 +64,9 @@ extension LabelIndex {
         return all
     }
 
-    /// Finds candidates by testing all values of one label: the one with the fewest values among those that a
-    /// series must have.
+    /// Finds candidates by testing all values of one label.
+    ///
+    /// Of the labels that the tests require to be present, it chooses the label with the fewest values.
     private func scan(_ tests: [PairTest]) -> (serials: [UInt32], tests: [PairTest]) {
         var best: (index: Int, name: UInt32, valueCount: Int)?
         for (index, test) in tests.enumerated() where !test.absentPasses {
@@ -112,7 +113,7 @@ extension LabelIndex {
 
     /// The numbers that are in both ascending lists.
     ///
-    /// The longer list is searched in steps that double.
+    /// The longer list is searched with exponential (galloping) search.
     private static func intersection(_ left: [UInt32], _ right: [UInt32]) -> [UInt32] {
         let (short, long) = left.count < right.count ? (left, right) : (right, left)
         var common: [UInt32] = []

@@ -3,10 +3,10 @@ internal import MetricsModel
 
 /// The labels of a head's series, and for each label pair the series that have it.
 ///
-/// Each series has a serial in this index. Serials only grow, so that postings stay sorted when series are
-/// appended. A removed series leaves a dead serial behind until a ``LabelIndexRebuild`` replaces the index. The
-/// labels of a series are stored as its shape (the set of names) and, for each name, the position of its value
-/// among the values of that name: about one byte for each label.
+/// Each series has a serial, a sequence number that identifies it in this index. Serials only grow, so postings stay
+/// sorted when series are appended. A removed series leaves a dead serial behind until a ``LabelIndexRebuild`` replaces
+/// the index. The labels of a series are stored as its shape (the set of names) and, for each name, the position of its
+/// value among the values of that name: about one byte for each label.
 struct LabelIndex: ~Copyable {
     var symbols = SymbolTable()
     var pairs = LabelPairs()
@@ -18,11 +18,13 @@ struct LabelIndex: ~Copyable {
     /// For each serial, the series' number; `dead` if the series was removed.
     private var numbers = PagedTable<UInt32>(pageShift: 13)
     private(set) var deadCount = 0
-    /// Removed series whose labels may be in the tables although they have no serial, because the index was restored.
+    /// The number of series that were removed before the checkpoint from which this index was restored.
+    ///
+    /// They have no serial, but their labels may still be in the tables.
     var lostCount = 0
     /// An upper bound on the size of any series key, in bytes.
     private(set) var largestKeySize = 0
-    /// The bytes of the keys of all series that were not removed.
+    /// The total size in bytes of the keys of all live series.
     private var liveKeySize = 0
     /// The pairs of the series that was added last.
     ///
@@ -80,7 +82,7 @@ struct LabelIndex: ~Copyable {
         var before = 0
         while let (name, value) = cursor.next() {
             var knownName: UInt32?
-            // Both lists are in order of names, so that they are walked together.
+            // The key and `latest` are both sorted by label name, so one pass finds the labels that they share.
             while before < latest.count {
                 let pair = pairs.pairs[Int(latest[before])]
                 let symbol = pairs.names[Int(pair.name)].symbol
@@ -134,7 +136,7 @@ struct LabelIndex: ~Copyable {
         liveKeySize += keySize
     }
 
-    /// The first byte of a series: its shape.
+    /// A pointer to the encoded labels of a series, which begin with its shape number.
     func start(of serial: UInt32) -> UnsafePointer<UInt8> {
         UnsafePointer(series[offsets[serial].pointee])
     }
@@ -216,7 +218,7 @@ struct LabelIndex: ~Copyable {
         return size
     }
 
-    /// Writes the series' key into memory of its size.
+    /// Writes the series' key into `target`, which must have room for ``keySize(of:)`` bytes.
     func writeKey(of serial: UInt32, to target: UnsafeMutableBufferPointer<UInt8>) {
         var position = 0
         visitPairs(of: serial) { pair in
@@ -252,7 +254,8 @@ struct LabelIndex: ~Copyable {
     /// Whether a rebuild would free most of the index.
     var isMostlyDead: Bool {
         let removedCount = deadCount + lostCount
-        // A few series with long labels can hold most of the memory. Pages are at least half full.
+        // A few removed series with long labels can hold most of the memory, so sizes are compared too. The factor 2
+        // allows for string pages that are only half full.
         if removedCount > 0, symbols.textSize > 2 * liveKeySize + 1 << 20 { return true }
         return removedCount > 1024 && removedCount > serialCount - deadCount
     }

@@ -1,4 +1,4 @@
-/// Numbers for label names and label pairs, and for each pair the series that have it.
+/// Assigns numbers to label names and label pairs, and holds the postings of each pair.
 struct LabelPairs: ~Copyable {
     /// A label name.
     struct Name {
@@ -24,7 +24,7 @@ struct LabelPairs: ~Copyable {
     private(set) var arena = CellArena()
     /// The name number plus one, indexed by symbol; 0 if the symbol is not a name.
     private var nameNumbers: [UInt32] = []
-    /// A hash table by name and value with the number of the pair, plus one; 0 if the slot is free.
+    /// A hash table keyed by name and value; each slot holds a pair number plus one, or 0 if it is free.
     private var slots: [UInt32] = []
 
     init() {}
@@ -80,7 +80,7 @@ struct LabelPairs: ~Copyable {
 
     /// Calls the body with the serial of each series that has a pair, ascending, until it returns false.
     ///
-    /// Some serials may be dead.
+    /// The serials may include removed series.
     ///
     /// - Returns: Whether the body stopped the walk.
     @inline(__always)

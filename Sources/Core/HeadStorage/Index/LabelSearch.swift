@@ -35,9 +35,9 @@ public struct LabelSearch: Sendable {
         knownSampleTimes = min(old.lowerBound, time)...max(old.upperBound, time)
     }
 
-    /// How many series of one name or value are tried before all series are searched.
+    /// The approximate number of series that are probed for one name or value before all series are searched.
     static let probeCount = 32
-    /// The series that are tried have at least this many different values, if there are as many.
+    /// The minimum number of a label's values over which the probed series are spread, if the label has that many.
     static let probedPairs = 8
     /// If a name or value has at most this many series, all of them are tried: searching all series would take
     /// longer.

@@ -1,4 +1,4 @@
-/// Sets of label names, each stored once: most series of a metric have the same names.
+/// Stores each shape (the set of label names of a series) once; most series of a metric have the same shape.
 struct LabelShapes {
     /// The numbers of the names, in the order of a series key.
     private var shapes: [[UInt32]] = []
@@ -14,8 +14,7 @@ struct LabelShapes {
     /// The names of a shape.
     subscript(number: UInt32) -> [UInt32] { shapes[Int(number)] }
 
-    /// Extends a list of the position of a name in each shape: counted from 0, −1 if the shape does not have
-    /// it.
+    /// Appends the index of `name` in each shape that `positions` does not cover yet; −1 if the shape lacks the name.
     func findPositions(of name: UInt32, into positions: inout [Int32]) {
         for shape in shapes[positions.count...] {
             positions.append(shape.firstIndex(of: name).map { Int32($0) } ?? -1)

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// A search for series that is continued in slices, so that each slice locks the head only for a short time.
 ///
-/// The candidates are determined at the beginning. The samples of a series are read in its slice.
+/// The candidates are determined at the start, but the samples of a series are read only when its slice is processed.
 public struct SeriesSearch: Sendable {
     let matchers: [LabelMatcher]
     let range: TimeRange
@@ -54,7 +54,7 @@ public struct SeriesSearch: Sendable {
 
     /// Divides the rest of the search into parts of about equal size, which can run in parallel.
     ///
-    /// They are in order.
+    /// The parts are in the order of the candidates.
     ///
     /// - Parameter count: At least 1.
     public func parts(_ count: Int) -> [SeriesSearch] {

@@ -1,7 +1,7 @@
 internal import CHashing
 internal import MetricsModel
 
-/// Numbers for label names and values.
+/// Interns label names and values, identifying each string by a number.
 ///
 /// Each string is stored once. The strings are in pages, because one growing array would double the memory of a
 /// tenant with long labels in a single write.
@@ -10,14 +10,16 @@ internal import MetricsModel
 struct SymbolTable: ~Copyable, @unchecked Sendable {
     /// All strings, without separators; no string continues in another page.
     private var pages: [UnsafeMutableBufferPointer<UInt8>] = []
-    /// The bytes of all pages.
+    /// The total size of all pages, in bytes.
     private(set) var textSize = 0
     /// The page of each string, and its end in that page.
     private var ends = PagedTable<(page: UInt32, offset: UInt32)>(pageShift: 10)
-    /// A hash table: 32 bits of the hash, then the number plus one; 0 if the slot is free.
+    /// A hash table; each slot holds the high 32 bits of a string's hash and its number plus one, or 0 if it is free.
     private var slots: [UInt64] = []
 
-    /// Pages grow within these bounds, so that a small tenant takes little; a longer string gets its own page.
+    /// The minimum and maximum size of a page in bytes; a longer string gets a page of its own.
+    ///
+    /// Pages start small, so that a small tenant uses little memory.
     private static let (smallestPage, largestPage) = (256, 64 << 10)
 
     deinit { for page in pages { page.deallocate() } }
@@ -27,7 +29,7 @@ struct SymbolTable: ~Copyable, @unchecked Sendable {
     /// Bytes allocated.
     var size: Int { textSize + pages.capacity * 16 + ends.size + slots.capacity * 8 }
 
-    /// How many more bytes fit, so that numbers and offsets have 32 bits.
+    /// The number of bytes that can still be added before string numbers or offsets could exceed 32 bits.
     var room: Int { Int(UInt32.max) - textSize }
 
     func find(_ string: UnsafeBufferPointer<UInt8>) -> UInt32? {

@@ -6,9 +6,9 @@ package struct ValueScan: Sendable {
     fileprivate let name: UInt32
     /// The series whose values are copied; nil for all values of the label.
     fileprivate let serials: [UInt32]?
-    /// The numbers of the series, or the positions of the values, that are left.
+    /// The remaining indexes into `serials`, or the remaining value positions if `serials` is nil.
     fileprivate var rest: Range<Int>
-    /// The positions of the values of these series that were copied.
+    /// The positions of the values that were already copied; used only with `serials`, to skip duplicates.
     fileprivate var seen: Set<UInt32> = []
     fileprivate var bytes: [UInt8] = []
     fileprivate var ends: [Int] = []
@@ -31,7 +31,7 @@ package struct ValueScan: Sendable {
 }
 
 extension Head {
-    /// Begins to copy the values of a label, at least those of the series that pass some matchers.
+    /// Begins a scan that copies a label's values, including at least its values in all series that pass `matchers`.
     package func scanValues(of label: String, among matchers: [LabelMatcher]) -> ValueScan {
         guard let name = labelIndex.name(label) else {
             return ValueScan(generation: labelGeneration, name: 0, serials: nil, rest: 0..<0)

@@ -3,8 +3,8 @@ internal import MetricsModel
 extension [String] {
     /// The strings in the order of their bytes.
     public func sortedByBytes() -> [String] {
-        // The beginnings are stored in one array, and the first bytes of each also as numbers: comparing two
-        // `String` values takes ten times as long.
+        // The sort compares string prefixes, which are copied into one array, with the first 16 bytes also held as
+        // integers. Comparing two `String` values takes ten times as long.
         var bytes: [UInt8] = []
         var keys: [ByteKey] = []
         bytes.reserveCapacity(reduce(0) { $0 + Swift.min($1.utf8.count, ByteKey.size) })
@@ -31,9 +31,9 @@ extension String {
     var sizeWhileSorted: Int { 112 + utf8.count + Swift.min(utf8.count, ByteKey.size) }
 }
 
-/// The beginning of a string that is sorted by its bytes.
+/// A sort key that represents the prefix of a string.
 private struct ByteKey {
-    /// The maximum number of bytes that are copied of a string.
+    /// The maximum length of the prefix, in bytes.
     static let size = 96
 
     let index: Int
@@ -55,7 +55,7 @@ private struct ByteKey {
         }
     }
 
-    /// Returns nil if both strings begin the same.
+    /// Whether this prefix sorts before `other`; nil if they are equal, so that the whole strings must be compared.
     @inline(__always)
     func precedes(_ other: ByteKey, in bytes: UnsafeBufferPointer<UInt8>) -> Bool? {
         if prefix.0 != other.prefix.0 { return prefix.0 < other.prefix.0 }

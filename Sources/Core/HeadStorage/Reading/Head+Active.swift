@@ -1,6 +1,6 @@
-/// Counts the series that still get samples, in parts, so that no write waits for all of them.
+/// Counts active series in batches, so that writes are not blocked for the whole count.
 extension Head {
-    /// The numbers that series have; some may be free.
+    /// The range of all series numbers; some numbers in it may be unused.
     public var seriesNumbers: Range<Int> { 0..<records.count }
 
     /// Counts the series with a sample since a time.

@@ -56,7 +56,7 @@ extension Head {
         while found < wanted {
             guard chunk != CellArena.none else { return nil }
             let header = chunks.header(chunk).pointee
-            // A chunk with more samples than this is the result of a merge.
+            // A chunk with more than `samplesPerChunk` samples is already merged, and is not merged again.
             guard header.cut == 0, header.count <= settings.samplesPerChunk,
                 header.minTime >= windowStart, header.maxTime < start,
                 chunks.kind(chunk) == next.kind

@@ -2,7 +2,7 @@ public import MetricsModel
 
 /// Counts series by some of their labels.
 ///
-/// A count of an instant vector needs only the newest value of each series, which is far less work than to read whole
+/// Counting an instant vector needs only the newest value of each series, which is far cheaper than reading whole
 /// chunks and label sets.
 extension Head {
     /// The numbers of some label names; nil for names that no series has.
@@ -13,7 +13,8 @@ extension Head {
     /// - Parameters:
     ///   - limit: How many candidates to look at.
     ///   - names: From ``nameNumbers(_:)``; at most ``SeriesGroup/maximumLabelCount``.
-    /// - Returns: A group may appear several times. nil if the newest sample of a series may be a histogram.
+    /// - Returns: The groups, in which the same label values may appear several times; nil if the newest sample of any
+    ///   series may be a histogram.
     public func groups(
         _ search: inout SeriesSearch,
         limit: Int,
@@ -114,9 +115,9 @@ extension Head {
     }
 }
 
-/// A number of series of a head that have the same values of some labels.
+/// The count of a head's series that have the same values for the grouping labels.
 public struct SeriesGroup: Sendable {
-    /// The maximum number of labels that ``Values`` can tell apart.
+    /// The maximum number of grouping labels that fit into ``Values``.
     public static let maximumLabelCount = 2
 
     public let values: Values
@@ -130,7 +131,7 @@ public struct SeriesGroup: Sendable {
         first = min(first, other.first)
     }
 
-    /// For each label, the position of its value among those of the name, plus one; 0 if the series lack it.
+    /// For each grouping label, the position of its value among the label's values, plus one; 0 if the label is absent.
     public struct Values: Sendable, Hashable {
         private var bits: UInt64 = 0
 

@@ -125,7 +125,7 @@ extension Head {
         return nil
     }
 
-    /// Like ``probe(_:from:limit:)``, for names: a series with samples answers for all its names.
+    /// Like ``probe(_:from:limit:)``, but for label names: one series with samples confirms all its label names.
     private func probeNames(_ search: inout LabelSearch, from start: Int, limit: Int) -> Int? {
         let names = labelIndex.pairs.names
         search.isFound += repeatElement(false, count: max(0, names.count - search.isFound.count))
@@ -176,8 +176,8 @@ extension Head {
             if let serial, isUsed(serial, in: range) { return .found(serial) }
         }
         let areAllAsked = areFew(pairs)
-        // If there are many pairs, a few spread over the whole list are tried: the first ones may all be of
-        // another time.
+        // If there are many pairs, the probes are spread over the whole list, because the first pairs may all belong to
+        // series outside the time range.
         let step = areAllAsked ? 1 : max(1, pairs.count / LabelSearch.probedPairs)
         let perPair = LabelSearch.probeCount / max(1, min(pairs.count, LabelSearch.probedPairs))
         let limit = areAllAsked ? Int.max : perPair
@@ -200,7 +200,7 @@ extension Head {
         return areAllAsked ? .none : .undecided
     }
 
-    /// The time of a sample of the series in the range, if it follows from the first and last times of chunks.
+    /// The timestamp of one of the series' samples in the range; nil unless a chunk begins or ends in the range.
     private func knownSampleTime(of serial: UInt32, in range: TimeRange) -> Int64? {
         guard let number = labelIndex.number(of: serial) else { return nil }
         let record = records[number]

@@ -12,7 +12,7 @@ extension Head {
         pack(&search, limit: limit, of: .all, .whole)
     }
 
-    /// Packs the series of some shards, with only a part of each item.
+    /// Packs only the series in `shards`; `content` selects whether items contain labels, chunks or both.
     public func pack(
         _ search: inout SeriesSearch,
         limit: Int,
@@ -23,7 +23,7 @@ extension Head {
         return pack(&search, limit: limit, of: shards, content, in: &room)
     }
 
-    /// Packs only the first of these series that fit into some bytes.
+    /// Packs the next matching series until `room` is used up, and lists the rest in ``PackRoom/leftOut``.
     package func pack(
         _ search: inout SeriesSearch,
         limit: Int,
@@ -50,7 +50,7 @@ extension Head {
         return pack(fingerprints, in: range, content, in: &room)
     }
 
-    /// Packs only the first of these series that fit into some bytes.
+    /// Packs the series with these fingerprints until `room` is used up, and lists the rest in ``PackRoom/leftOut``.
     package func pack(
         _ fingerprints: ArraySlice<Fingerprint>,
         in range: TimeRange,
@@ -99,7 +99,7 @@ extension Head {
         return pages
     }
 
-    /// Series whose chunks are brought into the cache together.
+    /// The number of series whose chunks are prefetched together.
     private static let fetchedCount = 16
 
     /// The size in bytes at which a new page begins; offsets in a page have 32 bits.
@@ -120,11 +120,11 @@ extension Head {
         return rest.prefix(count)
     }
 
-    /// Brings the first cells of the chunks of some series into the cache.
+    /// Prefetches the first cell of each chunk of the given series.
     ///
     /// Their chunk lists are walked in an interleaved order, so that the cache misses overlap.
     ///
-    /// - Parameter lists: Memory for the next chunk of each series.
+    /// - Parameter lists: A scratch buffer for the current position in each series' chunk list.
     private func fetchChunks(
         of numbers: some Sequence<UInt32>,
         in range: TimeRange,
@@ -155,7 +155,7 @@ extension Head {
 
     /// Finds the size of a series; nil if it has no chunks in the range.
     ///
-    /// - Parameter room: A series with more bytes is not prepared for packing.
+    /// - Parameter room: The remaining bytes; a larger series is only measured, and its chunks are not copied.
     private func measure(
         _ serial: UInt32,
         _ number: UInt32,
@@ -174,7 +174,7 @@ extension Head {
         guard content.contains(.chunks) else {
             return hasSamples(number, in: range) ? candidate : nil
         }
-        // Almost always, chunks follow each other and can be copied from the newest to the oldest.
+        // Chunks are almost always in time order, so they can be copied directly from their cells, newest first.
         var isPlain = record.pointee.flags.isDisjoint(with: [.outOfOrder, .others, .hasStart])
         var next = Int64.max
         if isOpenChunk(of: number, in: range) {
@@ -206,7 +206,7 @@ extension Head {
             defer { if index == found.count - 1 { copies.finish(in: chunks.arena) } }
             let candidate = found[found.startIndex + index]
             if index % Self.fetchedCount == 0 {
-                // Many series have been evicted from the CPU cache since they were measured.
+                // Prefetch again, because many series have been evicted from the CPU cache since they were measured.
                 let next = found.dropFirst(index).prefix(Self.fetchedCount)
                 fetchChunks(of: next.lazy.map(\.number), in: range, &lists)
             }
@@ -254,7 +254,7 @@ extension Head {
 
 /// The parts that the items of a page contain.
 ///
-/// Pages without labels are only good for their checksums, and their items have no order.
+/// Pages without labels are only used to compute checksums, and their items are not sorted.
 public struct ItemContent: OptionSet, Sendable {
     public let rawValue: UInt8
 
@@ -265,12 +265,12 @@ public struct ItemContent: OptionSet, Sendable {
     public static let whole: ItemContent = [.labels, .chunks]
 }
 
-/// The bytes that one call may pack, and the series that it has left for later.
+/// The byte budget for packing series, and the series that did not fit into it.
 package struct PackRoom {
     fileprivate var size: Int
     /// The series that were left for a later call, in their original order.
     package fileprivate(set) var leftOut: [Fingerprint] = []
-    /// The bytes of the first of these series.
+    /// The size in bytes of the first series in ``leftOut``.
     package fileprivate(set) var neededSize = 0
 
     package init(_ size: Int) { self.size = size }
@@ -284,7 +284,7 @@ private struct PackedCandidate {
     let keySize: Int
     private(set) var chunkCount = 0
     private var chunkSize = 0
-    /// All chunks, if they cannot be copied from where they are.
+    /// Copies of all chunks of the series; empty if the chunks can be written directly from their cells.
     private(set) var copies: [EncodedChunk] = []
 
     init(fingerprint: Fingerprint, serial: UInt32, number: UInt32, keySize: Int) {
@@ -294,7 +294,7 @@ private struct PackedCandidate {
         self.keySize = keySize
     }
 
-    /// The size of the item, bytes.
+    /// The size of the series' item in a page, in bytes.
     var size: Int {
         SeriesPage.leastItemSize + keySize + chunkCount * SeriesPage.chunkHeaderSize + chunkSize
     }

@@ -93,7 +93,7 @@ extension Head {
         let end = search.position + min(limit, search.leftCount)
         let distance = 16
         while search.position < end {
-            // If only a few of many series are read, each would wait for memory: they are prefetched.
+            // Labels are prefetched, because each candidate would miss the CPU cache if the candidates are far apart.
             if search.position + 2 * distance < search.end {
                 labelIndex.prefetchPlace(of: search.candidates[search.position + 2 * distance])
                 labelIndex.prefetchLabels(of: search.candidates[search.position + distance])
@@ -116,7 +116,7 @@ extension Head {
     /// decides.
     func hasSamples(_ number: UInt32, in range: TimeRange) -> Bool {
         let record = records[number]
-        // No sample of any kind is newer.
+        // `newest` covers samples of all kinds, so a range that starts after it contains none.
         guard record.pointee.newest >= range.start, !range.isEmpty else { return false }
         let isOpen = record.pointee.sampleCount > 0
         if isOpen, range.contains(record.pointee.newest) { return true }
@@ -145,7 +145,7 @@ extension Head {
 
     /// Whether any closed chunk of a series passes a test.
     ///
-    /// The test must fail for all chunks that end before a given time.
+    /// The test must fail for chunks that end before `start`, because the walk may skip them.
     @inline(__always)
     func hasChunk(
         _ number: UInt32,
@@ -215,8 +215,7 @@ extension Head {
         return found
     }
 
-    /// The chunks that overlap a range of the series' out-of-order samples, and of its samples that are not
-    /// plain floats.
+    /// Encodes the series' ``OutOfOrderSamples`` and ``OtherSamples``, and returns the chunks that overlap the range.
     private func chunksApart(of number: UInt32, in range: TimeRange) -> [EncodedChunk] {
         var found: [EncodedChunk] = []
         let flags = records[number].pointee.flags

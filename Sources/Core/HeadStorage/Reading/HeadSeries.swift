@@ -26,7 +26,7 @@ public struct CutSeries: Sendable, Equatable {
         OwnChunks.merge(chunks, into: &samples)
     }
 
-    /// Decodes the first chunks, and removes them; a few bytes of a chunk can stand for a megabyte.
+    /// Decodes and removes the first chunks up to a size limit, because a few encoded bytes can expand to a megabyte.
     ///
     /// - Parameter size: No further chunk is decoded once the samples take this many bytes.
     package mutating func takeSamples(upTo size: Int, into samples: inout SampleColumns) {
@@ -45,7 +45,7 @@ public struct CutSeries: Sendable, Equatable {
     }
 }
 
-/// Numbers about the content of a head.
+/// The counts and the memory use of a head.
 public struct HeadStatistics: Sendable, Equatable {
     /// Series in memory.
     public var seriesCount = 0

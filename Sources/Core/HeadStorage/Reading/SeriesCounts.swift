@@ -53,7 +53,7 @@ struct SeriesCounts {
         for (index, set) in sets.enumerated() where set.isEmpty { body(index) }
     }
 
-    /// Whether a key contains all labels of another one; both are in order of names.
+    /// Whether `key` contains all labels of `wanted`; both are sorted by label name.
     private static func has(
         _ key: UnsafeBufferPointer<UInt8>,
         all wanted: UnsafeBufferPointer<UInt8>
@@ -117,7 +117,7 @@ extension Head {
 }
 
 extension LabelIndex {
-    /// The pair of a key with the name `__name__`, if a series has or had it.
+    /// The pair number of the key's `__name__` label; nil if the key has none or the index does not contain the pair.
     fileprivate func metricPair(of key: UnsafeBufferPointer<UInt8>) -> UInt32? {
         guard let name = name(Labels.metricName) else { return nil }
         let symbol = pairs.names[Int(name)].symbol

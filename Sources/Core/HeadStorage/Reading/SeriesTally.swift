@@ -2,13 +2,13 @@ public import MetricsModel
 
 /// Collects the labels of a head's series in columns, for counting them.
 ///
-/// A label is stored once in each piece, and no labels are compared.
+/// The result is split into pieces of limited size. Each piece stores a label once, and no strings are compared.
 public struct SeriesTally: Sendable {
     /// The pieces that are complete.
     private var pieces: [LabelColumns] = []
     private var piecesSize = 0
     private var columns = LabelColumns()
-    /// The number plus one that each label pair of the head has in the current piece; 0 if the piece lacks the pair.
+    /// For each label pair of the head, its number in the current piece plus one; 0 if the piece lacks the pair.
     private var numbers: [UInt32] = []
     /// Pairs of the current piece.
     private var pairs: [UInt32] = []

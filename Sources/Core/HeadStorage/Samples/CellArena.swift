@@ -1,7 +1,7 @@
 internal import CHashing
 internal import Glibc
 
-/// Memory in cells of one cache line.
+/// An allocator for cells, which are blocks of memory with the size of one cache line.
 ///
 /// The bytes of chunks and postings are stored in chains of cells.
 ///
@@ -19,10 +19,10 @@ struct CellArena: ~Copyable, @unchecked Sendable {
     /// The number that means "no cell"; it ends a chain.
     static let none: UInt32 = 0
 
-    /// Cells of a page; 64 KiB.
+    /// The number of cells in a full-size page, which takes 64 KiB.
     private static let pageCapacity: UInt32 = 1024
     private static let pageShift: UInt32 = 10
-    /// Cells of the first page while it is the only one and small.
+    /// The initial number of cells in the first page, which grows to full size before a second page is added.
     private static let smallestCapacity: UInt32 = 16
 
     /// The maximum growth of the arena in bytes for `count` cells, rounded up to whole pages unless they fill less
@@ -209,7 +209,9 @@ struct CellArena: ~Copyable, @unchecked Sendable {
 
     // MARK: Pages
 
-    /// Looks at 64 pages at a time: there may be many pages, and few of the lower ones have a free cell.
+    /// Returns the lowest page with a free cell, growing the arena if there is none.
+    ///
+    /// It scans the bitmap 64 pages at a time, because there may be many pages and the lower ones are mostly full.
     private mutating func lowestPageWithRoom() -> Int {
         while lowestWord < roomy.count {
             let word = roomy[lowestWord]

@@ -13,20 +13,20 @@ struct ChainCopies {
         var target: UnsafeMutableRawPointer
         /// Bytes to copy from this cell on.
         var left: Int
-        /// The distance from the bytes of one cell to those of the next one in the chain.
+        /// The offset in bytes by which `target` moves after each cell; negative for a reversed chain.
         let stride: Int
     }
 
     private var copies: [Copy] = []
 
-    /// The maximum number of chains; more would wait for each other.
+    /// The maximum number of chains that are copied at once; with more, their memory accesses would delay each other.
     private static let maximumCount = 32
 
     /// Copies the bytes of a chain in order.
     ///
     /// - Parameters:
     ///   - header: Bytes to skip in the first cell.
-    ///   - target: Receives the bytes until ``finish(in:)`` returns.
+    ///   - target: The destination; it must stay valid, and may be incomplete, until ``finish(in:)`` returns.
     mutating func add(
         _ first: UInt32,
         header: Int,
@@ -49,9 +49,9 @@ struct ChainCopies {
         )
     }
 
-    /// Copies full cells so that the last one of the chain comes first.
+    /// Copies a chain of `count` full cells in reverse cell order.
     ///
-    /// - Parameter target: Receives the bytes until ``finish(in:)`` returns.
+    /// - Parameter target: The destination; it must stay valid, and may be incomplete, until ``finish(in:)`` returns.
     mutating func add(
         reversed first: UInt32,
         count: Int,
@@ -76,7 +76,7 @@ struct ChainCopies {
         while copies.count >= Self.maximumCount { advance(in: arena) }
     }
 
-    /// Copies the rest.
+    /// Completes all pending copies.
     mutating func finish(in arena: borrowing CellArena) {
         while !copies.isEmpty { advance(in: arena) }
     }

@@ -20,11 +20,11 @@ struct ClosedChunks: ~Copyable {
         var minTime: Int64
         var maxTime: Int64
         var count: UInt32
-        /// The cut that the chunk belongs to; 0 if none.
+        /// The ``HeadCut/mark`` of the cut that the chunk belongs to; 0 if none.
         var cut: UInt32
         /// The longest time in ms from the first to the last sample among this chunk and all older ones.
         ///
-        /// The maximum value means "this or longer".
+        /// It saturates at `UInt32.max`, which is treated as unbounded.
         var longestSpan: UInt32
 
         /// Whether this chunk or an older one may have a sample at this time or later.
@@ -121,7 +121,7 @@ struct ClosedChunks: ~Copyable {
         }
     }
 
-    /// The chunk in the form that readers get.
+    /// Copies a chunk out of its cells.
     func encoded(_ chunk: UInt32) -> EncodedChunk {
         let header = header(chunk).pointee
         let size = Int(header.size)
@@ -151,7 +151,7 @@ struct ClosedChunks: ~Copyable {
         arena.copyChain(chunk, header: Self.headerSize, to: bytes)
     }
 
-    /// Copies the bytes of a chunk together with those of others.
+    /// Adds the copying of a chunk to a batch; `target` is complete only after ``ChainCopies/finish(in:)``.
     func copy(
         _ chunk: UInt32,
         size: Int,

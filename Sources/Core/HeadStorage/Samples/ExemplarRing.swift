@@ -33,9 +33,9 @@ public struct ExemplarRing: Sendable {
     package var maximumSize = Int.max
     /// The approximate number of bytes of the exemplars and of the labels of their series.
     package private(set) var size = 0
-    /// The bytes of an exemplar and of a series besides their labels, with unused room in their tables.
+    /// The estimated bytes per exemplar and per series, excluding labels but including unused table capacity.
     private static let overhead = (exemplar: 128, series: 224)
-    /// Pending exemplars that were replaced or expired since the last call of ``takeLostCount()``.
+    /// The number of pending exemplars that were replaced or expired since the last call of ``takeLostCount()``.
     private var lostCount = 0
     /// The entry with sequence number s is at `s % entries.count`.
     private var entries: [Entry?] = []
@@ -281,7 +281,7 @@ public struct ExemplarRing: Sendable {
         }
     }
 
-    /// How many exemplars since the last call will never be stored in a block.
+    /// Returns and resets the number of exemplars that were replaced or expired before they were stored in a block.
     public mutating func takeLostCount() -> Int {
         defer { lostCount = 0 }
         return lostCount
@@ -309,7 +309,7 @@ public struct PendingExemplars: Sendable {
     public fileprivate(set) var exemplars: [Fingerprint: [Exemplar]] = [:]
     /// All exemplars are before this time.
     fileprivate let end: Int64
-    /// Exemplars with this sequence number or a higher one came later.
+    /// The ring's next sequence number when this value was made; exemplars from that number on are not included.
     fileprivate let sequence: UInt64
 
     fileprivate init(before end: Int64, sequence: UInt64) {

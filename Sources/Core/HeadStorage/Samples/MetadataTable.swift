@@ -14,11 +14,11 @@ public struct MetadataTable: Sendable {
     private var metrics: [ByteString: [Entry]] = [:]
     /// The maximum number of metrics with entries.
     ///
-    /// Lowering it removes none.
+    /// Lowering the limit does not remove existing entries.
     public var maximumMetrics: Int
     /// The maximum number of entries of one metric.
     ///
-    /// Lowering it removes none.
+    /// Lowering the limit does not remove existing entries.
     public var maximumEntriesPerMetric: Int
 
     /// The maximum of ``size``; beyond it, new entries are refused.
@@ -26,9 +26,9 @@ public struct MetadataTable: Sendable {
     /// The approximate number of bytes of all entries.
     package private(set) var size = 0
 
-    /// Senders repeat their metadata about every minute.
+    /// The time in milliseconds after which an entry that was not sent again may be replaced.
     ///
-    /// An entry may be replaced when it was not repeated for this many milliseconds.
+    /// Senders repeat their metadata about every minute.
     public static let silence: Int64 = 900_000
 
     public init(maximumMetrics: Int, maximumEntriesPerMetric: Int) {
@@ -36,7 +36,7 @@ public struct MetadataTable: Sendable {
         self.maximumEntriesPerMetric = maximumEntriesPerMetric
     }
 
-    /// Metrics with metadata.
+    /// The number of metrics with metadata.
     public var count: Int { metrics.count }
 
     /// Adds or refreshes an entry.
@@ -129,7 +129,7 @@ public struct MetadataTable: Sendable {
         metrics.values.joined().filter { $0.segment < segment }.map(\.seen)
     }
 
-    /// Records that the entries of all segments before one were also written to a later segment.
+    /// Records that the entries in log segments before `segment` were written again to the segment `later`.
     public mutating func moveEntries(before segment: UInt64, to later: UInt64) {
         for (name, entries) in metrics {
             for index in entries.indices where entries[index].segment < segment {
@@ -140,7 +140,7 @@ public struct MetadataTable: Sendable {
 }
 
 extension MetricMetadata {
-    /// Whether another entry of the same metric says the same, byte for byte.
+    /// Whether another entry of the same metric has the same type, help and unit, byte for byte.
     fileprivate func hasBytes(of other: MetricMetadata) -> Bool {
         kind == other.kind && ByteString(help) == ByteString(other.help)
             && ByteString(unit) == ByteString(other.unit)
@@ -165,8 +165,8 @@ public enum MetadataOutcome: Sendable, Equatable {
     /// The entry is new.
     case stored
     case known
-    /// The limit on metrics is reached.
+    /// The metric is new, and the limit on the number of metrics or on the table's size is reached.
     case tooManyMetrics
-    /// The metric has as many entries as allowed, and all of them were repeated recently.
+    /// The limit on the metric's entries or on the table's size is reached, and no old entry can make room.
     case tooManyEntries
 }

@@ -1,8 +1,9 @@
 internal import ChunkCoding
 internal import MetricsModel
 
-/// Samples of one series that are in no chunk yet: histograms, and floats whose start timestamp keeps changing or
-/// that are out of order and have one.
+/// Samples of one series that the open float chunk cannot hold and that are not in a closed chunk yet.
+///
+/// These are histograms, floats whose start timestamp keeps changing, and out-of-order floats with a start timestamp.
 ///
 /// They are kept apart from ``SeriesRecord`` because few series have any.
 struct OtherSamples {
@@ -11,12 +12,12 @@ struct OtherSamples {
     ///
     /// It stays here even after its chunk has left memory.
     private(set) var newestHistogram: Histogram?
-    /// Approximate size in bytes of the lists of the histograms in ``columns``.
+    /// The approximate size in bytes of the bucket and bound arrays of the histograms in ``columns``.
     private var histogramSize = 0
-    /// Number of elements of the histograms in ``columns``.
+    /// The total number of buckets and custom bounds of the histograms in ``columns``.
     private(set) var elementCount = 0
 
-    /// Samples of one chunk.
+    /// The maximum number of samples that are collected before they are closed into a chunk.
     ///
     /// Histograms are not compressed before their chunk is closed, so chunks are kept short; more samples would
     /// hardly improve the compression.
@@ -30,7 +31,7 @@ struct OtherSamples {
     var size: Int {
         let times = columns.timestamps.capacity + columns.values.capacity
         let starts = columns.startTimestamps.capacity + columns.histograms.startTimestamps.capacity
-        // The table of these entries is at least half empty after it has grown.
+        // The stride counts twice, because the dictionary `Head.others` is at least half empty after it has grown.
         return 2 * MemoryLayout<OtherSamples>.stride + histogramSize
             + columns.histograms.values.capacity * MemoryLayout<Histogram>.stride
             + (newestHistogram?.allocatedSize(sharingWith: columns.histograms.values.last) ?? 0)
@@ -109,13 +110,13 @@ struct OtherSamples {
     }
 }
 
-/// A sample's value, of either kind.
+/// The value of a stored sample, or its digest, for detecting duplicates.
 enum KnownValue {
     case float(bits: UInt64)
     case histogram(Histogram)
     case digest(SampleLookup.Digest)
 
-    /// Whether a float is this value.
+    /// Whether this value is the given float, bit for bit.
     func isFloat(_ value: Double) -> Bool {
         switch self {
         case .float(let bits): bits == value.bitPattern
@@ -124,7 +125,7 @@ enum KnownValue {
         }
     }
 
-    /// Whether a histogram is this value.
+    /// Whether this value is identical to the given histogram.
     func isHistogram(_ histogram: Histogram) -> Bool {
         switch self {
         case .float: false
@@ -135,7 +136,7 @@ enum KnownValue {
 }
 
 extension Histogram {
-    /// The bytes of the lists, without those that are the same memory as the lists of another histogram.
+    /// The bytes allocated for the bucket and bound arrays, excluding arrays that share their storage with `other`.
     fileprivate func allocatedSize(sharingWith other: Histogram?) -> Int {
         func size<Element>(_ list: [Element], _ other: [Element]?) -> Int {
             let isShared = list.withUnsafeBufferPointer { own in
@@ -151,7 +152,7 @@ extension Histogram {
             + size(customBounds, other?.customBounds)
     }
 
-    /// Uses the lists of another histogram where they are equal, so that they are in memory only once.
+    /// Shares the storage of bucket indexes and custom bounds with `other` if they are equal, to save memory.
     fileprivate mutating func shareLists(with other: Histogram) {
         if positive.indexes == other.positive.indexes {
             positive.indexes = other.positive.indexes

@@ -56,7 +56,7 @@ struct OutOfOrderSamples {
 
     /// The index of a timestamp, or where to insert it.
     ///
-    /// These samples mostly come in order, too, so the end is tried first.
+    /// Out-of-order samples mostly arrive in order relative to each other, so the end is tried first.
     private func position(of timestamp: Int64) -> Int {
         guard let last = timestamps.last, timestamp <= last else { return count }
         var low = 0

@@ -22,9 +22,9 @@ struct SampleLookup {
         /// Copies of chunks that do not overlap each other, ascending; a binary search finds the right one.
         var chunks: [EncodedChunk] = []
         var chunkEnds: [Int64] = []
-        /// The size of the copies, in entries.
+        /// The size of `chunks`, expressed as an equivalent number of table entries.
         var copiedCount = 0
-        /// The samples of all other chunks.
+        /// The samples that are not in `chunks`, by timestamp.
         var values: [Int64: Digest] = [:]
 
         var entryCount: Int { copiedCount + values.count }
@@ -36,15 +36,15 @@ struct SampleLookup {
         private let isHistogram: Bool
     }
 
-    /// The number of entries that tables may have in any case; one more is allowed for each lookup.
+    /// The initial limit on the entries of all tables together; each lookup raises the limit by its weight.
     private static let freeCount = 1 << 17
-    /// The bytes of an entry, with the unused room of its table.
+    /// The estimated size of an entry in bytes, including unused table capacity.
     private static let entrySize = 48
 
     private var tables: [Key: Table] = [:]
     private var entryCount = 0
     private var lookupCount = 0
-    /// The chunk that was decoded last; a request that is sent again asks for all of its samples in turn.
+    /// The chunk whose decoded samples are cached in `samples`; a retried request looks up each of them in turn.
     private var chunk: ChunkName?
     private var samples = SampleColumns()
 
@@ -54,7 +54,7 @@ struct SampleLookup {
     /// The number of entries that may be added; tables never grow much faster than samples arrive.
     var room: Int { Self.freeCount + lookupCount - entryCount }
 
-    /// The timestamp up to which the table of a window has all samples; the earliest time without a table.
+    /// The timestamp up to which the table of a window has all samples; `Int64.min` if there is no table.
     func completeThrough(_ key: Key) -> Int64 { tables[key]?.through ?? .min }
 
     /// - Parameter weight: The cost of the lookup, as the number of entries that could be built in the same time.
@@ -63,7 +63,9 @@ struct SampleLookup {
     /// The number of entries that a copied chunk of `size` bytes counts as.
     static func entryCount(ofCopy size: Int) -> Int { 2 + size / entrySize }
 
-    /// The indexes of as many chunks as possible that overlap neither each other nor the copies of a table, in order of time.
+    /// Selects as many chunks as possible that do not overlap each other and start after the table's copied chunks.
+    ///
+    /// - Returns: Their indexes in `times`, in order of time.
     func separate(_ times: [(first: Int64, last: Int64)], _ key: Key) -> [Int] {
         var end = tables[key]?.chunkEnds.last ?? .min
         return times.indices.sorted { times[$0].last < times[$1].last }.filter { index in
@@ -103,7 +105,7 @@ struct SampleLookup {
 
     /// Makes a table complete up to a later timestamp.
     ///
-    /// - Parameter chunks: Have all samples of the window that the table lacks.
+    /// - Parameter chunks: The chunks that contain all samples of the window that the table lacks.
     mutating func extend(_ key: Key, through end: Int64, with chunks: [EncodedChunk]) {
         let copied = separate(chunks.map { ($0.minTime, $0.maxTime) }, key)
         var table = tables.removeValue(forKey: key) ?? Table()
