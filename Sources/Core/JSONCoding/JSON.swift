@@ -1,8 +1,8 @@
 internal import MetricsModel
 
-/// A JSON value, for documents whose speed does not matter.
+/// A JSON value, for documents that are not performance-critical.
 ///
-/// Unlike Foundation's coders, it keeps the order of members, and tells names apart that only look alike.
+/// Unlike Foundation's coders, it keeps the order of members, and compares names by bytes, not by Unicode equivalence.
 package enum JSON: Sendable, Equatable {
     case null
     case boolean(Bool)
@@ -12,7 +12,7 @@ package enum JSON: Sendable, Equatable {
     case string(String)
     case array([JSON])
     case object([Member])
-    /// Text that is JSON already; the reader never returns it.
+    /// Already encoded JSON, which is written unchanged; ``JSONReader`` never returns this case.
     case verbatim(String)
 
     package struct Member: Sendable, Equatable {
@@ -35,7 +35,7 @@ package enum JSON: Sendable, Equatable {
     /// The elements of an array; none for other values.
     package var elements: [JSON] { if case .array(let elements) = self { elements } else { [] } }
 
-    /// The member of an object as a string; empty if it is missing or no string.
+    /// The string value of an object's member; empty if the member is missing or is not a string.
     package func text(of name: String) -> String { self[name]?.string ?? "" }
 
     /// The member of an object; nil if there is none.
@@ -52,7 +52,7 @@ package enum JSON: Sendable, Equatable {
         return strings.count == elements.count ? strings : nil
     }
 
-    /// A number of either kind.
+    /// The value of an `integer` or `number` as a `Double`; nil for other values.
     package var number: Double? {
         switch self {
         case .integer(let integer): Double(integer)

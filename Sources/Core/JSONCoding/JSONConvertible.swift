@@ -1,4 +1,4 @@
-/// A value that can stand in a literal of ``JSON``.
+/// A type that can be used as a member value in a ``JSON`` dictionary literal.
 package protocol JSONConvertible {
     var json: JSON { get }
 }
@@ -16,7 +16,7 @@ extension JSON: JSONConvertible, ExpressibleByDictionaryLiteral {
         self = .object(members.map { Member($0.0, $0.1.json) })
     }
 
-    /// An object with the members of this one, followed by those of another.
+    /// Returns an object with this object's members followed by the members of `other`.
     package func appending(_ other: JSON) -> JSON { .object(members + other.members) }
 }
 

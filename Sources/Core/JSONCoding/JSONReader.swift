@@ -13,13 +13,13 @@ package struct JSONReader {
     private let isLenient: Bool
     private var offset = 0
 
-    /// The maximum nesting depth; tokens of well-known issuers have at most 4 levels, and limits documents have 10.
+    /// The maximum nesting depth; JWTs of well-known issuers have at most 4 levels, and limits documents have 10.
     static let maximumDepth = 16
 
     /// Reads one value, which must span the whole input.
     ///
-    /// - Parameter isLenient: Accepts a byte order mark, UTF-16 and a comma after the last item, and takes the first of
-    ///   several members with one name.
+    /// - Parameter isLenient: Whether to accept a UTF-8 byte order mark, UTF-16, trailing commas and duplicate member
+    ///   names. The first of the duplicate members is kept.
     package static func read(_ bytes: [UInt8], isLenient: Bool = false) throws(Failure) -> JSON {
         var reader = JSONReader(bytes: isLenient ? utf8(bytes) : bytes, isLenient: isLenient)
         if isLenient, bytes.starts(with: [0xEF, 0xBB, 0xBF]) { reader.offset = 3 }
@@ -28,7 +28,9 @@ package struct JSONReader {
         return value
     }
 
-    /// Converts UTF-16, which has a zero byte in its first character (RFC 4627, section 3).
+    /// Converts UTF-16 input to UTF-8, and returns other input unchanged.
+    ///
+    /// UTF-16 is detected by a zero byte in the first character (RFC 4627, section 3).
     private static func utf8(_ bytes: [UInt8]) -> [UInt8] {
         guard bytes.count.isMultiple(of: 2), let high = bytes.prefix(2).firstIndex(of: 0) else {
             return bytes
@@ -52,7 +54,7 @@ package struct JSONReader {
         return offset < bytes.count ? bytes[offset] : nil
     }
 
-    /// Skips this byte, if it is the next one.
+    /// Skips white space, then consumes `byte` if it comes next, and returns whether it did.
     private mutating func skip(_ byte: Character) -> Bool {
         guard next() == byte.asciiValue else { return false }
         offset += 1
@@ -181,7 +183,7 @@ package struct JSONReader {
         return Character(scalar)
     }
 
-    /// `u` and four hexadecimal digits.
+    /// Reads the `uXXXX` part of an escape sequence as a UTF-16 code unit.
     private mutating func codeUnit() throws(Failure) -> UInt16 {
         guard take("u"), offset + 4 <= bytes.count else { throw failure }
         let digits = bytes[offset..<offset + 4]
