@@ -10,7 +10,7 @@ package struct OTLPCounts: Sendable, Equatable {
     package internal(set) var samples = 0
     /// A warning about the first item that was dropped without losing a data point, such as an exemplar.
     package internal(set) var warning: String?
-    /// A point of each of the first resources; none of them is a delta.
+    /// A few non-delta points of each of the first resources, used to detect series with several senders.
     package internal(set) var senders: [SenderSample] = []
 
     /// The number for `rejected_data_points`.
@@ -18,7 +18,8 @@ package struct OTLPCounts: Sendable, Equatable {
     /// It is exact if all samples are refused, if only the ``refusedPoints`` are, or if each point is one sample.
     /// Otherwise it is estimated from the fraction of refused samples, rounded up.
     ///
-    /// - Parameter refusedSamples: All that the distributor has refused, including the ``refusedPoints``.
+    /// - Parameter refusedSamples: The number of samples that the distributor has refused, including the
+    ///   ``refusedPoints``.
     package func rejectedPoints(refusedSamples: Int) -> Int {
         let refused = min(refusedSamples - refusedPoints, samples)
         guard refused > 0 else { return refusedPoints }

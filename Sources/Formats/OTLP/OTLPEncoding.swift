@@ -26,7 +26,7 @@ package enum OTLPEncoding: Sendable, CaseIterable {
             }
             return writer.bytes
         case .json:
-            // JSON of protobuf has 64-bit integers as strings.
+            // Protobuf's JSON mapping encodes 64-bit integers as strings.
             let partial: JSON = [
                 "rejectedDataPoints": String(max(0, rejectedPoints)), "errorMessage": message,
             ]

@@ -1,10 +1,10 @@
 package import RemoteWrite
 internal import Synchronization
 
-/// Reads an `ExportMetricsServiceRequest` of OpenTelemetry, and makes the series that Prometheus makes of it.
+/// Reads an OpenTelemetry `ExportMetricsServiceRequest` and translates it to series as Prometheus does.
 ///
-/// A data point that cannot be translated is refused, and counts as one sample; the others are stored. Make a format
-/// for each request, because it keeps the ``counts``.
+/// A data point that cannot be translated is refused, and counts as one sample; the others are stored. Create an
+/// instance for each request, because it keeps the ``counts``.
 package struct OTLPFormat: WriteFormat {
     private let encoding: OTLPEncoding
     private let options: OTLPOptions

@@ -20,11 +20,14 @@ package struct OTLPOptions: Sendable {
     package var addsTypeAndUnitLabels = false
     /// Whether series of deltas get the label `__temporality__="delta"`, which Prometheus does not have.
     package var marksDeltas = true
-    /// Whether these series also get the label `__sender__` with a hash of their resource, and ``OTLPCounts/senders`` are chosen.
+    /// Whether senders are identified.
+    ///
+    /// If so, series marked as deltas get the label `__sender__` with a hash of their resource, and
+    /// ``OTLPCounts/senders`` is filled.
     package var marksSenders = false
-    /// Whether a cumulative count that is at most five minutes old also gets a sample of zero at its start.
+    /// Whether a cumulative series that started at most five minutes before a point gets a zero at its start time.
     package var addsZeroAtStart = false
-    /// How far queries look back; `target_info` gets two samples in this time.
+    /// The lookback delta of queries; `target_info` gets two samples per lookback delta.
     package var lookbackMilliseconds: Int64 = 300_000
     /// The latest accepted time in milliseconds; later points will be refused, so they get no `target_info` samples.
     package var latestTime = Int64.max

@@ -1,8 +1,8 @@
 internal import MetricsModel
 
-/// Bytes as text: base64 for values of attributes, and hexadecimal digits for the identifiers of traces.
+/// Base64 for attribute values, and hexadecimal encoding for trace and span IDs.
 extension ByteBuffer {
-    /// Appends what base64 in either alphabet stands for, with or without padding.
+    /// Decodes standard or URL-safe base64, with or without padding, and appends the bytes.
     ///
     /// - Returns: false if the text is not base64.
     mutating func append(decodingBase64 text: Bytes) -> Bool {

@@ -28,7 +28,7 @@ struct ByteBuffer: ~Copyable {
     @inline(__always)
     mutating func append(_ byte: UInt8) { extend(by: 1).pointee = byte }
 
-    /// - Parameter text: Not a part of this buffer.
+    /// - Parameter text: Must not point into this buffer.
     @inline(__always)
     mutating func append(_ text: Bytes) { Self.copy(text, to: extend(by: text.count)) }
 
@@ -85,7 +85,7 @@ struct ByteBuffer: ~Copyable {
         append(value)
     }
 
-    /// Adds bytes, which the caller has to write.
+    /// Grows the content by `size` uninitialised bytes and returns their address; the caller must fill them.
     @inline(__always)
     private mutating func extend(by size: Int) -> UnsafeMutablePointer<UInt8> {
         if size > capacity &- count { grow(to: count + size) }

@@ -2,11 +2,11 @@ internal import CHashing
 internal import Glibc
 internal import MetricsModel
 
-/// A text in the request, in a ``TextArena`` or in the executable; it is valid as long as these are.
+/// Borrowed bytes in the request, a ``TextArena`` or a string literal; valid as long as that storage is.
 typealias Bytes = UnsafeBufferPointer<UInt8>
 
 extension Bytes {
-    /// The maximum size in bytes of a client's text in a message.
+    /// The maximum number of bytes of client input that an error message quotes.
     private static var maximumQuotedSize: Int { 100 }
 
     static var empty: Bytes { Bytes(start: nil, count: 0) }
@@ -56,6 +56,6 @@ extension UInt8 {
 
     var isLetterOrDigit: Bool { isDigit || (self | 0x20) &- UInt8(ascii: "a") < 26 }
 
-    /// Whether the byte is the second or a later one of a character in UTF-8.
+    /// Whether the byte is a UTF-8 continuation byte.
     var continuesCharacter: Bool { self & 0xc0 == 0x80 }
 }

@@ -52,7 +52,7 @@ struct JSONScanner: ~Copyable {
         return true
     }
 
-    /// The characters of a number, or the content of a string, which may hold one too.
+    /// Reads the characters of a number, or the content of a string, because numbers may be quoted.
     mutating func numberText() throws(Failure) -> Bytes {
         guard peek() != UInt8(ascii: "\"") else { return try string() }
         let start = position
@@ -107,7 +107,7 @@ struct JSONScanner: ~Copyable {
         UTF8.encode(Unicode.Scalar(value) ?? "\u{fffd}") { unescaped.append($0) }
     }
 
-    /// `u` and four hexadecimal digits.
+    /// Parses the `uXXXX` of an escape sequence as a UTF-16 code unit; nil if it is malformed.
     private func codeUnit(at offset: Int) -> UInt32? {
         guard offset + 5 <= bytes.count, bytes[offset] == UInt8(ascii: "u") else { return nil }
         var value: UInt32 = 0

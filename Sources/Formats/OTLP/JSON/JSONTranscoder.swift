@@ -3,7 +3,8 @@ internal import RemoteWrite
 
 /// Transcodes a JSON request to protobuf in one pass, so that both encodings share one translator.
 ///
-/// Names may be in camel case or snake case, and numbers may be strings. Members that are unknown or `null` are skipped.
+/// Names may be in camel case or snake case, and numbers may be strings. Members that are unknown or `null` are
+/// skipped.
 struct JSONTranscoder: ~Copyable {
     typealias Failure = WriteRequestError
 
@@ -13,7 +14,7 @@ struct JSONTranscoder: ~Copyable {
     private static let lengthSize = 5
 
     private(set) var output = ByteBuffer()
-    /// Names the first skipped member that differs from a known one only in letter case.
+    /// A warning about the first member that was skipped because its name has the wrong letter case.
     private(set) var warning: String?
     private var scanner: JSONScanner
     private let maximumSize: Int
@@ -25,7 +26,7 @@ struct JSONTranscoder: ~Copyable {
         self.maximumSize = maximumSize
     }
 
-    /// An empty body is an empty request.
+    /// Transcodes the whole body into ``output``; an empty body is an empty request.
     mutating func run() throws(Failure) {
         guard scanner.peek() != nil else { return }
         try object(JSONSchema.request.fields, depth: 0)

@@ -1,7 +1,7 @@
 /// Makes a canonical series key from attributes and shared labels.
 ///
-/// Points that follow each other usually have the same keys in the same order. Names are made and sorted only when the
-/// keys change.
+/// Consecutive points usually have the same attribute keys in the same order, so label names are computed and sorted
+/// only when the keys change.
 struct KeyBuilder: ~Copyable {
     typealias Attribute = AttributeList.Attribute
 
@@ -19,7 +19,7 @@ struct KeyBuilder: ~Copyable {
     private let joinsCollisions: Bool
     private var namer: LabelNamer
     private var names = TextArena()
-    /// The keys that the slots were made for; they are in the request.
+    /// The attribute keys that the slots were built for; they point into the request.
     private var keys: [Bytes] = []
     /// The slots, ascending by name, then by key.
     private var slots: [Slot] = []
@@ -86,9 +86,10 @@ struct KeyBuilder: ~Copyable {
         for attribute in attributes { keys.append(attribute.key) }
     }
 
-    /// The value of the attributes that have one name; `position` moves to the last of their slots.
+    /// Combines the values of attributes that map to the same label name, and moves `position` to their last slot.
     ///
-    /// Values of escaped names are joined by semicolons. Otherwise a key was sent twice, and the last value counts.
+    /// If names are escaped, the values are joined by semicolons. Otherwise a key was sent twice, and the last value
+    /// counts.
     @inline(never)
     private mutating func resolveCollision(
         at position: inout Int,

@@ -6,7 +6,7 @@ struct PartKeys: ~Copyable {
     private static let maximumKnownBounds = 4096
 
     private var point = Bytes.empty
-    /// Where the point's key has `__name__`, and its value.
+    /// The byte range of the `__name__` label in the point's key, and the metric name.
     private var nameRange = 0..<0
     private var name = Bytes.empty
     /// `le` or `quantile`, and where the point's key has this label or would have it.
@@ -55,16 +55,16 @@ struct PartKeys: ~Copyable {
         prefixSize = key.count
     }
 
-    /// The key of `_sum` or `_count`, valid until the next one.
+    /// Returns the key of the `_sum` or `_count` series, valid until another key is built.
     mutating func key(suffix: StaticString) -> Bytes {
         use(suffix: suffix)
         key.append(Bytes(rebasing: point[boundRange.lowerBound...]))
         return key.bytes
     }
 
-    /// The key of a bucket or a quantile, valid until the next one.
+    /// Returns the key of a bucket or quantile series, valid until another key is built.
     ///
-    /// - Parameter position: Counts the bounds of the point from 0.
+    /// - Parameter position: The index of the bound within the point.
     mutating func key(
         bound bits: UInt64,
         position: Int,

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The labels that the current resource and its current scope give their series, and those of `target_info`.
+/// Builds the labels that series inherit from the current resource and scope, and the labels of `target_info`.
 struct Resource: ~Copyable {
     private let options: OTLPOptions
     private var namer: LabelNamer
@@ -10,7 +10,7 @@ struct Resource: ~Copyable {
     private var job = Bytes.empty
     private var instance = Bytes.empty
     private var knownSender: Bytes?
-    /// A hash of the attributes, once it is needed.
+    /// A hash of the attributes; nil until it is first needed.
     private var knownHash: UInt64?
     /// The current `ScopeMetrics` message, if its scope is not turned into labels.
     private var unlabelledScope: Message?
@@ -121,7 +121,7 @@ struct Resource: ~Copyable {
         return targetKeys.key.bytes
     }
 
-    /// Begins a `ScopeMetrics` message whose scope gives no labels.
+    /// Begins a `ScopeMetrics` message whose scope is not turned into labels.
     mutating func skipScope(_ message: Message) { (unlabelledScope, knownSender) = (message, nil) }
 
     /// An order-independent hash of the scope and all attributes; empty if `job` and `instance` already cover them.
@@ -147,7 +147,7 @@ struct Resource: ~Copyable {
         return text
     }
 
-    /// The first attributes, shortened, for a `SenderSample`.
+    /// Encodes the first 64 attributes for a `SenderSample`, with keys and values shortened to 100 bytes.
     mutating func attributeBytes() -> [UInt8] {
         joined.removeAll()
         for attribute in attributes.items.prefix(64) {

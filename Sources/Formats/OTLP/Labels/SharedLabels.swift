@@ -29,12 +29,12 @@ struct SharedLabels {
         work += WorkBudget.ofLabel + name.count + value.count
     }
 
-    /// Adds a label that overrides, unless its value is empty.
+    /// Adds a label that overrides an attribute of the same name; does nothing if the value is empty.
     mutating func addUnlessEmpty(_ name: StaticString, _ value: Bytes) {
         if !value.isEmpty { add(Bytes(name), value) }
     }
 
-    /// Sorts the labels, and keeps the one that was added last of each name.
+    /// Sorts the labels by name; if a name occurs more than once, the label that was added last wins.
     mutating func sort(budget: inout WorkBudget) throws(Fault) {
         try budget.spend(work)
         labels.sort { $0.name.order(to: $1.name) < 0 }

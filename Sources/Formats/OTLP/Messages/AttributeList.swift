@@ -103,7 +103,7 @@ struct AttributeList: ~Copyable {
         }
     }
 
-    /// The characters that Go escapes in JSON although it does not have to.
+    /// Whether the character is a Unicode line or paragraph separator, which Go escapes although JSON allows it.
     private static func endsLine(_ scalar: Unicode.Scalar) -> Bool {
         scalar == "\u{2028}" || scalar == "\u{2029}"
     }

@@ -14,7 +14,7 @@ enum AttributeValue {
 
     /// The maximum nesting depth of lists and maps.
     static let maximumDepth = 16
-    /// The maximum size in bytes of a list or a map in protobuf; labels may have far fewer.
+    /// The maximum protobuf size in bytes of a list or map value; the limits on label sizes are far lower.
     static let maximumNestedSize = 1 << 18
 
     @inline(__always)

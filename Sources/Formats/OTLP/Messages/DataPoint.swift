@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The fields of a data point of any kind; its memory is used again for the next one.
+/// The fields of a data point of any kind; the buffers are reused for the next point.
 struct DataPoint: ~Copyable {
     /// The buckets of one sign of an exponential histogram.
     struct Side {
@@ -17,7 +17,7 @@ struct DataPoint: ~Copyable {
     /// The start time in milliseconds since the Unix epoch; 0 is unknown.
     private(set) var start: Int64 = 0
     private(set) var time: Int64 = 0
-    /// Whether the point only says that its series has ended.
+    /// Whether the point has the flag "no recorded value", which becomes a staleness marker.
     private(set) var isStale = false
     private(set) var attributes: AttributeList
     private(set) var exemplars: [Message] = []
@@ -27,9 +27,9 @@ struct DataPoint: ~Copyable {
     private(set) var value: Double?
     private(set) var count: UInt64 = 0
     private(set) var sum: Double?
-    /// The bits of the explicit bounds of a histogram, or of the quantiles of a summary.
+    /// The float bit patterns of a histogram's explicit bounds, or of a summary's quantiles.
     private(set) var bounds: [UInt64] = []
-    /// The counts between explicit bounds.
+    /// The bucket counts of a histogram with explicit bounds; not cumulative.
     private(set) var counts: [UInt64] = []
     /// The value of each quantile.
     private(set) var quantileValues: [Double] = []
@@ -40,7 +40,7 @@ struct DataPoint: ~Copyable {
 
     init(maximumAttributes: Int) { attributes = AttributeList(limit: maximumAttributes) }
 
-    /// Replaces the content by that of a message.
+    /// Reads a data point message, replacing the previous point.
     mutating func read(
         _ message: Message,
         as kind: Metric.Kind,
@@ -67,7 +67,9 @@ struct DataPoint: ~Copyable {
         }
     }
 
-    /// Prometheus ignores the exemplars of gauges, and summaries have none; no field has the number 0.
+    /// Returns the protobuf field numbers for a kind of point; 0 means that the field is not read.
+    ///
+    /// Prometheus ignores the exemplars of gauges, and summaries have none.
     @inline(__always)
     private static func fieldNumbers(
         of kind: Metric.Kind

@@ -18,7 +18,7 @@ struct Message {
         self.reader = reader
     }
 
-    /// Bytes that are not read yet.
+    /// The number of unread bytes.
     var size: Int { reader.end - reader.position }
 
     /// The unread bytes.
@@ -67,7 +67,7 @@ struct Message {
     @inline(__always)
     mutating func integer() throws(Fault) -> Double { Double(Int64(bitPattern: try fixed64())) }
 
-    /// A time in nanoseconds, as milliseconds.
+    /// Reads a timestamp in nanoseconds and converts it to milliseconds.
     @inline(__always)
     mutating func milliseconds() throws(Fault) -> Int64 { Int64(try fixed64() / 1_000_000) }
 

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// A `Metric` message without its data points.
 struct Metric {
-    /// Raw values are the numbers of the fields that have the data points.
+    /// The type of the data points; the raw value is the number of the protobuf field that contains them.
     enum Kind: UInt32 {
         case gauge = 5
         case sum = 7
@@ -35,7 +35,7 @@ struct Metric {
         }
     }
 
-    /// Reads the kind of the data points from the message that has them.
+    /// Sets the kind, and reads temporality and monotonicity from the message that contains the data points.
     mutating func read(_ data: Message, as kind: Kind) throws(Fault) {
         self.kind = kind
         isMonotonic = false
@@ -57,7 +57,7 @@ struct Metric {
 
     var hasTemporality: Bool { isDelta || temporality == Temporality.cumulative }
 
-    /// The type in Prometheus, which has none for deltas.
+    /// The Prometheus metric type; `unknown` for deltas, because Prometheus has no type for them.
     var type: MetricMetadata.Kind {
         guard !isDelta else { return .unknown }
         return switch kind {
@@ -68,7 +68,7 @@ struct Metric {
         }
     }
 
-    /// Equal for metrics that have the same name and metadata in Prometheus.
+    /// A hash of name, unit, help and type; metrics with equal hashes get the same Prometheus name and metadata.
     var fingerprint: Fingerprint {
         let traits = UInt64(kind.rawValue) << 2 | (isMonotonic ? 2 : 0) | (isDelta ? 1 : 0)
         return name.fingerprint(

@@ -44,7 +44,7 @@ struct LabelNamer: ~Copyable {
         escaped.append(frame)
     }
 
-    /// Appends an underscore for each character that is not an ASCII letter or digit.
+    /// Appends the text, replacing characters other than ASCII letters and digits with underscores.
     private mutating func appendEscaped(_ text: Bytes) {
         var previous = UInt8(ascii: "a")
         for byte in text {

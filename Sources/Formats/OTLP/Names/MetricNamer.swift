@@ -30,7 +30,7 @@ struct MetricNamer: ~Copyable {
         return arena.keep(text.bytes)
     }
 
-    /// The last word of the name; empty if the type has none.
+    /// The name suffix for the metric's type: `total`, `ratio` or empty.
     private static func typeWord(of metric: Metric) -> Bytes {
         if metric.isMonotonic { return Bytes("total") }
         return metric.kind == .gauge && metric.unit.equals("1") ? Bytes("ratio") : .empty
@@ -64,7 +64,8 @@ struct MetricNamer: ~Copyable {
         let typeWord = Self.typeWord(of: metric)
         let (main, per) = (words.main.bytes, words.per.bytes)
         var name = metric.name
-        // If the name already ends with a suffix, remove it and its separator, so that it is appended in the right order.
+        // If the name already ends with a suffix, remove it and its separator, so that it is appended in the right
+        // order.
         for suffix in [typeWord, per] where !suffix.isEmpty && name.count > suffix.count + 1 {
             guard name.suffix(suffix.count).elementsEqual(suffix) else { continue }
             name = Bytes(rebasing: name.dropLast(suffix.count + 1))
@@ -75,14 +76,14 @@ struct MetricNamer: ~Copyable {
         append(part: typeWord)
     }
 
-    /// Appends a part behind an underscore; the first part gets one only if it begins with a digit.
+    /// Appends an underscore and a name part; the first part gets the underscore only if it begins with a digit.
     private mutating func append(part: Bytes) {
         guard let first = part.first else { return }
         if text.count > 0 || first.isDigit { text.append(.underscore) }
         text.append(part)
     }
 
-    /// Takes the next run of some bytes from a text; nil if there is none.
+    /// Returns the next run of bytes that satisfy `belongs`, and advances `rest` past it; nil if there is none.
     @inline(__always)
     private static func nextPart(of rest: inout Bytes, while belongs: (UInt8) -> Bool) -> Bytes? {
         guard let start = rest.firstIndex(where: belongs) else { return nil }

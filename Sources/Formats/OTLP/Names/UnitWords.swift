@@ -16,14 +16,14 @@ struct UnitWords: ~Copyable {
         ("mo", "month"), ("y", "year"),
     ]
 
-    /// The unit before the slash; empty if there is no word for it.
+    /// The word for the unit before the slash; empty if that unit is missing, `1` or an annotation.
     private(set) var main = ByteBuffer()
-    /// The unit after the slash, with `per_`; empty if there is no word for it.
+    /// `per_` and the word for the unit after the slash; empty if that unit is missing or an annotation.
     private(set) var per = ByteBuffer()
 
-    /// Replaces the words.
+    /// Parses a unit into ``main`` and ``per``.
     ///
-    /// - Parameter escapes: Whether other characters than those of classic names become underscores.
+    /// - Parameter escapes: Whether characters that are invalid in classic metric names become underscores.
     mutating func read(_ unit: Bytes, escapes: Bool) {
         main.removeAll()
         per.removeAll()
@@ -35,7 +35,7 @@ struct UnitWords: ~Copyable {
         Self.append(divisor, to: &per, escapes: escapes)
     }
 
-    /// Appends both words as metadata has them.
+    /// Appends ``main`` and ``per`` joined by an underscore, which is how metadata spells the unit.
     func appendJoined(to text: inout ByteBuffer) {
         text.append(main.bytes)
         if main.count > 0, per.count > 0 { text.append(.underscore) }
@@ -46,7 +46,7 @@ struct UnitWords: ~Copyable {
     private static func word(for part: Slice<Bytes>, in table: Table) -> Bytes {
         var part = part.drop(while: isSpace)
         while let last = part.last, isSpace(last) { part = part.dropLast() }
-        // Braces hold an annotation, which is no unit.
+        // Text in braces is an annotation, not a unit.
         guard !part.isEmpty, !part.contains(UInt8(ascii: "{")), !part.contains(UInt8(ascii: "}"))
         else { return .empty }
         let unit = Bytes(rebasing: part)
@@ -70,6 +70,6 @@ struct UnitWords: ~Copyable {
 }
 
 extension UInt8 {
-    /// Whether the byte can be in a classic metric name, and is no underscore.
+    /// Whether the byte is valid in a classic metric name and is not an underscore.
     var isInMetricName: Bool { isLetterOrDigit || self == UInt8(ascii: ":") }
 }

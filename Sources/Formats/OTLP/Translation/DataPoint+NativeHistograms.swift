@@ -25,7 +25,7 @@ extension DataPoint {
         )
     }
 
-    /// The histogram with explicit bounds, as one with custom buckets.
+    /// Converts a point with explicit bounds to a native histogram with custom buckets.
     func customHistogram() throws(Fault) -> Histogram {
         guard !isStale else { return .staleMarker }
         let customBounds = bounds.map(Double.init(bitPattern:))
@@ -76,7 +76,7 @@ extension DataPoint {
 extension DataPoint.Side {
     /// The buckets from the first to the last one that is not empty.
     ///
-    /// - Parameter halvings: How often neighbours are merged.
+    /// - Parameter halvings: How many times the resolution is halved by merging adjacent buckets.
     fileprivate func buckets(halvings: Int) throws(Fault) -> Histogram.Buckets {
         guard let first = counts.firstIndex(where: { $0 != 0 }),
             let last = counts.lastIndex(where: { $0 != 0 })

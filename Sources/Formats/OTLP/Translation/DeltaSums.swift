@@ -75,7 +75,7 @@ struct DeltaSums: ~Copyable {
     /// Adds an exemplar to the sum of the last delta.
     mutating func add(_ exemplar: Exemplar) { sums[lastPosition].exemplars.append(exemplar) }
 
-    /// Removes the sums, and returns them ascending by time; their keys and histograms stay.
+    /// Removes and returns the sums, sorted by time; their keys and histogram indexes stay valid.
     mutating func takeSums() -> [Sum] {
         var taken: [Sum] = []
         swap(&taken, &sums)

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Makes exemplars of `Exemplar` messages.
+/// Converts OTLP `Exemplar` messages to exemplars.
 struct ExemplarReader: ~Copyable {
     private var attributes: AttributeList
     private var labels = SharedLabels()
@@ -49,7 +49,7 @@ struct ExemplarReader: ~Copyable {
         if identifier.contains(where: { $0 != 0 }) { text.appendHex(of: identifier) }
     }
 
-    /// Takes the attributes under their own names, or none if they do not all fit beside the identifiers.
+    /// Builds the labels from the trace ID, span ID and unescaped attributes; if too long, only the IDs are kept.
     private mutating func collectLabels(budget: inout WorkBudget) throws(Fault) {
         labels.removeAll()
         for attribute in attributes.items { labels.add(attribute.key, attribute.value) }

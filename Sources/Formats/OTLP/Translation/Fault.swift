@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Why the translation of a request, or of a part of it, ends.
+/// An error that aborts the translation of a request, or of a part of it.
 enum Fault: Error {
     case malformed(WireError)
     /// The request is beyond one of its limits.

@@ -3,8 +3,8 @@ internal import RemoteWrite
 
 /// Samples a few points of a resource by hash, so that all senders of the same series pick the same points.
 ///
-/// Half of the choice is always the same, which finds senders that write rarely. The other half changes with the time
-/// of the points, so that each series is chosen sooner or later.
+/// Half of the chosen series are always the same, which detects senders that write rarely. The other half changes with
+/// the time of the points, so that each series is chosen sooner or later.
 struct SampleChoice {
     /// The points with the lowest ranks so far, in ascending order.
     private struct Ranking {
@@ -23,7 +23,7 @@ struct SampleChoice {
     /// The number of chosen points in a request at which further resources are skipped.
     static let maximumSamples = 256
     private static let count = 4
-    /// The milliseconds for which the changing half stays the same: several exports of a usual sender.
+    /// The period in milliseconds after which `changing` picks other series; it spans several typical exports.
     private static let periodLength: Int64 = 240_000
 
     private var fixed = Ranking()
@@ -51,7 +51,7 @@ struct SampleChoice {
             return sample
         }
         fixed.offer(rank: hash.low, sample(in: nil))
-        // Steps of the golden ratio move the lowest rank evenly over all hashes.
+        // Adding a multiple of the golden ratio in each period rotates the lowest rank evenly through all hashes.
         let shift = UInt64(bitPattern: period) &* 0x9E37_79B9_7F4A_7C15
         changing.offer(rank: hash.high &+ shift, sample(in: period))
     }

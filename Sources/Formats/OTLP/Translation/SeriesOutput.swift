@@ -3,7 +3,7 @@ internal import RemoteWrite
 
 /// Collects the samples of a request; deltas are buffered until its end, and other samples are appended immediately.
 struct SeriesOutput: ~Copyable {
-    /// When a point was measured, and how.
+    /// The timestamps and the temporality of a point.
     struct Timing {
         var time: Int64
         var start: Int64 = 0

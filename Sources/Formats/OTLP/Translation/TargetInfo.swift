@@ -21,7 +21,7 @@ struct TargetInfo: ~Copyable {
         step = min(max(1, lookbackMilliseconds / 2), .max / Self.maximumSamples)
     }
 
-    /// Adds samples so that a query finds one at every time of a span.
+    /// Adds enough samples that a query at any time in `span` finds one within its lookback delta.
     ///
     /// - Returns: false if the span is so long that only its end gets samples.
     mutating func add(_ key: Bytes, during span: ClosedRange<Int64>) throws(Fault) -> Bool {

@@ -50,7 +50,7 @@ extension Translator {
         if hasStored, let family { addMetadata(of: metric, family: family) }
     }
 
-    /// Sets the labels that all points of a metric have, and returns the number of its family.
+    /// Sets the labels that all points of a metric have, and returns the index of its entry in `families`.
     private mutating func begin(_ metric: Metric) throws(Fault) -> Int {
         guard metric.hasTemporality else { throw .refused(.temporalityMissing) }
         let number = try family(of: metric)
@@ -74,7 +74,7 @@ extension Translator {
         try budget.spend(metric.name.count + metric.unit.count + metric.help.count)
         let fingerprint = metric.fingerprint
         if let number = familyNumbers[fingerprint] { return number }
-        // Names are made byte by byte.
+        // Translating a name works byte by byte, so it is charged more than a copy.
         try budget.spend(4 * (metric.name.count + metric.unit.count))
         let name = try metricNamer.name(of: metric, in: &familyTexts)
         familyNumbers[fingerprint] = families.count

@@ -37,7 +37,8 @@ extension Translator {
         for index in exemplars.indices { output.add(exemplars[index].exemplar) }
     }
 
-    /// Stores a missing value as 0, as Prometheus does, but refuses it in JSON, where it means a misspelt name or a NaN.
+    /// Stores a missing value as 0, as Prometheus does, but refuses it in JSON, where it means a misspelt name or a
+    /// NaN.
     @inline(never)
     private mutating func noteMissingValue(of metric: Metric) throws(Fault) {
         if encoding == .json { throw .refused(.valueMissing) }
@@ -63,7 +64,7 @@ extension Translator {
     }
 
     private mutating func addClassicHistogram(_ timing: Timing) throws(Fault) {
-        // Deltas of a bound that occurs twice would be added up.
+        // Refuse repeated bounds: their buckets would have the same `le`, and their deltas would be added up.
         guard !timing.isDelta || point.hasAscendingBounds else { throw .refused(.invalidBounds) }
         partKeys.begin(point: keys.key.bytes, boundName: "le")
         if let sum = point.sum { try add(partKeys.key(suffix: "_sum"), sum, timing) }
@@ -93,7 +94,7 @@ extension Translator {
         try add(partKeys.key(suffix: "_sum"), point.sum ?? 0, timing)
         try add(partKeys.key(suffix: "_count"), Double(point.count), timing)
         partKeys.use(suffix: "")
-        // Quantiles do not count up from zero.
+        // Quantiles are not cumulative, so they get no zero sample at the start time.
         let quantileTiming = Timing(time: timing.time, start: timing.start)
         for position in point.bounds.indices {
             let key = try partKeys.key(

@@ -6,7 +6,7 @@ internal import RemoteWrite
 /// Each level adds its labels to those of the level above. Texts stay in the request if they need no change, and all
 /// buffers are used again for the next point.
 struct Translator: ~Copyable {
-    /// A metric as Prometheus knows it; resources of one request usually have the same ones.
+    /// The translated name and unit of a metric, cached because the resources of a request usually share metrics.
     struct Family {
         var name: Bytes
         var unit: Bytes
@@ -22,9 +22,9 @@ struct Translator: ~Copyable {
 
     var resource: Resource
     var targetInfo: TargetInfo
-    /// The earliest and the latest point of the current resource.
+    /// The time range of the current resource's points, in milliseconds.
     var span: ClosedRange<Int64>?
-    /// nil if no point of the current resource is wanted.
+    /// Picks points of the current resource for ``OTLPCounts/senders``; nil if none are needed.
     var choice: SampleChoice?
 
     var metricNamer: MetricNamer
@@ -70,7 +70,7 @@ struct Translator: ~Copyable {
         try targetInfo.finish(into: &output, budget: &budget)
     }
 
-    /// Notes something that is dropped although no data point is lost; the client is told the first.
+    /// Records a warning about a problem that loses no data point; only the first warning reaches the client.
     mutating func warn(_ warning: @autoclosure () -> String) {
         if counts.warning == nil { counts.warning = warning() }
     }

@@ -2,16 +2,16 @@ internal import RemoteWrite
 
 /// Limits translation work that the size of the request alone does not bound.
 ///
-/// A long attribute of a resource is used for each scope, metric and bucket, even if nothing is stored in the end.
-/// The unit is the copying of one byte.
+/// A long attribute of a resource is used for each scope, metric and bucket, even if nothing is stored in the end. One
+/// unit of work is the cost of copying one byte.
 struct WorkBudget {
-    /// Comparing and placing a label, without its bytes.
+    /// The cost of comparing and inserting a label, excluding the cost of its bytes.
     static let ofLabel = 16
-    /// Writing a float as text.
+    /// The cost of formatting a float.
     static let ofFormatting = 512
-    /// Writing one byte of a list or a map as JSON.
+    /// The cost of converting one byte of a list or a map to JSON.
     static let ofNestedByte = 64
-    /// Adding one bucket to a histogram.
+    /// The cost of adding one bucket to a histogram.
     static let ofBucket = 32
     /// The work budget per byte of the request's limit on key bytes; ordinary requests need less than half of it.
     private static let perKeyByte = 8
