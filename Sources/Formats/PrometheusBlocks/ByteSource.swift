@@ -1,10 +1,10 @@
-/// A file, or other bytes that can be read at any place.
+/// A file, or another source of bytes that supports random access.
 package protocol ByteSource {
     /// The name of the source in error messages.
     var name: String { get }
     var size: Int { get }
 
-    /// Fills the memory completely.
+    /// Reads exactly `memory.count` bytes, starting at `offset`.
     ///
     /// - Precondition: The bytes lie within ``size``.
     func read(
@@ -14,7 +14,7 @@ package protocol ByteSource {
 }
 
 extension ByteSource {
-    /// All bytes, if there are at most `limit`.
+    /// Reads all bytes; throws if there are more than `limit`.
     func contents(limit: Int) throws(PrometheusFormatError) -> [UInt8] {
         guard size <= limit else {
             throw failure("the file has \(size) bytes, the limit is \(limit)", at: 0)

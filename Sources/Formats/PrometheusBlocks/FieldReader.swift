@@ -4,7 +4,7 @@ internal import MetricsModel
 typealias FieldReader = ByteReader<PrometheusFormatError>
 
 extension ByteReader<PrometheusFormatError> {
-    /// Reads a number in its own width, most significant byte first.
+    /// Reads a fixed-width big-endian integer.
     @inline(__always)
     mutating func bigEndian<Number: FixedWidthInteger & BitwiseCopyable>(
         _: Number.Type
@@ -16,7 +16,7 @@ extension ByteReader<PrometheusFormatError> {
         Double(bitPattern: try bigEndian(UInt64.self))
     }
 
-    /// Reads the length of a list whose elements take at least a byte each, so that it is safe to allocate.
+    /// Reads the element count of a list, and refuses one above the remaining bytes, so that allocating it is safe.
     mutating func count(of elements: StaticString) throws(PrometheusFormatError) -> Int {
         let count = try varint()
         guard count <= UInt64(remaining) else {
@@ -25,7 +25,7 @@ extension ByteReader<PrometheusFormatError> {
         return Int(count)
     }
 
-    /// Reads a length, and returns as many bytes without copying them.
+    /// Reads a length-prefixed string without copying it.
     mutating func text() throws(PrometheusFormatError) -> UnsafeBufferPointer<UInt8> {
         try take(try count(of: "bytes")).assumingMemoryBound(to: UInt8.self)
     }

@@ -1,4 +1,4 @@
-/// The names and numbers that all blocks of Prometheus have in common.
+/// The file names and constants of Prometheus' block format.
 ///
 /// Numbers of fixed width are big-endian in all files.
 package enum PrometheusBlockLayout {
@@ -11,14 +11,14 @@ package enum PrometheusBlockLayout {
     package static let chunksMagic: UInt32 = 0x85BD_40DD
     package static let tombstonesMagic: UInt32 = 0x0130_BA30
 
-    /// The table of contents at the end of an index: six offsets and a checksum.
+    /// The size in bytes of the table of contents at the end of an index: six offsets and a checksum.
     package static let tocSize = 52
     /// The factor that turns a series reference into its offset, from version 2 of the index on.
     package static let seriesAlignment = 16
 
     /// The path of a chunk file within its block.
     ///
-    /// - Parameter number: From 0, as in references to chunks; the names count from 1.
+    /// - Parameter number: Zero-based, as in chunk references; file names start at 1.
     package static func chunkFile(number: Int) -> String {
         let digits = String(number + 1)
         return chunksFolder + "/" + String(repeating: "0", count: max(0, 6 - digits.count)) + digits

@@ -1,10 +1,10 @@
 internal import MetricsModel
 
-/// Where and why bytes of Prometheus cannot be read.
+/// An error in data in one of Prometheus' storage formats, with its location.
 package struct PrometheusFormatError: Error, Equatable, CustomStringConvertible {
     /// The name of the file; empty if the bytes are not from a file.
     package var file: String
-    /// Counts from the beginning of the file or, without one, of the bytes.
+    /// The byte offset in the file, or in the decoded buffer if there is no file.
     package var offset: Int
     package var reason: String
 
@@ -18,7 +18,7 @@ package struct PrometheusFormatError: Error, Equatable, CustomStringConvertible 
         (file.isEmpty ? "" : "\(file), ") + "byte \(offset): \(reason)"
     }
 
-    /// Converts an error in a part to an error in the file in which that part begins at `start`.
+    /// Returns the error with a file name, and with its offset shifted by `start`, the buffer's offset in the file.
     func placed(in file: String, at start: Int) -> Self {
         Self(reason, file: file, offset: start + offset)
     }

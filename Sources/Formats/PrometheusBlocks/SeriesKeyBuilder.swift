@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Makes labels from names and values as Prometheus has stored them, in memory that is used again.
+/// Builds a series key from label names and values as Prometheus has stored them, reusing its buffer.
 ///
 /// Old blocks may have labels that are not sorted, or whose value is empty and which therefore do not count.
 struct SeriesKeyBuilder {
@@ -11,7 +11,7 @@ struct SeriesKeyBuilder {
 
     mutating func begin() { key.removeAll(keepingCapacity: true) }
 
-    /// - Parameter offset: The place for errors.
+    /// - Parameter offset: The byte offset to report in errors.
     mutating func add(
         name: UnsafeBufferPointer<UInt8>,
         value: UnsafeBufferPointer<UInt8>,

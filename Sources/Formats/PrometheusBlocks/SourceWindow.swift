@@ -10,7 +10,7 @@ final class SourceWindow {
     private var memory = UnsafeMutableRawBufferPointer(start: nil, count: 0)
     private var held = 0..<0
 
-    /// The largest series entry, chunk or symbol; real ones have some kilobytes.
+    /// The maximum size in bytes of a series entry, chunk or symbol; real ones take a few kilobytes.
     static let maximumPartSize = 64 << 20
     static let maximumVarintSize = 10
     private static let checksumSize = 4
@@ -43,7 +43,7 @@ final class SourceWindow {
         return UnsafeRawBufferPointer(rebasing: memory[start..<start + count])
     }
 
-    /// Reads fields from bytes of the file, and gives errors their place in it.
+    /// Calls `read` with a reader over a byte range, and adds the file name and file offset to its errors.
     func fields<Result>(
         at offset: Int,
         count: Int,
@@ -71,7 +71,7 @@ final class SourceWindow {
         return value
     }
 
-    /// Reads the length of a part, and returns where the part is.
+    /// Reads a varint length at `offset`, and returns the range of that many bytes after it.
     func part(at offset: Int) throws(PrometheusFormatError) -> Range<Int> {
         var start = offset
         let length = try varint(at: &start)

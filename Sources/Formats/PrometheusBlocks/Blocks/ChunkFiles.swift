@@ -3,7 +3,7 @@ internal import MetricsModel
 /// The chunk files of a block, of which one is open at a time.
 struct ChunkFiles {
     private let openFile: (Int) throws(PrometheusFormatError) -> any ByteSource
-    /// A file that cannot be opened is remembered too, since the next chunks are in it as well.
+    /// The current file, or the error from opening it, which is cached because the next chunks are in the same file.
     private var current: (number: Int, window: Result<SourceWindow, PrometheusFormatError>)?
 
     init(open: @escaping (Int) throws(PrometheusFormatError) -> any ByteSource) { openFile = open }
@@ -16,7 +16,7 @@ struct ChunkFiles {
     ) throws(PrometheusFormatError) {
         let window = try window(Int(reference >> 32))
         let data = try window.part(at: Int(reference & 0xffff_ffff))
-        // The length does not count the encoding in front of the data.
+        // The stored length excludes the encoding byte that precedes the data.
         let start = data.lowerBound
         try window.verify(start..<data.upperBound + 1, of: "a chunk")
         try window.fields(at: start, count: data.count + 1) {

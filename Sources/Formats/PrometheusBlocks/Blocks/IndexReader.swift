@@ -56,7 +56,7 @@ package final class IndexReader {
         }
     }
 
-    /// Reads and verifies the symbols, unless that is done.
+    /// Returns the symbol table, which is read and verified on the first call.
     @discardableResult
     func loadSymbols() throws(PrometheusFormatError) -> IndexSymbols {
         if let symbols { return symbols }
@@ -89,7 +89,7 @@ package final class IndexReader {
 
     /// The offset of the postings of the empty label; nil if the index has no series.
     ///
-    /// They are first in the table, except in version 1.
+    /// This list contains all series. It comes first in the table, except in version 1.
     private static func listOfAllSeries(
         table offset: Int,
         in window: SourceWindow
@@ -98,7 +98,7 @@ package final class IndexReader {
         var next = table.lowerBound + 4
         guard next < table.upperBound else { return nil }
         while next < table.upperBound {
-            // The number of texts, which is always two.
+            // Skip the entry's string count, which is always two (name and value).
             _ = try window.varint(at: &next)
             let name = try window.part(at: next)
             let value = try window.part(at: name.upperBound)

@@ -1,8 +1,9 @@
 internal import MetricsModel
 
-/// The names and values of labels in an index.
+/// The symbol table of an index, which holds all label names and values.
 ///
-/// A large table stays in its file. Memory has only the place of every 16th symbol, and the symbols used lately.
+/// A large table stays in its file. Only the offset of every 16th symbol and the recently used symbols are kept in
+/// memory.
 final class IndexSymbols {
     private let window: SourceWindow
     /// Where the symbols are in the file.
@@ -25,7 +26,7 @@ final class IndexSymbols {
     private static let groupSize = 16
     private static let recentCount = 1 << 12
     private static let maximumRecentSize = 4 << 20
-    /// A table up to this size is read at once.
+    /// The maximum size in bytes of a symbol table that is loaded into memory whole.
     private static let maximumHeldSize = 16 << 20
 
     init(_ source: any ByteSource, at offset: Int, version: UInt8) throws(PrometheusFormatError) {
@@ -53,9 +54,9 @@ final class IndexSymbols {
         }
     }
 
-    /// Adds a label to a key.
+    /// Resolves the symbol references of a label and adds it to the series key.
     ///
-    /// - Parameter offset: The place for errors.
+    /// - Parameter offset: The file offset to report in errors.
     func addLabel(
         name: UInt64,
         value: UInt64,
@@ -76,7 +77,7 @@ final class IndexSymbols {
         }
     }
 
-    /// Where a symbol is in ``recentBytes``.
+    /// Returns the range of a symbol in ``recentBytes``, reading it from the file if it is not cached.
     private func find(
         _ reference: UInt64,
         for user: Int

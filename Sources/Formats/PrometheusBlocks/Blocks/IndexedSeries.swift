@@ -2,18 +2,18 @@ internal import MetricsModel
 
 /// The entry of a series in an index.
 package struct IndexedSeries {
-    /// Where a chunk is, and which times it has.
+    /// The location and the time range of a chunk.
     package struct Chunk: Equatable {
         /// The times of its first and its last sample.
         package var minTime: Int64
         package var maxTime: Int64
-        /// The number of its file in the upper half, and its offset in the lower one.
+        /// The number of the chunk file in the upper 32 bits, and the offset within it in the lower 32 bits.
         var reference: UInt64
     }
 
     /// The reference by which tombstones identify the series.
     var reference: UInt32 = 0
-    /// The place of the entry in the file.
+    /// The offset of the entry in the index file.
     var offset = 0
     /// References to symbols.
     private(set) var labels: [(name: UInt64, value: UInt64)] = []
@@ -30,7 +30,7 @@ package struct IndexedSeries {
         }
         var chunk = Chunk(minTime: 0, maxTime: 0, reference: 0)
         for number in 0..<(try reader.count(of: "chunks")) {
-            // Where a faulty writer has let chunks overlap, the distance has wrapped around.
+            // Use wrapping addition: if a faulty writer let chunks overlap, the unsigned delta has wrapped around.
             chunk.minTime =
                 number == 0
                 ? try reader.signedVarint()

@@ -16,10 +16,10 @@ package struct PrometheusBlockReader {
     private var series = IndexedSeries()
     private var samples = SampleColumns()
 
-    /// The number of floats or buckets at which a series is delivered in pieces.
+    /// The number of buffered samples and histogram buckets at which a part of a series is passed to the caller.
     static let pieceSize = 1 << 18
 
-    /// - Parameter openChunks: Opens the chunk file with a number from 0.
+    /// - Parameter openChunks: Opens the chunk file with the given zero-based number.
     /// - Throws: If no series of the block can be trusted.
     package init(
         index: any ByteSource,
@@ -34,7 +34,7 @@ package struct PrometheusBlockReader {
 
     package var seriesCount: Int { index.seriesCount }
 
-    /// Hands over the samples of a series that lie in a range and are not deleted, if there are any.
+    /// Calls `receive` with the samples of a series that lie in a range and are not deleted, if there are any.
     ///
     /// Chunks outside the range are not touched. Samples are in the order of their chunks, which overlap in the blocks
     /// of some faulty versions.

@@ -54,7 +54,7 @@ struct BitReader {
         return min(count, limit)
     }
 
-    /// Reads a number whose range is shifted by one against two's complement, as in `BitWriter.fits`.
+    /// Reads a signed integer in the range `-(2^(count-1) - 1)...2^(count-1)`; see `BitWriter.fits`.
     @inline(__always)
     mutating func shifted(_ count: Int) -> Int64 {
         let value = Int64(bitPattern: read(count))
@@ -66,7 +66,7 @@ struct BitReader {
         Int64(bitPattern: read(count) &<< (64 &- count)) &>> (64 &- count)
     }
 
-    /// Reads a varint, which need not begin at the border of a byte.
+    /// Reads a varint, which need not be byte-aligned.
     @inline(__always)
     mutating func varint() -> UInt64 {
         var value: UInt64 = 0
@@ -82,7 +82,7 @@ struct BitReader {
     @inline(__always)
     mutating func signedVarint() -> Int64 { ZigZag.decode(varint()) }
 
-    /// Reads a number whose width is in its prefix.
+    /// Reads an integer in Prometheus' varbit encoding, in which a prefix of one-bits selects the width.
     @inline(__always)
     mutating func variableUnsigned() -> UInt64 {
         let width = variableWidth()

@@ -4,7 +4,8 @@ package import MetricsModel
 package enum ChunkDecoder {
     /// Appends the samples of a chunk that lie in a range.
     ///
-    /// They ascend, but are not compared with those that are there: use `SampleMerge` for several chunks.
+    /// The new samples are in time order, but are not merged with the existing `samples`: use `SampleMerge` for several
+    /// chunks.
     ///
     /// - Parameter bytes: The chunk's data, without length, encoding and checksum.
     /// - Throws: An error with an offset in `bytes`; the samples are then unchanged.

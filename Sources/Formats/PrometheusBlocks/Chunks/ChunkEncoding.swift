@@ -1,4 +1,4 @@
-/// The encodings of Prometheus' chunks, with its numbers.
+/// The chunk encodings of Prometheus; the raw value is the encoding byte.
 package enum ChunkEncoding: UInt8, Sendable, CaseIterable {
     case xor = 1
     case histogram = 2

@@ -52,7 +52,7 @@ enum FloatChunks {
         let count = Int(bits.read(16))
         var starts = StartTimestamps(header: bits.read(8))
         try bits.check()
-        // The last value that was no staleness marker.
+        // The last value that was not a staleness marker.
         var base = XORValue()
         var (time, step) = (Int64.min, Int64(0))
         for number in 0..<count {

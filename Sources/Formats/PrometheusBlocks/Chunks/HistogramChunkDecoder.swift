@@ -10,14 +10,18 @@ struct HistogramChunkDecoder {
     private let sampleCount: Int
     private let hasFloats: Bool
     private var starts: StartTimestamps
-    /// The layout, without counts.
+    /// A histogram with the chunk's bucket layout and zero counts, used as the template for each sample.
     private var empty = Histogram()
     private var sum = XORValue()
-    /// The count, the zero count, the positive and the negative buckets; one of the two lists is in use.
+    /// The decoder state for the count, the zero count, and the positive and negative buckets, in that order.
+    ///
+    /// A chunk uses either `integers` or `floats`.
     private var integers: [(value: Int64, step: Int64)] = []
     private var floats: [XORValue] = []
 
-    /// The maximum number of buckets in all samples of a chunk: one bit can stand for a bucket of eight bytes.
+    /// The maximum number of buckets in all samples of a chunk.
+    ///
+    /// It bounds memory, because one encoded bit can expand to an eight-byte bucket count.
     static let maximumBucketCount = 1 << 23
     private static let firstBucket = 2
 

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// The buckets that a histogram has, from the spans in a chunk or in a record of the log.
+/// The bucket layout of a histogram, built from the spans in a chunk or in a WAL record.
 struct HistogramLayout {
     var schema: Int64 = 0
     var zeroThreshold = 0.0
@@ -11,7 +11,7 @@ struct HistogramLayout {
 
     /// The maximum number of spans, buckets or bounds in one list.
     ///
-    /// A histogram with more buckets than the store takes gets a lower resolution, as in remote write.
+    /// A histogram with more buckets than the store accepts gets a lower resolution, as in remote write.
     static let maximumListLength = 4 * Histogram.maximumElementCount
 
     /// The buckets of one sign.
@@ -37,7 +37,7 @@ struct HistogramLayout {
 
     /// A histogram with these buckets, all of them empty.
     ///
-    /// - Parameter offset: The place for errors.
+    /// - Parameter offset: The byte offset to report in errors.
     func emptyHistogram(offset: Int) throws(PrometheusFormatError) -> Histogram {
         guard (-4...52).contains(schema) || usesCustomBounds else {
             throw PrometheusFormatError("histogram schema \(schema) is unknown", offset: offset)

@@ -1,26 +1,26 @@
-/// A float that is stored as its difference from the one before (Gorilla paper, section 4.1.2).
+/// A float that is stored as its XOR with the previous value (Gorilla paper, section 4.1.2).
 struct XORValue {
     var pattern: UInt64 = 0
-    /// The window: how many bits the last difference had, and how many zeros followed them.
+    /// The current window: the number of significant bits of the XOR, and the number of trailing zeros.
     private var width = 64
     private var trailing = 0
 
     @inline(__always)
     var value: Double { Double(bitPattern: pattern) }
 
-    /// Reads the next value with the prefixes of XOR chunks and of histograms.
+    /// Reads the next value, using the control bits of XOR chunks and histogram chunks.
     @inline(__always)
     mutating func read(from bits: inout BitReader) {
         let prefix = bits.ones(limit: 2)
         if prefix > 0 { readDifference(from: &bits, hasWindow: prefix == 2) }
     }
 
-    /// - Parameter hasWindow: Whether a new window comes first.
+    /// - Parameter hasWindow: Whether the leading-zero count and width of a new window precede the XOR bits.
     @inline(__always)
     mutating func readDifference(from bits: inout BitReader, hasWindow: Bool) {
         if hasWindow {
             let window = Int(truncatingIfNeeded: bits.read(11))
-            // 0 stands for 64.
+            // A stored width of 0 means 64.
             width = (window &- 1) & 63 &+ 1
             trailing = 64 &- window &>> 6 &- width
             if trailing < 0 { bits.isInvalid = true }

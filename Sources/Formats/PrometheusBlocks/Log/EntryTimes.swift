@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Reads the reference and the times in front of each sample of a record, which are differences to earlier ones.
+/// Reads the delta-encoded series reference and timestamps that precede each sample in a WAL record.
 struct EntryTimes {
     private let hasStarts: Bool
     private var first: (reference: UInt64, timestamp: Int64, start: Int64)?

@@ -1,7 +1,7 @@
-/// A file in `chunks_head`, to which Prometheus writes full chunks of samples that its log has too.
+/// A file in `chunks_head`, to which Prometheus writes full chunks of samples that are also in its WAL.
 package enum HeadChunkFile {
     private static let magic: [UInt8] = [0x01, 0x30, 0xBC, 0x91, 1, 0, 0, 0]
-    /// The series, the first and the last timestamp, and the encoding; the length of the chunk follows as a varint.
+    /// The size of a chunk header: series reference, first and last timestamp, and encoding; a varint length follows.
     private static let headerSize = 25
     private static let checksumSize = 4
 
@@ -13,7 +13,7 @@ package enum HeadChunkFile {
             return nil
         }
         var (offset, newest) = (magic.count, Int64?.none)
-        // The unused rest of the file is zeros, and no series has the number 0.
+        // Stop at series reference 0: no series has it, and the unused rest of the file is zeros.
         while let header = try? window.bytes(at: offset, count: headerSize + 4),
             header.loadUnaligned(as: UInt64.self) != 0,
             let last = header[headerSize...].firstIndex(where: { $0 < 0x80 })

@@ -1,12 +1,12 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Puts together the records in a segment of Prometheus' log or of a checkpoint.
+/// Reassembles the records in a segment of Prometheus' WAL or of a checkpoint.
 ///
 /// A segment has pages, and a record has one fragment in each page that it touches. After damage, reading continues
 /// with the first record that begins in a later page.
 package struct LogSegmentReader: ~Copyable {
-    /// How many bytes are read.
+    /// The number of bytes consumed so far.
     package private(set) var offset = 0
     /// Whether the newest segment ended within a record, as it does while its server writes, or after a crash.
     package private(set) var isTorn = false
@@ -18,9 +18,9 @@ package struct LogSegmentReader: ~Copyable {
     private var decompressor = RecordDecompressor()
 
     static let pageSize = 32 << 10
-    /// The type, the length and the checksum of a fragment.
+    /// The size in bytes of a fragment header: type, length and checksum.
     private static let headerSize = 7
-    /// The maximum size in bytes of a record, compressed or not; the series of a scrape are in one.
+    /// The maximum size in bytes of a record, compressed or not; one record holds all series of a scrape.
     package static let maximumRecordSize = 256 << 20
 
     private enum Fragment: UInt8 {
@@ -88,7 +88,7 @@ package struct LogSegmentReader: ~Copyable {
     {
         let start = offset
         let room = Self.pageSize - start % Self.pageSize
-        // Unless the fragment is sound, nothing in the rest of its page can be found.
+        // Skip the rest of the page by default, because no fragment can be located after a damaged one.
         offset = min(start + room, window.size)
         let page = try window.bytes(at: start, count: offset - start)
         if page[0] == 0, page.allSatisfy({ $0 == 0 }) { return nil }

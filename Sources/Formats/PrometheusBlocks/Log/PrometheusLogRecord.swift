@@ -19,13 +19,13 @@ package struct PrometheusLogRecord {
     /// The metadata entries, without metric names, which follow from the series.
     package private(set) var metadata: [(reference: UInt64, metadata: MetricMetadata)] = []
     package private(set) var deletions: [(reference: UInt64, times: ClosedRange<Int64>)] = []
-    /// The type of a record from a newer version of Prometheus.
+    /// The record's type byte if it is unknown, as from a newer Prometheus; otherwise nil.
     package private(set) var unknownType: UInt8?
     /// The first reason for which an undamaged entry was skipped, such as a series with a duplicate label.
     package private(set) var refusal: String?
     private var builder = SeriesKeyBuilder()
 
-    /// The maximum number of entries, labels and buckets of a record; a compressed byte can stand for thousands.
+    /// The maximum number of entries and buckets in a record; one compressed byte can expand to thousands.
     package static let maximumElementCount = 1 << 23
 
     private enum Kind: UInt8 {

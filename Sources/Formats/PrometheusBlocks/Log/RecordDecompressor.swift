@@ -1,12 +1,12 @@
 internal import RemoteWrite
 
-/// Decompresses records of the log, in memory that is used again.
+/// Decompresses WAL records into reusable buffers.
 struct RecordDecompressor: ~Copyable {
     private var snappyContent = ReusableBuffer()
     private var zstd: StreamDecompressor?
     private var zstdContent = [UInt8]()
 
-    /// Bits in the type of a fragment.
+    /// The compression flags in the type byte of a fragment.
     private static let snappyFlag: UInt8 = 1 << 3
     private static let zstdFlag: UInt8 = 1 << 4
     private static let limit = LogSegmentReader.maximumRecordSize

@@ -3,16 +3,16 @@ internal import RemoteWrite
 /// A file of a block that is written from its beginning to its end.
 struct BlockFileWriter {
     let name: String
-    /// Bytes that are not handed over yet.
+    /// Buffered bytes that have not been passed to the output yet.
     var pending: [UInt8] = []
     private var writtenSize = 0
 
-    /// Bytes that are handed over together.
+    /// The buffer size in bytes at which ``flushIfFull(to:)`` flushes.
     private static let partSize = 1 << 20
 
     init(_ name: String) { self.name = name }
 
-    /// Where the next byte will be.
+    /// The file offset of the next byte.
     var position: Int { writtenSize + pending.count }
 
     mutating func align(to multiple: Int) {

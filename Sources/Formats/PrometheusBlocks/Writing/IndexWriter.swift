@@ -15,7 +15,7 @@ struct IndexWriter {
     /// All names and values, sorted; the first is empty.
     private let symbols: [[UInt8]]
     private let numbers: [[UInt8]: Int]
-    /// The references of series by the numbers of a name (high half) and a value.
+    /// The series references for each label, keyed by the symbol numbers of its name (upper 32 bits) and value.
     ///
     /// Key 0 has all series.
     private var postings: [UInt64: [UInt32]] = [0: []]
@@ -90,7 +90,7 @@ struct IndexWriter {
         let tableStart = file.position
         try file.append(section: table)
         var contents: [UInt8] = []
-        // The two sections of label indexes are empty, and begin where those of the postings do.
+        // The two label index sections are empty, so they get the offsets of the two postings sections.
         for start in [
             symbolsStart, seriesStart, postingsStart, tableStart, postingsStart, tableStart,
         ] {

@@ -3,7 +3,7 @@ package import MetricsModel
 
 /// Writes the files of one Prometheus block, keeping its labels in memory but streaming its chunks.
 package struct PrometheusBlockWriter {
-    /// Appends bytes to a file, which is named from the folder of the block, such as `chunks/000001`.
+    /// Appends bytes to a file, whose path is relative to the block's folder, such as `chunks/000001`.
     package typealias Output = (_ file: String, _ bytes: [UInt8]) throws -> Void
 
     private let id: ULID
@@ -75,7 +75,7 @@ package struct PrometheusBlockWriter {
         return .init(minTime: chunk.minTime, maxTime: chunk.maxTime, reference: reference)
     }
 
-    /// Writes `meta.json` last, because readers take a folder without it for unfinished.
+    /// Writes the remaining files, with `meta.json` last, because readers treat a block without it as unfinished.
     private mutating func finish(seriesCount: Int) throws {
         try chunkFile.flush(to: output)
         try index.finish(to: output)
