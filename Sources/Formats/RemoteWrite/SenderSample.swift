@@ -9,7 +9,7 @@ package struct SenderSample: Sendable, Equatable {
     package var start: Int64
     /// The attributes of the resource in the form of a series key, but in the order sent.
     package var attributes: [UInt8] = []
-    /// The number of the period for which the series is watched; nil if it always is.
+    /// The number of the sampling period in which the series was chosen; nil if it is chosen in every period.
     package var period: Int64?
 
     package init(labels: Labels, time: Int64, start: Int64) {

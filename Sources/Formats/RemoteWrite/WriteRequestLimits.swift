@@ -2,26 +2,26 @@ package import MetricsModel
 
 /// Limits of a single write request, the same for all tenants.
 public struct WriteRequestLimits: Sendable, Equatable {
-    /// Bytes of the decompressed body.
+    /// The maximum size in bytes of the decompressed body.
     public var maximumBodySize = 100 << 20
-    /// Series; 20 bytes of memory each.
+    /// The maximum number of series; each takes 20 bytes of memory.
     public var maximumSeries = 1 << 20
-    /// Samples of all series together; 16 bytes of memory each.
+    /// The maximum number of samples in all series together; each takes 16 bytes of memory.
     public var maximumSamples = 1 << 21
-    /// Exemplars of all series together; more are counted and dropped.
+    /// The maximum number of exemplars in all series together; further ones are counted and dropped.
     public var maximumExemplars = 1 << 16
-    /// Metadata entries; more are counted and dropped.
+    /// The maximum number of metadata entries; further ones are counted and dropped.
     public var maximumMetadata = 1 << 16
-    /// Labels of one series that has to be sorted or assembled; the limits of tenants are far lower.
+    /// The maximum number of labels of a series whose key must be sorted or assembled; tenant limits are far lower.
     public var maximumLabels = 4096
-    /// Symbols of a 2.0 request; 12 bytes of memory each.
+    /// The maximum number of symbols in a 2.0 request; each takes 12 bytes of memory.
     public var maximumSymbols = 1 << 21
-    /// Label bytes of all series, if they are assembled from symbols or attributes; a small body can have many.
+    /// The maximum total size in bytes of labels assembled from symbols or attributes, which can far exceed the body.
     ///
     /// OpenTelemetry's collector sends 8192 points, each of which may be a histogram of 20 series with 800 bytes.
     public var maximumKeyBytes = 128 << 20
 
-    /// The bytes of all native histograms after decoding; a bucket has one byte in a request and twelve in memory.
+    /// The maximum total size in bytes of decoded native histograms; a one-byte bucket takes twelve in memory.
     package var maximumHistogramSize = Int.max
     /// The tenant's seed, if the caller looks series up before it needs their labels.
     ///

@@ -2,7 +2,7 @@
 public protocol WriteRequestReader: Sendable {
     /// Size of the decompressed body in bytes; called before memory is allocated for it.
     ///
-    /// If it is an estimate, the rest is counted after decoding.
+    /// If the size is an estimate, any excess is counted after decoding.
     func decompressedSize(
         of body: UnsafeRawBufferPointer,
         limits: WriteRequestLimits

@@ -5,8 +5,8 @@ internal import MetricsModel
 /// Only samples are copied. For native histograms, exemplars and metadata the position is recorded (see
 /// ``HistogramMessage``, ``ExemplarMessage``, ``MetadataMessage``). The labels of a series are skipped as one run of
 /// bytes. If the fingerprint of the run is known, it is a canonical key, so that only the labels of unknown series have
-/// to be read, with ``DecodedWriteRequest/canonicalise(row:in:maximumLabels:)``. For the same reason the run need not even
-/// be looked at if the series has its usual form; see ``WriteRequestLimits/lookupSeed``.
+/// to be read, with ``DecodedWriteRequest/canonicalise(row:in:maximumLabels:)``. For the same reason the run need not
+/// even be looked at if the series has its usual form; see ``WriteRequestLimits/lookupSeed``.
 public enum WriteRequestScanner {
     private enum Field {
         static let timeSeries: UInt32 = 1
@@ -211,7 +211,7 @@ private struct LabelRun {
         run = run.lowerBound..<side.count
     }
 
-    /// The position of the labels; offsets in the side buffer continue those of the body.
+    /// The byte range of the labels; offsets in the side buffer start at `bodySize`.
     func range(bodySize: Int) -> Range<Int> {
         isInSideBuffer ? run.lowerBound + bodySize..<run.upperBound + bodySize : run
     }

@@ -9,7 +9,7 @@ package enum BodyCompression: Sendable, Equatable {
     /// The initial size of the decompression buffer, as a multiple of the compressed size.
     private static let usualRatio = 8
 
-    /// The compression with a name of `Content-Encoding`, in any case; nil if it is unknown.
+    /// Parses a `Content-Encoding` value, ignoring letter case; nil if it is unknown.
     package init?(name: String) {
         switch name == "snappy" ? name : name.lowercased() {
         case "snappy": self = .snappy

@@ -3,7 +3,7 @@ internal import CZstd
 
 /// Decompresses gzip, zlib or zstd piece by piece, in bounded memory; several streams may follow each other.
 package final class StreamDecompressor {
-    /// Whether the input so far ends where a stream ends; if the input is over and this is false, it is cut off.
+    /// Whether the input so far ends at the end of a stream; false after the last input means that it is truncated.
     package private(set) var isComplete = false
     private let library: Library
 
@@ -37,7 +37,7 @@ package final class StreamDecompressor {
         }
     }
 
-    /// Decompresses until the output is full or nothing more can be made of the input.
+    /// Decompresses until the output is full or more input is needed.
     ///
     /// - Parameter input: Advanced past the bytes that were used. It may be empty while output is still pending.
     /// - Returns: Bytes written; fewer than the output holds only if the input is used up.

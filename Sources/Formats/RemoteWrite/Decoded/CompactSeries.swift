@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Decoded series in little memory, for series that may be needed later.
+/// A compressed copy of decoded series, kept in case they are needed later.
 ///
 /// Columns and label bytes are one snappy block, which takes about 30 bytes for a sample of Prometheus. Reading them
 /// back decodes and checks nothing again.
@@ -51,7 +51,7 @@ public struct CompactSeries: Sendable {
         column.withUnsafeBytes { bytes.append(contentsOf: $0) }
     }
 
-    /// Replaces the content of `series` by these series.
+    /// Decompresses the stored series into `series`, replacing its content.
     public func read(into series: inout DecodedSeries) {
         do throws(SnappyError) {
             try block.span.withUnsafeBytes { block throws(SnappyError) in

@@ -77,7 +77,7 @@ package struct UnreadableSamples: Sendable, Equatable {
 public struct DecodedHistogram: Sendable {
     /// Milliseconds since the Unix epoch.
     public var timestamp: Int64
-    /// When counting began, in milliseconds; never after the histogram, and 0 if unknown.
+    /// The start timestamp in milliseconds; never after the histogram, and 0 if unknown.
     public var startTimestamp: Int64
     /// The histogram, which satisfies ``Histogram/isStorable``, or the reason why it cannot be stored.
     public var content: Result<Histogram, HistogramFault>
@@ -92,7 +92,9 @@ public struct DecodedExemplar: Sendable {
 }
 
 extension DecodedMessages {
-    /// Decodes the messages that a scanner has found; call ``check(_:)`` afterwards, because it stops at the limit.
+    /// Decodes the histograms, exemplars and metadata that a scanner has located.
+    ///
+    /// Decoding stops silently at the limit on histogram memory, so call ``check(_:)`` afterwards.
     ///
     /// - Throws: ``WireError`` if a histogram is not a valid message, because skipping it would lose a sample.
     init(
@@ -117,8 +119,7 @@ extension DecodedMessages {
             }
             exemplars.append(DecodedExemplar(row: place.row, content: content))
         }
-        // In 2.0 each series repeats the metadata of its metric: all series of a classic histogram, for example, have
-        // the same.
+        // Deduplicate: in 2.0 each series repeats the metadata of its metric, as all series of a classic histogram do.
         var known: Set<MetricMetadata> = []
         for index in request.metadataMessages.indices {
             do throws(MetadataFault) {

@@ -34,7 +34,7 @@ extension DecodedSeries {
     ///
     /// - Parameters:
     ///   - key: Label bytes as in remote write 1.0; they cost least if they are sorted and have no empty value.
-    ///   - start: When counting began, in milliseconds; 0 is unknown.
+    ///   - start: The start timestamp in milliseconds; 0 is unknown.
     package mutating func append(
         key: UnsafeRawBufferPointer,
         timestamp: Int64,
@@ -137,7 +137,7 @@ extension DecodedSeries {
 }
 
 extension SampleColumns {
-    /// Whether each sample has a timestamp and a value, and all or none of a kind have a start.
+    /// Whether the columns have matching lengths; a column of start timestamps may also be empty.
     fileprivate var hasEqualColumns: Bool {
         let histogramCount = histograms.timestamps.count
         return values.count == timestamps.count && histograms.values.count == histogramCount

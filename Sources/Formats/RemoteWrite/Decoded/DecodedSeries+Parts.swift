@@ -7,7 +7,7 @@ package struct RequestPart: Sendable {
     fileprivate var metadata: [Int] = []
     /// Whether this is the first part, which also gets the data that belongs to no row.
     fileprivate var isFirst = false
-    /// Floats and native histograms.
+    /// The number of float and native histogram samples.
     package fileprivate(set) var sampleCount = 0
     /// The approximate number of bytes of a copy.
     package fileprivate(set) var size = 0
@@ -17,7 +17,8 @@ package struct RequestPart: Sendable {
 extension DecodedSeries {
     /// Assigns each row to a part; part 0 gets the rows without the label, and the metadata that matches no row.
     ///
-    /// - Parameter choose: Returns the index of an existing part, or the next unused index; called once per label value.
+    /// - Parameter choose: Returns the index of an existing part, or the next unused index; called once per label
+    ///   value.
     package mutating func divide(
         by label: String,
         seed: TenantSeed,
@@ -100,10 +101,10 @@ extension DecodedSeries {
     }
 }
 
-/// Finds the parts that have series of the metric of each metadata entry.
+/// Finds, for each metadata entry, the request parts that contain series of its metric.
 private struct MetadataOwners {
     private(set) var parts: [Set<Int>]
-    /// The last entry of each name.
+    /// The index of the last metadata entry for each metric name, keyed by the hash of the name.
     private var entries: [Fingerprint: Int] = [:]
     private let seed: TenantSeed
 

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Reading of remote write, whose labels stay where they were received.
+/// Decoding of remote-write requests, which leaves the labels in the received buffer when possible.
 extension DecodedSeries {
     /// Whether the labels of some series were not read; see ``confirmLabels(ofRows:limits:)``.
     package var hasAssumedLabels: Bool { columns.hasAssumedLabels }
@@ -10,8 +10,8 @@ extension DecodedSeries {
 
     /// Checks that the label bytes of some rows are labels and nothing else.
     ///
-    /// A series whose fingerprint is known needs no check. If a row has other fields among its labels, the whole request
-    /// is read again, field by field.
+    /// A series whose fingerprint is known needs no check. If a row has other fields among its labels, the whole
+    /// request is read again, field by field.
     ///
     /// - Parameter limits: The limits that the request was read with.
     /// - Returns: Whether the request was read again, in which case all rows may have changed.

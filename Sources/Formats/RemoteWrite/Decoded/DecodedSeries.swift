@@ -9,7 +9,7 @@ public import MetricsModel
 public struct DecodedSeries: ~Copyable {
     public typealias Row = DecodedWriteRequest.Row
 
-    /// Holds the label bytes of rows that are not in the side buffer of the columns.
+    /// The decompressed body, which holds the label bytes of all rows that do not use the side buffer.
     var received = ReusableBuffer()
     @usableFromInline var columns = DecodedWriteRequest()
     var messages = DecodedMessages()
@@ -21,18 +21,18 @@ public struct DecodedSeries: ~Copyable {
 extension DecodedSeries {
     @inlinable public var rows: [Row] { _read { yield columns.rows } }
 
-    /// Milliseconds, ascending within a row.
+    /// The timestamps of the float samples in milliseconds, ascending within a row.
     @inlinable public var timestamps: [Int64] { _read { yield columns.timestamps } }
 
-    /// Bit for bit as received.
+    /// The values of the float samples, bit for bit as received.
     @inlinable public var values: [Double] { _read { yield columns.values } }
 
-    /// When counting began, for each sample, in milliseconds; 0 is unknown.
+    /// The start timestamp of each float sample in milliseconds; 0 if unknown.
     ///
     /// Never after the sample, and never before 1970. Empty if no sample has a start.
     @inlinable public var startTimestamps: [Int64] { _read { yield columns.startTimestamps } }
 
-    /// The numbers of the row's samples in the columns.
+    /// The indexes of the row's samples in the columns.
     @inlinable
     public func sampleRange(ofRow row: Int) -> Range<Int> { columns.sampleRange(ofRow: row) }
 
@@ -42,7 +42,7 @@ extension DecodedSeries {
     /// The exemplars of all rows, by row, up to a limit.
     public var exemplars: [DecodedExemplar] { _read { yield messages.exemplars } }
 
-    /// Exemplars received, including those beyond the limit.
+    /// The number of exemplars received, including those beyond the limit.
     public var exemplarCount: Int { messages.exemplarCount }
 
     /// Metadata entries, up to a limit.
@@ -50,16 +50,16 @@ extension DecodedSeries {
         _read { yield messages.metadata }
     }
 
-    /// Metadata entries received, including those beyond the limit.
+    /// The number of metadata entries received, including those beyond the limit.
     public var metadataCount: Int { messages.metadataCount }
 
-    /// Metadata entries beyond the limit.
+    /// The number of metadata entries that were dropped because of the limit.
     public var droppedMetadataCount: Int { messages.droppedMetadataCount }
 
-    /// Floats and native histograms received.
+    /// The number of float and native histogram samples received.
     public var sampleCount: Int { columns.timestamps.count + messages.histograms.count }
 
-    /// Whether the protocol forbids a series to have floats and native histograms.
+    /// Whether the protocol forbids a series to have both floats and native histograms.
     public var forbidsMixedSeries: Bool { messages.forbidsMixedSeries }
 
     /// Bytes of the decompressed body.
@@ -88,7 +88,7 @@ extension DecodedSeries {
     /// Makes the row's label bytes a canonical series key.
     ///
     /// Sorts the labels, and removes empty ones and unknown fields. Two labels with the same name are an error, because
-    /// nobody can say which one is right.
+    /// the value would be ambiguous.
     ///
     /// - Parameter maximumLabels: More labels than this are an error.
     /// - Returns: Whether the key has changed, and with it the fingerprint.

@@ -5,11 +5,11 @@ extension DecodedWriteRequest {
     /// The number of series by which the columns grow at a time.
     private static let seriesAtATime = 256
 
-    /// Adds some of the next series, as long as they are a ``ScrapedSeries`` and within the limits.
+    /// Appends up to `seriesAtATime` series, stopping at a limit or at a field that is not a ``ScrapedSeries``.
     ///
-    /// Labels are hashed at once: a whole body does not fit into the processor's cache.
+    /// Labels are hashed immediately, while they are in the CPU cache, which cannot hold a whole body.
     ///
-    /// - Returns: Whether there was any.
+    /// - Returns: Whether any series was appended.
     mutating func appendAssumed(
         _ reader: inout WireReader,
         in body: UnsafeRawBufferPointer,
@@ -47,7 +47,7 @@ extension DecodedWriteRequest {
         return true
     }
 
-    /// Hashes the labels of the last rows, which were read field by field.
+    /// Hashes the labels of the rows that have no fingerprint yet because they were parsed field by field.
     mutating func completeFingerprints(_ seed: TenantSeed, in body: UnsafeRawBufferPointer) {
         for row in fingerprints.count..<rows.count {
             fingerprints.append(withKey(ofRow: row, in: body) { Fingerprint(seed: seed, key: $0) })

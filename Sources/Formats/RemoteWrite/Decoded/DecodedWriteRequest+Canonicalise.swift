@@ -4,8 +4,8 @@ extension DecodedWriteRequest {
     /// Makes the row's label bytes a canonical series key.
     ///
     /// Called for unknown series only, because it reads each label. Sorts the labels, removes empty ones and unknown
-    /// fields, and shortens lengths with needless bytes; the row is then ``Row/isNormalised``. Two labels with the same
-    /// name are an error, because nobody can say which one is right.
+    /// fields, and re-encodes overlong varints; the row is then ``Row/isNormalised``. Two labels with the same name are
+    /// an error, because the value would be ambiguous.
     ///
     /// - Returns: Whether the key has changed, and with it the fingerprint.
     /// - Throws: ``SeriesKeyError``; the row is then unchanged.

@@ -5,8 +5,7 @@ extension DecodedWriteRequest {
     /// Decodes a native histogram.
     ///
     /// - Parameter body: The bytes that were scanned.
-    /// - Returns: The message, and when its counting began, in milliseconds: never after the histogram, and 0 if
-    ///   unknown.
+    /// - Returns: The message, and its start timestamp in milliseconds: never after the histogram, and 0 if unknown.
     public func histogram(
         _ index: Int,
         in body: UnsafeRawBufferPointer

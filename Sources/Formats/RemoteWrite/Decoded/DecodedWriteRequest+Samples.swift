@@ -11,7 +11,7 @@ extension DecodedWriteRequest {
         start > 0 && start <= timestamp ? start : 0
     }
 
-    /// Records the start of the next sample.
+    /// Records the start timestamp of the next sample.
     @inline(__always)
     mutating func appendStart(_ start: Int64) {
         guard startTimestamps.isEmpty else {
@@ -24,7 +24,7 @@ extension DecodedWriteRequest {
         startTimestamps.append(start)
     }
 
-    /// Sets the start of the series for its samples and histograms that have none of their own.
+    /// Applies a series' created timestamp to its samples and histograms that have no start timestamp of their own.
     ///
     /// - Parameter created: Milliseconds; 0 is unknown.
     mutating func fillStarts(
@@ -44,7 +44,7 @@ extension DecodedWriteRequest {
         while histogramStarts.count < histogramMessages.count { histogramStarts.append(created) }
     }
 
-    /// Makes the column of starts as long as the others.
+    /// Pads `startTimestamps` with zeros to the length of `timestamps`.
     @inline(never)
     mutating func padStarts() {
         while startTimestamps.count < timestamps.count { startTimestamps.append(0) }

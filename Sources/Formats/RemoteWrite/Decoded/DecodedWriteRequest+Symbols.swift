@@ -4,7 +4,7 @@ internal import MetricsModel
 struct MetadataOwner: Sendable, Equatable {
     /// The symbol that is the name of the series, or ``noName``.
     var name: UInt32
-    /// Whether the series has native histograms, so that its name is also that of its metric.
+    /// Whether the series has native histograms, in which case its name has no suffix such as `_bucket` to remove.
     var isOfHistograms: Bool
 
     static let noName = UInt32.max
@@ -14,7 +14,7 @@ extension DecodedWriteRequest {
     /// Assembles the label bytes of the current series in the side buffer.
     ///
     /// - Parameter position: The position of the series, for errors.
-    /// - Returns: The position of the key; offsets in the side buffer continue those of the body.
+    /// - Returns: The byte range of the key; offsets in the side buffer start at `bodySize`.
     @inline(__always)
     mutating func appendKey(
         in body: UnsafeRawBufferPointer,

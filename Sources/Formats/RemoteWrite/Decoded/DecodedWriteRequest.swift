@@ -1,11 +1,11 @@
 internal import MetricsModel
 
-/// One scanned write request by columns; its memory is used again for the next request.
+/// One scanned write request in columnar form; its memory is reused for the next request.
 ///
 /// Row `i` is one `TimeSeries` message: it has label bytes, and the position of its samples in the columns. Label bytes
 /// of remote write 1.0 stay in the body; they are copied to a side buffer only if other fields stand between the
 /// labels. Label bytes of remote write 2.0 are assembled from symbols in the side buffer, in the same form. Offsets in
-/// the side buffer continue those of the body.
+/// the side buffer start at the size of the body.
 public struct DecodedWriteRequest {
     /// One series of the request.
     public struct Row: Sendable, Equatable {
@@ -28,11 +28,11 @@ public struct DecodedWriteRequest {
     }
 
     public internal(set) var rows: [Row] = []
-    /// Milliseconds, ascending within a row.
+    /// The timestamps of the float samples in milliseconds, ascending within a row.
     public internal(set) var timestamps: [Int64] = []
-    /// Bit for bit as received.
+    /// The values of the float samples, bit for bit as received.
     public internal(set) var values: [Double] = []
-    /// When counting began, for each sample, in milliseconds; 0 is unknown.
+    /// The start timestamp of each float sample in milliseconds; 0 if unknown.
     ///
     /// Never after the sample, and never before 1970. Empty if no sample has a start.
     public internal(set) var startTimestamps: [Int64] = []
@@ -49,7 +49,7 @@ public struct DecodedWriteRequest {
     /// The positions of metadata messages in the body, up to a limit.
     public internal(set) var metadataMessages: [Range<Int>] = []
     public internal(set) var version = WriteVersion.one
-    /// Whether some label bytes were not looked at, so that there may be other fields among them.
+    /// Whether the fast path left some label bytes unparsed, so that they may contain other protobuf fields.
     var hasAssumedLabels = false
     /// The hashes of the rows' label bytes as they were received; complete only if ``hasAssumedLabels``.
     var fingerprints: [Fingerprint] = []
@@ -64,19 +64,18 @@ public struct DecodedWriteRequest {
     var histogramStarts: [Int64] = []
     /// For each metadata message of a 2.0 request, the series that it belongs to.
     var metadataOwners: [MetadataOwner] = []
-    /// For each symbol, one more than the number of the last metadata message of the metric with this name; 0 if there
-    /// is none.
+    /// For each symbol that is a metric name, the index of that metric's last metadata message plus 1; 0 if none.
     var lastMetadata: [UInt32] = []
 
     /// Native histograms found in all rows.
     public var histogramCount: Int { histogramMessages.count }
 
-    /// Label bytes that are outside the body.
+    /// The number of label bytes in the side buffer.
     public var sideSize: Int { sideBuffer.count }
 
     public init() {}
 
-    /// The numbers of the row's samples in the columns.
+    /// The indexes of the row's samples in the columns.
     @inlinable
     public func sampleRange(ofRow row: Int) -> Range<Int> {
         (row == 0 ? 0 : Int(rows[row - 1].sampleEnd))..<Int(rows[row].sampleEnd)

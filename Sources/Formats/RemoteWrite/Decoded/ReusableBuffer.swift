@@ -25,7 +25,7 @@ public struct ReusableBuffer: ~Copyable {
 
     /// Sets the size, and returns the memory to be filled; the previous content is lost.
     ///
-    /// - Parameter slack: Further bytes of the memory, which do not belong to the content.
+    /// - Parameter slack: The number of extra writable bytes after the content.
     mutating func prepare(count: Int, slack: Int = 0) -> UnsafeMutableRawBufferPointer {
         let size = count + slack
         if size > memory.count {

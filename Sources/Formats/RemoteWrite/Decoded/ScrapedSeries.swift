@@ -1,6 +1,6 @@
 internal import CHashing
 
-/// A series of remote write 1.0 in the form that Prometheus sends: fields that begin with a label, and then one sample.
+/// A remote-write 1.0 series in the layout that Prometheus sends: labels followed by exactly one sample.
 ///
 /// Only the first byte and the sample are parsed, which is five times as fast as parsing each field.
 struct ScrapedSeries {
@@ -19,7 +19,7 @@ struct ScrapedSeries {
     /// A sample field with the value 0, which protobuf omits.
     private static let zeroSample = (size: 9, firstBytes: 0x10_0712 as UInt32)
 
-    /// Reads the field at an offset of a request; nil if it is anything else.
+    /// Reads the request field at `position`; nil if it is not a series in this layout.
     @inline(__always)
     init?(at position: Int, in body: UnsafeRawBufferPointer) {
         guard body.count &- position >= 3, body[position] == Self.firstFieldTag,
@@ -38,7 +38,7 @@ struct ScrapedSeries {
             Self.sampleSize(endingAt: base + end - sampleSize, within: size &- sampleSize) == nil
         else { return nil }
         let last = UInt64(littleEndian: (base + end - 8).loadUnaligned(as: UInt64.self))
-        // The tag of the time, and the highest bits of a varint of six bytes.
+        // Check the timestamp's field tag, and that the continuation bits are those of a six-byte varint.
         guard last & 0x8080_8080_8080_ff00 == 0x0080_8080_8080_1000 else { return nil }
         let bits = UInt64(littleEndian: (base + end - 15).loadUnaligned(as: UInt64.self))
         labels = start..<end &- sampleSize
@@ -46,7 +46,7 @@ struct ScrapedSeries {
         value = sampleSize == Self.sample.size ? Double(bitPattern: bits) : 0
     }
 
-    /// The size of the sample field with which some bytes seem to end.
+    /// The size of the sample field that appears to end at `end`, judged by its first bytes; nil if there is none.
     @inline(__always)
     private static func sampleSize(endingAt end: UnsafeRawPointer, within size: Int) -> Int? {
         func has(_ form: (size: Int, firstBytes: UInt32)) -> Bool {

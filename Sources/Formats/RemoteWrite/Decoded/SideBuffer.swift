@@ -1,4 +1,4 @@
-/// Bytes that are assembled while a request is read; its memory stays initialised, so that using it again is free.
+/// A buffer for label bytes that are assembled outside the body; it stays initialised, so reuse costs nothing.
 struct SideBuffer {
     private var memory: [UInt8] = []
     /// Bytes in use.

@@ -11,7 +11,7 @@ extension ExemplarMessage {
     ///
     /// - Parameters:
     ///   - range: The content of the message in the body. Not trusted.
-    /// - symbols: The symbols of the request.
+    ///   - symbols: The symbols of the request.
     init(
         _ range: Range<Int>,
         in body: UnsafeRawBufferPointer,
@@ -30,7 +30,8 @@ extension ExemplarMessage {
                             field,
                             type,
                             symbolCount: symbols.count,
-                            // Even an empty label takes six bytes.
+                            // A label has two references and takes at least six bytes, so allow one reference per three
+                            // bytes.
                             limit: Self.maximumLabelBytes / 3,
                             into: &references
                         )

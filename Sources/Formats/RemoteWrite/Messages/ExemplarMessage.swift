@@ -9,7 +9,8 @@ public struct ExemplarMessage: Sendable {
 
     /// The labels that an exemplar without labels is stored with; responses leave them out.
     ///
-    /// Blocks, log and RPC messages need at least one label, and processes of earlier versions refuse those with none.
+    /// An exemplar in a block, the log or an RPC message needs at least one label; earlier versions refuse it
+    /// otherwise.
     package static let noLabels: Labels = ["__unlabeled__": "true"]
 
     private enum Field {
@@ -18,7 +19,7 @@ public struct ExemplarMessage: Sendable {
         static let timestamp: UInt32 = 3
     }
 
-    /// Label bytes that are read; exemplars that can be stored have far fewer.
+    /// The maximum number of label bytes that are read; storable exemplars have far fewer.
     static let maximumLabelBytes = 4 * Exemplar.maximumKeySize
 
     /// - Parameter bytes: The content of the message. Not trusted.
@@ -45,7 +46,7 @@ public struct ExemplarMessage: Sendable {
 
     /// The fields of the message, unchecked.
     private struct Fields {
-        /// All label fields in a row.
+        /// The encoded label fields, concatenated.
         var labels: [UInt8] = []
         var timestamp: Int64 = 0
         var value = 0.0
@@ -107,7 +108,7 @@ public struct ExemplarMessage: Sendable {
     }
 }
 
-/// Why an exemplar is refused; the samples of its series are stored all the same.
+/// Why an exemplar is refused; the samples of its series are still stored.
 public enum ExemplarFault: Error, Equatable, Sendable, CustomStringConvertible {
     /// The bytes are not a valid message; offsets count from its start.
     case malformed(WireError)

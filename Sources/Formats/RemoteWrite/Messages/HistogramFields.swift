@@ -155,7 +155,8 @@ struct HistogramFields {
         guard !histogram.usesCustomBounds || negative.spans.isEmpty else {
             throw .invalidCustomBuckets
         }
-        // In a staleness marker only the sum matters, and the counts of float histograms differ by rounding.
+        // Skip the count check for staleness markers, in which only the sum matters, and for float histograms, whose
+        // counts have rounding errors.
         guard !isFloat, !histogram.isStaleMarker else { return }
         let inBuckets = try integerBucketSum()
         // Observations that are NaN are in no bucket.
@@ -174,7 +175,7 @@ struct HistogramFields {
         for side in [positive, negative] {
             var count: Int64 = 0
             for delta in side.deltas {
-                // Cannot overflow, because the counts were added before.
+                // This cannot overflow, because `counts(_:)` has already checked the same additions.
                 count &+= delta
                 let (next, overflow) = sum.addingReportingOverflow(UInt64(count))
                 guard !overflow else {
@@ -191,7 +192,7 @@ struct HistogramFields {
 }
 
 extension Histogram {
-    /// Merges pairs of buckets until the schema is supported and the buckets are few enough.
+    /// Merges pairs of buckets until the schema is at most 8 and the bucket limit is met, or the schema is -4.
     package mutating func reduceResolution() {
         guard !usesCustomBounds else { return }
         while schema > 8 || (elementCount > Self.maximumElementCount && schema > -4) {

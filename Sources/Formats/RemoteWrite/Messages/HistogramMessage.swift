@@ -8,7 +8,7 @@ public import MetricsModel
 public struct HistogramMessage: Sendable {
     /// Milliseconds since the Unix epoch.
     public let timestamp: Int64
-    /// When counting began, in milliseconds, unchecked; 0 is unknown.
+    /// The start timestamp in milliseconds, unchecked; 0 is unknown.
     ///
     /// Messages of 1.0 have none.
     public let startTimestamp: Int64

@@ -11,8 +11,8 @@ extension MetadataMessage {
     ///
     /// - Parameters:
     ///   - range: The content of the message in the body. Not trusted.
-    /// - owner: The series that it belongs to.
-    /// - symbols: The symbols of the request.
+    ///   - owner: The series that it belongs to.
+    ///   - symbols: The symbols of the request.
     init(
         _ range: Range<Int>,
         of owner: MetadataOwner,

@@ -51,12 +51,12 @@ public struct MetadataMessage: Sendable {
         )
     }
 
-    /// Kinds that are not known count as unknown.
+    /// Converts a protobuf enum value to a metric type; unrecognised values become `unknown`.
     static func kind(_ number: UInt64) -> MetricMetadata.Kind {
         UInt8(exactly: number).flatMap(MetricMetadata.Kind.init) ?? .unknown
     }
 
-    /// The fields of the message, unchecked; texts by their position.
+    /// The unchecked fields of the message; strings are stored as byte ranges.
     private struct Fields {
         var kind: UInt64 = 0
         var name = 0..<0
@@ -87,7 +87,7 @@ public struct MetadataMessage: Sendable {
 }
 
 extension WireReader {
-    /// The position of the content of a field that has a length.
+    /// Reads a length-delimited field, and returns the byte range of its content.
     fileprivate mutating func contentRange(
         _ field: UInt32,
         _ type: UInt8
@@ -100,7 +100,7 @@ extension WireReader {
     }
 }
 
-/// Why a metadata entry is refused; everything else in the request is stored all the same.
+/// Why a metadata entry is refused; everything else in the request is still stored.
 public enum MetadataFault: Error, Equatable, Sendable, CustomStringConvertible {
     /// The bytes are not a valid message; offsets count from its start.
     case malformed(WireError)

@@ -78,7 +78,7 @@ extension RequestSymbols {
         return size
     }
 
-    /// Appends the series key of some labels, in the order of the numbers.
+    /// Appends the encoded labels to the side buffer, in the order of `references`.
     ///
     /// - Parameter size: The result of ``keySize(of:)``.
     @inline(__always)
@@ -146,7 +146,7 @@ private struct KeyWriter {
         let size = Int(symbol.size)
         let offset = Int(symbol.offset)
         begin(tag, length: size)
-        // Most strings are short. For these, one load and one store of 16 bytes are faster than a call.
+        // Most strings are short. For these, one load and one store of 16 bytes are faster than calling `memcpy`.
         if size <= RequestSymbols.slack, offset + RequestSymbols.slack <= body.count {
             target.storeBytes(
                 of: body.loadUnaligned(fromByteOffset: offset, as: SIMD16<UInt8>.self),

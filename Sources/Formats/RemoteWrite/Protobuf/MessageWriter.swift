@@ -25,7 +25,7 @@ package struct MessageWriter: Sendable {
         bytes.appendFixed(value)
     }
 
-    /// A packed list.
+    /// Writes a packed repeated field; nothing if `values` is empty.
     package mutating func doubles(_ field: UInt64, _ values: [Double]) {
         guard !values.isEmpty else { return }
         bytes.appendVarint(field << 3 | 2)
@@ -43,7 +43,7 @@ package struct MessageWriter: Sendable {
     /// Fields that are encoded already.
     package mutating func raw(_ fields: [UInt8]) { bytes.append(contentsOf: fields) }
 
-    /// A message with what the closure writes.
+    /// Writes a nested message, whose fields the closure writes.
     package mutating func message(_ field: UInt64, _ body: (inout MessageWriter) -> Void) {
         bytes.appendVarint(field << 3 | 2)
         // Most messages are so short that their size takes one byte.

@@ -3,7 +3,7 @@ extension WireReader {
     ///
     /// - Parameters:
     ///   - symbolCount: Number of symbols; every number must be below it.
-    ///   - limit: How many numbers all fields together may have.
+    ///   - limit: The maximum length of `references`, including entries from earlier fields.
     @inline(__always)
     mutating func references(
         _ field: UInt32,

@@ -80,7 +80,7 @@ package struct WireReader {
         return Self.decodeVarint(word, terminators: terminators)
     }
 
-    /// Joins the groups of seven bits, up to the first byte without its top bit.
+    /// Decodes the varint in `word` by joining its 7-bit groups, up to the first byte without a continuation bit.
     @inlinable @inline(__always)
     static func decodeVarint(_ word: UInt64, terminators: UInt64) -> UInt64 {
         let upToTerminator = terminators ^ (terminators &- 1)

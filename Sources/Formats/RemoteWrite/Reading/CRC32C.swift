@@ -1,5 +1,5 @@
-/// The checksum of streamed answers and of Prometheus' files: CRC-32 with Castagnoli's polynomial (RFC 3720,
-/// appendix B.4).
+/// The checksum of streamed remote-read responses and of Prometheus' files: CRC-32 with Castagnoli's polynomial (RFC
+/// 3720, appendix B.4).
 package enum CRC32C {
     /// Eight tables of 256 entries (slicing-by-8); table n gives the effect of a byte followed by n more bytes.
     private static let tables: [UInt32] = {
@@ -20,7 +20,7 @@ package enum CRC32C {
         bytes.withUnsafeBytes { checksum(of: $0) }
     }
 
-    /// - Parameter previous: The checksum of the bytes in front of these.
+    /// - Parameter previous: The checksum of the preceding bytes, if the data is processed in pieces.
     package static func checksum(
         of bytes: UnsafeRawBufferPointer,
         after previous: UInt32 = 0

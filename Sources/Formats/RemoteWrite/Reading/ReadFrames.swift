@@ -11,7 +11,7 @@ package struct ReadFrames {
 
     package init() {}
 
-    /// Adds the next bytes of the answer.
+    /// Adds the next bytes of the response.
     package mutating func append(_ more: [UInt8]) {
         bytes.removeFirst(position)
         position = 0
@@ -39,7 +39,7 @@ package struct ReadFrames {
         return message
     }
 
-    /// Checks that the answer has ended between two frames.
+    /// Checks that the response ended at a frame boundary.
     package func finish() throws(ReadAnswerError) {
         if position < bytes.count { throw text ?? .cutOff }
     }
@@ -54,7 +54,7 @@ package struct ReadFrames {
     }
 }
 
-/// Why an answer of remote read cannot be used.
+/// Why a remote-read response cannot be used.
 package enum ReadAnswerError: Error, Equatable, CustomStringConvertible {
     case cutOff
     case checksum

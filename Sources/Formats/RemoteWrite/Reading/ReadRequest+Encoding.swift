@@ -5,7 +5,7 @@ extension ReadRequest {
     ///
     /// - Parameters:
     ///   - range: Not empty.
-    ///   - forms: The accepted forms of the answer, the best one first.
+    ///   - forms: The accepted response types, in order of preference.
     package static func compressed(
         _ matchers: [LabelMatcher],
         in range: TimeRange,

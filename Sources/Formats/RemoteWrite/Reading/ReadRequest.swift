@@ -2,7 +2,7 @@ package import MetricsModel
 
 /// The message `prometheus.ReadRequest` of remote read.
 package struct ReadRequest: Sendable {
-    /// Selects series and a time range, whose both ends are included.
+    /// Selects series and a time range that includes both ends.
     package struct Query: Sendable, Equatable {
         /// Milliseconds since the Unix epoch.
         package var start: Int64 = 0
@@ -10,7 +10,7 @@ package struct ReadRequest: Sendable {
         package var matchers: [LabelMatcher] = []
     }
 
-    /// The forms of an answer that clients may accept.
+    /// The response types that clients may accept.
     package enum Form: UInt64, Sendable {
         /// One message with all samples.
         case samples = 0
@@ -19,13 +19,13 @@ package struct ReadRequest: Sendable {
     }
 
     package private(set) var queries: [Query] = []
-    /// The form of the answer; nil if the client accepts none that we know.
+    /// The first supported response type that the client accepts; nil if there is none.
     package private(set) var form: Form?
 
     /// The maximum size in bytes of a message.
     package static let maximumSize = 4 << 20
 
-    /// The bytes of a query or a matcher besides its text, with unused room in its list.
+    /// The memory in bytes charged per query or matcher besides its strings, including spare array capacity.
     private static let entrySize = 128
 
     /// A callback that charges the bytes that matchers need, or releases them if negative; an error ends the reading.
@@ -53,7 +53,7 @@ package struct ReadRequest: Sendable {
         maximumProgramSize: Int = .max,
         charge: Charge = { _ in }
     ) throws {
-        // An old client names no forms.
+        // Old clients send no accepted response types, and expect samples.
         form = .samples
         guard var reader = WireReader(bytes) else { return }
         var forms: [UInt64] = []
@@ -75,7 +75,7 @@ package struct ReadRequest: Sendable {
         if !forms.isEmpty { form = forms.lazy.compactMap(Form.init).first }
     }
 
-    /// - Parameter room: Bytes that compiled regular expressions may still take.
+    /// - Parameter room: The remaining budget in bytes for compiled regular expressions.
     private static func query(
         _ reader: inout WireReader,
         _ type: UInt8,
@@ -106,9 +106,9 @@ package struct ReadRequest: Sendable {
         }
     }
 
-    /// Reads the times that one selector needs, ms; 0 if one is not set.
+    /// Reads from `ReadHints` the time range in milliseconds that one selector needs; an unset bound is 0.
     ///
-    /// The query itself has the range of a whole expression. Other hints do not change the answer.
+    /// The query itself has the range of a whole expression. Other hints do not change the response.
     private static func hintedRange(
         _ reader: inout WireReader,
         _ type: UInt8

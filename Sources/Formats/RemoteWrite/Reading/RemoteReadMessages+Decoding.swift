@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Reads the answers of other servers. Bytes that closures get are valid during the call.
+/// Decoding of other servers' responses; bytes passed to a closure are valid only during that call.
 extension RemoteReadMessages {
     /// A chunk as it is in a message.
     package struct ReceivedChunk {
@@ -9,7 +9,7 @@ extension RemoteReadMessages {
         package var bytes = UnsafeRawBufferPointer(start: nil, count: 0)
     }
 
-    /// A series of an answer with samples, in the order of the message.
+    /// A series of a non-streamed response, with its samples in the order received.
     package struct ReceivedSeries {
         package var labels = Labels.empty
         package var timestamps: [Int64] = []
@@ -119,7 +119,7 @@ extension RemoteReadMessages {
         return chunk
     }
 
-    /// Calls the body with the number and the content of each field that has a length.
+    /// Calls `body` with the field number and the content of each length-delimited field.
     fileprivate static func parts(
         of bytes: UnsafeRawBufferPointer,
         _ body: (UInt32, UnsafeRawBufferPointer) throws -> Void
@@ -166,7 +166,7 @@ private struct ReceivedLabels {
 }
 
 extension WireReader {
-    /// Reads a field with a length from the bytes that the reader was made with.
+    /// Reads a length-delimited field as a slice of `bytes`, which must be the buffer of this reader.
     fileprivate mutating func part(
         of bytes: UnsafeRawBufferPointer,
         _ field: UInt32,

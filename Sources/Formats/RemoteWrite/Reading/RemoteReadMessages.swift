@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// The messages that answer remote read, series by series.
+/// Encodes remote-read responses, series by series.
 package enum RemoteReadMessages {
     /// The field of a `prometheus.QueryResult` for one series.
     package static func series(_ labels: Labels, _ samples: SampleColumns) -> [UInt8] {
@@ -21,7 +21,7 @@ package enum RemoteReadMessages {
         return result.bytes
     }
 
-    /// Counts are floats, as everywhere in Engram.
+    /// Encodes a histogram as a float histogram, because Engram keeps all counts as floats.
     private static func write(
         _ histogram: Histogram,
         _ timestamp: Int64,
@@ -48,14 +48,14 @@ package enum RemoteReadMessages {
         message.doubles(16, histogram.customBounds)
     }
 
-    /// The beginning of the field of a `prometheus.ReadResponse` for one query, before its series.
+    /// The tag and length that precede one query's result of `size` bytes in a `prometheus.ReadResponse`.
     package static func beginning(ofResultWith size: Int) -> [UInt8] {
         var field: [UInt8] = [0x0a]
         field.appendVarint(UInt64(size))
         return field
     }
 
-    /// A chunk of a streamed answer.
+    /// A chunk of a streamed response.
     package struct Chunk {
         /// The first and the last timestamp, in milliseconds.
         let minTime: Int64

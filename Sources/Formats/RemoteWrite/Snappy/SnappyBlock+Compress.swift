@@ -28,7 +28,7 @@ extension SnappyBlock {
 
     /// Compresses a part of a block that is not yet complete.
     ///
-    /// Parts follow each other after ``beginning(of:)`` with the size of all of them.
+    /// A block consists of ``beginning(of:)`` for the total decompressed size, followed by its parts.
     package static func part(_ bytes: [UInt8]) -> [UInt8] {
         let block = compress(bytes)
         // Drop the varint size prefix.

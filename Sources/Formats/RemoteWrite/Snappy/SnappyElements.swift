@@ -1,7 +1,7 @@
 /// Decompresses the elements of a snappy block: literal bytes, and copies of earlier ones.
 ///
-/// The library of Debian takes twice as long for a write request, because it calls a function for each copy. Here an
-/// element moves 16 or 64 bytes, whatever its length; the bytes after it are overwritten by the next one.
+/// Debian's libsnappy takes twice as long for a write request, because it calls a function for each copy. Here an
+/// element moves 16 or 64 bytes, whatever its length; the next element overwrites the excess bytes.
 enum SnappyElements {
     /// How many bytes after the target may be overwritten.
     static let slack = 64
@@ -64,7 +64,7 @@ enum SnappyElements {
         return (from, to)
     }
 
-    /// Copies 16 bytes at a time, the first ones first, so that later ones may repeat them.
+    /// Copies forwards in 16-byte steps, so that an overlapping copy can read the bytes that it has just written.
     @inline(__always)
     private static func move(_ size: Int, from: UnsafeRawPointer, to: UnsafeMutableRawPointer) {
         for part in 0..<size / 16 {
@@ -102,7 +102,7 @@ enum SnappyElements {
             }
             guard offset > 0, offset <= to - target.lowerBound, length <= target.upperBound - to
             else { return false }
-            // Byte by byte: a copy that overlaps its origin repeats it.
+            // Copy byte by byte, because a copy that overlaps its source must repeat the bytes just written.
             for place in to..<to + length {
                 place.storeBytes(of: (place - offset).load(as: UInt8.self), as: UInt8.self)
             }
@@ -111,7 +111,7 @@ enum SnappyElements {
         return true
     }
 
-    /// Reads a number of up to four bytes, the lowest first; nil if the source has fewer.
+    /// Reads a little-endian integer of `size` bytes, at most four; nil if the source is too short.
     private static func number(
         size: Int,
         _ from: inout UnsafeRawPointer,
