@@ -5,13 +5,13 @@ internal import Synchronization
 /// The body of one request in InfluxDB's line protocol.
 ///
 /// Each field is a sample of the metric `measurement_field`, and tags are its labels. As in Mimir, a field `value` has
-/// the name of the measurement alone, and punctuation in names becomes `_`. Letters beyond ASCII stay, or all names in
-/// such letters would be the same. Booleans are 1 and 0.
+/// the name of the measurement alone, and punctuation in names becomes `_`. Non-ASCII letters are kept, because names
+/// written in them would otherwise collide. Booleans are 1 and 0.
 package final class InfluxFormat: WriteFormat {
     /// Fields that were skipped because they are strings.
     package struct SkippedStrings: Sendable, Equatable {
         package var count: Int
-        /// The line of the first one, from 1.
+        /// The number of the line with the first skipped field, starting at 1.
         package let line: Int
 
         /// One line of ASCII for the client.
@@ -42,7 +42,7 @@ package final class InfluxFormat: WriteFormat {
         self.extraLabels = extraLabels
     }
 
-    /// Whether a line is valid, and is no comment.
+    /// Whether a line is a valid point, not a comment or a blank line.
     package static func isPoint(_ line: TextBytes) -> Bool {
         var parser = InfluxLineParser(
             precision: .automatic,
@@ -130,7 +130,8 @@ package final class InfluxFormat: WriteFormat {
                 name.withUnsafeBufferPointer {
                     SeriesKey.copy(parser.key, setting: LabelList.metricName, to: $0, behind: &key)
                 }
-                // The limit on a request's label bytes also bounds the expansion from repeating all tags for each field.
+                // The limit on a request's label bytes also bounds the expansion from repeating all tags for each
+                // field.
                 try key.withUnsafeBufferPointer { key throws(WriteRequestError) in
                     try series.append(
                         key: UnsafeRawBufferPointer(key),

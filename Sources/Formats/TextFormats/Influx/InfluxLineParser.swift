@@ -14,7 +14,7 @@ struct InfluxLineParser: ~Copyable {
     private(set) var timestamp: Int64?
     /// The timestamp as it was written.
     private(set) var timestampText = TextBytes.empty
-    /// The line feeds in the strings of the last line, up to the position.
+    /// The number of line feeds inside the string fields of the last line, as far as it was parsed.
     private(set) var innerLineFeeds = 0
 
     private let precision: InfluxPrecision
@@ -126,9 +126,9 @@ struct InfluxLineParser: ~Copyable {
         cursor.position = rest.position
     }
 
-    /// Reads a name, in which all ASCII but letters and digits becomes `_`.
+    /// Reads a name, replacing ASCII characters other than letters and digits with `_`.
     ///
-    /// - Parameter isFirst: Whether it begins a name, which gets `_` in front of a digit.
+    /// - Parameter isFirst: Whether this starts a metric or label name, so that a leading digit needs a `_` prefix.
     @inline(__always)
     private mutating func takeName(
         _ cursor: inout TextCursor,

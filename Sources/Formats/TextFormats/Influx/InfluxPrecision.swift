@@ -1,6 +1,6 @@
 /// The unit of the timestamps in Influx lines.
 package enum InfluxPrecision: Sendable {
-    /// Seconds, milli-, micro- or nanoseconds, by the size of each number.
+    /// Seconds, milli-, micro- or nanoseconds, inferred from the magnitude of each timestamp.
     case automatic
     case nanoseconds
     case microseconds
@@ -9,10 +9,10 @@ package enum InfluxPrecision: Sendable {
     case minutes
     case hours
 
-    /// One spelling of each, for messages.
+    /// One accepted spelling of each precision, for error messages.
     package static let spellings = "ns, us, ms, s, m, h and auto"
 
-    /// Reads the parameter `precision` of InfluxDB 1, 2 or 3; nil if none of them knows the word.
+    /// Reads the parameter `precision` of InfluxDB 1, 2 or 3; nil if the value is unknown.
     package init?(parameter: String) {
         switch parameter.lowercased() {
         case "", "auto", "rfc3339": self = .automatic

@@ -4,11 +4,11 @@ internal import MetricsModel
 ///
 /// If their values are equal too, ingesters would treat them as duplicates.
 struct MillisecondClashes {
-    /// The digits of a time in milliseconds.
+    /// The number of digits of a present-day timestamp in milliseconds.
     private static let storedDigits = 13
 
     private let seed = TenantSeed(.anonymous)
-    /// The hash of the written time, by the hash of series and millisecond.
+    /// The hash of the timestamp as it was sent, keyed by the hash of the series and the millisecond.
     private var times: [UInt64: UInt64] = [:]
 
     /// Notes the last line of a parser, and returns whether it clashes.

@@ -2,10 +2,10 @@
 struct JSONColumn {
     private(set) var isPresent = false
     private(set) var count = 0
-    /// The number of elements that were not given out yet, and the position of the first of them.
+    /// The number of elements that have not been returned yet, and the offset of the first of them in the line.
     private var rest = (count: 0, position: 0)
 
-    /// Checks and counts all elements, and gives out the first piece.
+    /// Validates and counts all elements, and appends the first `pieceSize` of them to `piece`.
     @inline(__always)
     mutating func take<Element>(
         _ cursor: inout TextCursor,

@@ -10,7 +10,7 @@ package import MetricsModel
 /// - `exemplars`: objects with `labels`, `timestamp` and `value`;
 /// - instead of all that, `metadata`: an object with `name`, `type`, `help` and `unit`.
 ///
-/// Other members are skipped. The floats of a long line are given out in pieces, after all of it has been checked.
+/// Other members are skipped. The floats of a long line are returned in pieces, after the whole line has been checked.
 package struct JSONLineParser: ~Copyable {
     package enum Line {
         case nothing
@@ -79,7 +79,7 @@ package struct JSONLineParser: ~Copyable {
 
     /// Replaces ``samples`` with the next piece of the floats; false if there is none.
     ///
-    /// - Parameter line: The last one that was read.
+    /// - Parameter line: The line that was last passed to ``read(_:didAdvance:)``.
     package mutating func readNextPiece(of line: TextBytes) throws(LineFault) -> Bool {
         samples.removeAll()
         try values.takeNext(pieceSize, of: line, into: &samples.values, Self.float)

@@ -23,7 +23,7 @@ package struct JSONLinesFormat: WriteFormat {
         limits: WriteRequestLimits,
         into series: inout DecodedSeries
     ) throws(WriteRequestError) {
-        // A line with more samples than its first piece is too large for a request.
+        // Only the first piece is read: it holds one sample more than the limit, so a longer line is refused anyway.
         var parser = JSONLineParser(
             maximumLabels: limits.maximumLabels,
             pieceSize: limits.maximumSamples + 1,

@@ -7,7 +7,7 @@ extension TextCursor {
     /// The maximum size in bytes of a string.
     private static var maximumStringSize: Int { 1 << 20 }
 
-    /// Reads an object; `member` gets the name with its escapes, and reads the value.
+    /// Reads an object; `member` receives each name, still escaped, and must read the value.
     @inline(__always)
     mutating func takeObject(
         _ member: (TextBytes, inout TextCursor) throws(LineFault) -> Void
@@ -44,11 +44,11 @@ extension TextCursor {
         return bytes
     }
 
-    /// A float in any form that VictoriaMetrics or ``JSONLinesWriter`` has for it.
+    /// Reads a float in any form that VictoriaMetrics or ``JSONLinesWriter`` writes.
     @inline(__always)
     mutating func takeJSONFloat() throws(LineFault) -> Double {
         skipBlanks()
-        // VictoriaMetrics stores no NaN but the stale marker. Its old versions write it without quotes.
+        // An unquoted NaN comes from an old VictoriaMetrics, which stores no NaN other than the stale marker.
         if let value = takeFloat() { return value.isNaN ? StaleMarker.value : value }
         if take(word: "null") { return StaleMarker.value }
         var rest = self
@@ -92,7 +92,7 @@ extension TextCursor {
         return take(character)
     }
 
-    /// The character of an escape, after its backslash; nil if JSON has no such escape.
+    /// Decodes the escape sequence that follows a backslash; nil if it is not valid JSON.
     mutating func takeJSONEscape() -> Unicode.Scalar? {
         let letter = Unicode.Scalar(next)
         position += 1

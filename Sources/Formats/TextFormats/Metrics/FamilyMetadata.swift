@@ -17,7 +17,7 @@ struct FamilyMetadata {
         }
     }
 
-    /// The metric of the last such line.
+    /// The metadata of the metric named in the last `HELP`, `TYPE` or `UNIT` line.
     private(set) var current: MetricMetadata?
     /// The metadata of the previous metric, until the caller takes it.
     var finished: MetricMetadata?
@@ -58,7 +58,7 @@ extension MetricMetadata.Kind {
     private static let names =
         allCases.map { (text: Array($0.name.utf8), kind: $0) } + [(Array("untyped".utf8), .unknown)]
 
-    /// Takes a name in any case.
+    /// Parses the name of a metric type, ignoring letter case.
     init?(name: TextBytes) {
         let found = Self.names.first { name.elementsEqual($0.text) { $0 | 0x20 == $1 } }
         guard let found else { return nil }

@@ -25,7 +25,7 @@ extension LabelList {
         guard hasName else { throw LineFault("the metric has no name", at: start) }
     }
 
-    /// Reads what follows an opening brace, with the closing one.
+    /// Reads the labels after an opening brace, up to and including the closing brace.
     ///
     /// - Returns: Whether the name of the metric is among the labels.
     @discardableResult
@@ -66,7 +66,7 @@ extension LabelList {
         return hasName
     }
 
-    /// Reads what follows an opening quote, with the closing one.
+    /// Reads and unescapes a string after its opening quote, up to and including the closing quote.
     @inline(__always)
     mutating func takeQuoted(_ cursor: inout TextCursor) throws(LineFault) -> TextBytes {
         guard let (bytes, hasEscapes) = cursor.takeQuoted() else {
@@ -84,13 +84,13 @@ extension LabelList {
         return cursor.take { MetricsSyntax.isPlain($0, in: .label) }
     }
 
-    /// A number as OpenMetrics writes it, so that `1` and `1.0` are one series; other text stays.
+    /// Formats a number as OpenMetrics does, so that `1` and `1.0` give one series; other text is unchanged.
     private mutating func normalised(_ text: TextBytes) -> TextBytes {
         var cursor = TextCursor(text)
         guard !text.equals("+Inf"), let number = cursor.takeFloat(), cursor.isAtEnd else {
             return text
         }
-        // Nearly all bounds are short decimals, which need no search for their digits.
+        // Fast path: nearly all bounds are short decimals, which need no float formatting.
         cursor.position = 0
         let whole = cursor.take(while: \.isDigit)
         if text.count <= 15, number >= 1e-4, number < 1e6,

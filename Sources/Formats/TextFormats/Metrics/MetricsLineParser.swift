@@ -18,12 +18,12 @@ package struct MetricsLineParser: ~Copyable {
     package struct Sample {
         /// A canonical series key; valid until the next line is read.
         package var key: TextBytes
-        /// Whether the last line with a series had the same one.
+        /// Whether the series is the same as in the previous sample line.
         package var repeatsSeries: Bool
         package var value: Double
         /// Milliseconds since the Unix epoch.
         package var timestamp: Int64?
-        /// When counting began, in milliseconds; 0 if unknown.
+        /// The start timestamp in milliseconds; 0 if unknown.
         package var start: Int64 = 0
         /// See ``exemplar(at:)``.
         package var hasExemplar = false
@@ -96,10 +96,10 @@ package struct MetricsLineParser: ~Copyable {
         )
     }
 
-    /// The description of a metric, once the description of another has begun.
+    /// Removes and returns the metadata of the previous metric, once the metadata lines of another have begun.
     package mutating func takeMetadata() -> MetricMetadata? { family.finished.take() }
 
-    /// The description of the last metric, after the last line.
+    /// The metadata of the last metric, which ``takeMetadata()`` never returns; read it after the last line.
     package var lastMetadata: MetricMetadata? { family.current }
 
     @inline(__always)
@@ -154,7 +154,7 @@ package struct MetricsLineParser: ~Copyable {
         cursor.skipBlanks()
         guard !(word.equals("EOF") && cursor.isAtEnd) else { return .end }
         guard let part = FamilyMetadata.Part(word) else { return .nothing }
-        // The type decides how bounds are written.
+        // Drop the cached series key, because the metric type decides whether `le` or `quantile` is normalised.
         if normalisesBounds { series = (.empty, .empty) }
         otherLabels.removeAll()
         let start = cursor.position

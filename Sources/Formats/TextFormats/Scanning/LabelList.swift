@@ -38,7 +38,7 @@ struct LabelList: ~Copyable {
         if !value.isEmpty { labels.append((name, value)) }
     }
 
-    /// Keeps the bytes that a closure writes; it returns their number.
+    /// Stores and returns the bytes that `write` produces; the closure returns how many it wrote.
     @inline(__always)
     mutating func keep(
         atMost size: Int,
@@ -69,7 +69,7 @@ struct LabelList: ~Copyable {
             }
         }
         let labels = labels
-        // Three tags, and three lengths of at most five bytes.
+        // Each label needs up to 18 extra bytes: three tags, and three lengths of at most five bytes.
         let size = labels.reduce(extra.key.count) { $0 + $1.name.count + $1.value.count + 18 }
         return keep(atMost: size) { key in
             var (count, index) = (0, 0)
@@ -95,7 +95,7 @@ struct LabelList: ~Copyable {
         }
     }
 
-    /// Names are not empty, and most differ in their first byte.
+    /// Compares two non-empty label names; the first byte usually decides.
     @inline(__always)
     private static func precedes(_ left: TextBytes, _ right: TextBytes) -> Bool {
         left[0] != right[0] ? left[0] < right[0] : compareBytes(left, right) < 0

@@ -4,7 +4,7 @@ package struct LineFault: Error {
     /// The offset in the text that was being read.
     let position: Int
 
-    /// Bytes that a message quotes on each side of the position.
+    /// The maximum number of bytes that the error message quotes on each side of the position.
     private static let quotedSize = 60
 
     init(_ reason: StaticString, at position: Int) {
@@ -12,7 +12,7 @@ package struct LineFault: Error {
         self.position = position
     }
 
-    /// Place, reason and the text around the place.
+    /// Returns the error message: line, column, reason and the surrounding text.
     ///
     /// - Parameters:
     ///   - number: The number of the line that has the position, from 1.

@@ -43,7 +43,8 @@ package enum TextBody {
             : " (if these were several lines: `curl -d` removes line ends, `--data-binary` does not)"
     }
 
-    /// Refuses a body that is a single comment, which happens if a file that starts with a comment loses its line breaks.
+    /// Refuses a body that is a single comment, which happens if a file that starts with a comment loses its line
+    /// breaks.
     static func refuseLoneComment(_ text: TextBytes, in series: inout DecodedSeries) {
         var cursor = TextCursor(text)
         cursor.skipIndentation()

@@ -1,4 +1,4 @@
-/// Reading of numbers; after nil, the position is unchanged.
+/// Number parsing; a function that returns nil leaves the position unchanged.
 extension TextCursor {
     /// The NaN that Prometheus stores for the text `NaN`.
     static var ordinaryNaN: Double { Double(bitPattern: 0x7ff8_0000_0000_0001) }
@@ -72,7 +72,7 @@ extension TextCursor {
     @inline(__always)
     private mutating func takeSign() -> Bool { !take("+") && take("-") }
 
-    /// Appends digits to a number, which wraps around, and returns how many there were.
+    /// Accumulates decimal digits into `number`, wrapping on overflow, and returns the count of digits.
     @inline(__always)
     private mutating func takeDigits(into number: inout UInt64) -> Int {
         var (index, result) = (position, number)
@@ -112,9 +112,9 @@ extension TextCursor {
         Double(text.string).flatMap { $0.isFinite ? $0 : nil }
     }
 
-    /// The nearest float, if the power of five fits into 64 bits.
+    /// The float nearest to `digits` × 10^`exponent`; nil if 5^|`exponent`| does not fit into 64 bits.
     ///
-    /// The product or quotient is computed to 63 bits or more. Its last bit says whether anything is left, so the
+    /// The product or quotient is computed to 63 bits or more. Its lowest bit is set if there is a remainder, so the
     /// conversion to 53 bits rounds as it would round the exact number.
     @inline(__always)
     private static func float(_ digits: UInt64, timesTenTo exponent: Int) -> Double? {

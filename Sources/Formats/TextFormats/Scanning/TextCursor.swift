@@ -28,7 +28,7 @@ struct TextCursor {
         return UnsafeRawPointer(found) - UnsafeRawPointer(base)
     }
 
-    /// The bytes from an earlier position to this one.
+    /// The bytes from `start` to the current position.
     @inline(__always)
     func bytes(from start: Int) -> TextBytes { TextBytes(rebasing: text[start..<position]) }
 
@@ -74,7 +74,7 @@ struct TextCursor {
         skipBlanks()
     }
 
-    /// Skips text in quotes, in which a backslash protects the next byte.
+    /// Skips text in quotes, in which a backslash escapes the next byte.
     ///
     /// - Precondition: The opening quote was skipped.
     /// - Returns: The bytes between the quotes; nil if there is no closing quote.
@@ -97,7 +97,7 @@ struct TextCursor {
 
     func fault(_ reason: StaticString) -> LineFault { LineFault(reason, at: position) }
 
-    /// Checks that the bytes from an earlier position to this one are UTF-8.
+    /// Checks that the bytes from `start` to the current position are valid UTF-8.
     func checkEncoding(from start: Int) throws(LineFault) {
         let bytes = bytes(from: start)
         guard bytes.reduce(0, |) >= 0x80 else { return }

@@ -1,4 +1,4 @@
-/// The units in which programs count the time since 1970, told apart by the size of the number.
+/// The unit of a Unix timestamp, which can be inferred from its magnitude.
 enum TimeUnit {
     case seconds
     case milliseconds
@@ -25,7 +25,7 @@ enum TimeUnit {
     /// The years 2000 to 2099, in milliseconds.
     static var century: Range<Int64> { 946_684_800_000..<4_102_444_800_000 }
 
-    /// Cuts off what is less than a millisecond; nil if the result does not fit.
+    /// Converts a timestamp in this unit to whole milliseconds, truncating; nil on overflow.
     func milliseconds(_ number: Int64) -> Int64? {
         switch self {
         case .seconds: number.multiplied(by: 1000)

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Writes times and values into memory that is large enough.
+/// Formats timestamps and values into a buffer, which the caller must make large enough.
 ///
 /// About 30 ns a point for whole numbers and short decimals, 130 ns for others.
 package struct NumberText {
@@ -44,7 +44,7 @@ package struct NumberText {
         if value.sign == .minus { byte(UInt8(ascii: "-")) }
         let whole = magnitude.rounded(.towardZero)
         if whole == magnitude { return integer(UInt64(magnitude)) }
-        // If thousandths are exact, they are the shortest form.
+        // If three decimals represent the value exactly, they give its shortest form.
         let thousandths = (magnitude * 1000).rounded()
         if magnitude < 1e12, thousandths / 1000 == magnitude {
             let number = UInt64(thousandths)
@@ -54,7 +54,7 @@ package struct NumberText {
             while base[count - 1] == UInt8(ascii: "0") { count -= 1 }
             return
         }
-        // The shortest form of smaller numbers has an exponent, and the API wants plain digits.
+        // Below 1e-4, `description` uses an exponent, but the API needs plain digits.
         guard magnitude >= 1e-4 else { return text(FloatText.api(magnitude)) }
         text(magnitude.description)
     }
@@ -68,7 +68,7 @@ package struct NumberText {
         }
     }
 
-    /// Three digits.
+    /// Writes a number below 1000 as three digits, with leading zeros.
     private mutating func decimals(_ number: UInt64) {
         byte(UInt8(ascii: "0") + UInt8(truncatingIfNeeded: number / 100))
         byte(UInt8(ascii: "0") + UInt8(truncatingIfNeeded: number / 10 % 10))

@@ -1,13 +1,13 @@
 package import MetricsModel
 
-/// Writes series as OpenMetrics with timestamps, which `promtool` makes blocks of.
+/// Writes series as OpenMetrics with timestamps, from which `promtool` can create blocks.
 ///
 /// Histograms with custom bounds become classic ones. As the specification says, a line has at most one exemplar, and
 /// only if its name ends in `_total` or `_bucket`.
 package struct OpenMetricsWriter: SeriesTextWriter {
     package var bytes: [UInt8] = []
     package private(set) var omitted = OmittedData()
-    /// A metric may be described only once.
+    /// The metrics whose metadata has been written; OpenMetrics allows it only once per metric.
     private var described: Set<ByteString> = []
 
     package init() {}
@@ -48,7 +48,7 @@ package struct OpenMetricsWriter: SeriesTextWriter {
         guard described.insert(ByteString(metadata.name)).inserted else { return }
         let name = MetricsSyntax.text(metadata.name, as: .metric)
         bytes.append(text: "# TYPE \(name) \(metadata.kind.name)\n")
-        // Parsers refuse a unit that is not the end of the name.
+        // Omit a unit that is not a suffix of the metric name, because parsers refuse it.
         let suffix = "_" + metadata.unit
         if !metadata.unit.isEmpty, name.utf8.reversed().starts(with: suffix.utf8.reversed()) {
             bytes.append(text: "# UNIT \(name) \(metadata.unit)\n")

@@ -2,17 +2,17 @@ package import MetricsModel
 
 /// Writes series as the text of a file.
 package protocol SeriesTextWriter {
-    /// The output so far; the caller may take it out after any call.
+    /// The output so far; the caller may drain it after any call.
     var bytes: [UInt8] { get set }
     /// Counts of the data that the format cannot hold.
     var omitted: OmittedData { get }
 
-    /// Adds some samples of a series, which may be added again with others.
+    /// Adds samples of a series; it may be called again with further samples of the same series.
     ///
     /// - Parameter exemplars: In order of time.
     mutating func add(_ labels: Labels, _ samples: SampleColumns, exemplars: [Exemplar])
     mutating func add(_ metadata: MetricMetadata)
-    /// Writes the end.
+    /// Writes the format's trailer, if it has one.
     mutating func finish()
 }
 
