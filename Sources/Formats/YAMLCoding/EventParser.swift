@@ -1,4 +1,5 @@
-// The libyaml inside Yams. Yams' own parser expands aliases without a limit, and compares keys as `String`.
+// Use the libyaml inside Yams directly: Yams' own parser expands aliases without a limit, and compares keys as
+// `String`.
 internal import CYaml
 internal import MetricsModel
 
@@ -21,7 +22,7 @@ final class EventParser {
         let position: YAMLPosition
     }
 
-    // libyaml keeps pointers to both, so they must not move.
+    // libyaml keeps pointers to the parser and the input bytes, so they must not move.
     private let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
     private let bytes: UnsafeMutableBufferPointer<UInt8>
 
@@ -39,7 +40,7 @@ final class EventParser {
         bytes.deallocate()
     }
 
-    /// The next event; after the last one, always the end of the text.
+    /// Returns the next event; after the last event, it keeps returning `endOfText`.
     func next() throws(YAMLError) -> Event {
         var event = yaml_event_t()
         guard yaml_parser_parse(parser, &event) == 1 else { throw failure }
@@ -91,7 +92,8 @@ final class EventParser {
 
     /// Refuses `%TAG` at the start of a line before libyaml sees it.
     ///
-    /// libyaml compares each such directive with all others, and copies its prefix for each value that uses it.
+    /// They can exhaust time and memory: libyaml compares each such directive with all others, and copies its prefix
+    /// for each value that uses it.
     private func refuseTagDirectives() throws(YAMLError) {
         let lineStarts = ["\n", "\r", "\u{85}", "\u{2028}", "\u{2029}", "\u{feff}"]
         var start = 0
@@ -115,7 +117,7 @@ final class EventParser {
             return YAMLError(.syntax(reason), at: position(ofByte: state.problem_offset))
         }
         let position = Self.position(state.problem_mark)
-        // libyaml looks ahead, and so may meet its own, higher limit before the reader meets ours.
+        // libyaml looks ahead, so it may reach its own, higher nesting limit before `YAMLReader` reaches ours.
         guard !reason.hasPrefix("Maximum nesting level") else {
             return YAMLError(.tooDeep(limit: YAMLLimits.maximumDepth), at: position)
         }

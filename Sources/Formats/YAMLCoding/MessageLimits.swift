@@ -1,10 +1,10 @@
 /// Limits on the error messages for one file or request body.
 ///
-/// Aliases repeat mistakes too, and a name in a message can be as long as the file.
+/// The limits are needed because YAML aliases multiply errors, and a name in a message can be as long as the file.
 package enum MessageLimits {
     /// The maximum number of mistakes that are listed; further ones are only counted.
     package static let maximumCount = 100
-    /// The maximum size in bytes of a name or a value that a message repeats.
+    /// The maximum size in bytes of a name or a value that an error message quotes.
     package static let maximumExcerptSize = 200
     /// The maximum size in bytes of the reason in a message.
     package static let maximumReasonSize = 1000

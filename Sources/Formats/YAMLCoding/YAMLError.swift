@@ -1,6 +1,6 @@
-/// Why a text is not read as YAML, and where.
+/// The cause and position of a YAML parsing error.
 ///
-/// It never repeats a value of the text, which may be a password.
+/// It never quotes a value from the input, because the value may be a password.
 package struct YAMLError: Error, Sendable, Equatable, CustomStringConvertible {
     package enum Cause: Sendable, Equatable {
         /// The text is not YAML; the reason is in the words of libyaml.

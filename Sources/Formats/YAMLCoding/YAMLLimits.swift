@@ -1,8 +1,8 @@
-/// How much a YAML text may grow when it is read.
+/// Limits on how far a YAML document may expand when it is read.
 ///
-/// An alias takes a few bytes and stands for all that its anchor has, so ten short lines can stand for billions of
-/// values. The reader adds up what each alias stands for, without copying it. Code that walks a document that was read
-/// within these limits needs no limits of its own for that.
+/// An alias takes a few bytes and stands for the whole anchored value, so ten short lines can stand for billions of
+/// values. The reader counts the expanded size of each alias, without copying the value. Code that walks a document
+/// that was read within these limits needs no expansion limits of its own.
 package struct YAMLLimits: Sendable {
     /// The maximum nesting depth of lists and mappings, including nesting through aliases.
     package static let maximumDepth = 100
@@ -13,7 +13,7 @@ package struct YAMLLimits: Sendable {
     /// The maximum size in bytes of keys and scalars that aliases repeat.
     package var maximumRepeatedSize: Int
 
-    /// The limits for files, unless their kind has other limits.
+    /// The default limits for files; some kinds of file define their own.
     package static let standard = YAMLLimits(
         maximumNodeCount: 1_000_000,
         maximumRepeatedSize: 64 << 20

@@ -27,7 +27,7 @@ package struct YAMLNode: Sendable {
         package var value: YAMLNode
         /// Where the key is.
         package var position: YAMLPosition
-        /// Whether a merge key (`<<: *small`) has brought it in.
+        /// Whether the entry comes from a merge key (`<<: *small`).
         package var isMerged = false
 
         package init(_ key: String, _ value: YAMLNode, at position: YAMLPosition = .unknown) {

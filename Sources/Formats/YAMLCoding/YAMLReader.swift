@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Reads YAML; every file and every body goes through it.
+/// Parses YAML; all YAML files and request bodies go through this reader.
 ///
 /// Time and memory are linear in the size of the text and in ``YAMLLimits/maximumNodeCount``.
 package struct YAMLReader {
@@ -17,9 +17,9 @@ package struct YAMLReader {
     private let parser: EventParser
     private let limits: YAMLLimits
     private var anchors: [ByteString: Anchor] = [:]
-    /// All nodes so far, with those that aliases repeat.
+    /// The number of nodes so far, including those that aliases repeat.
     private var nodeCount = 0
-    /// The bytes of these nodes.
+    /// The total size in bytes of keys and scalars so far, including those that aliases repeat.
     private var size = 0
     /// The part of ``size`` that aliases repeat.
     private var repeatedSize = 0
@@ -166,7 +166,7 @@ package struct YAMLReader {
         return (YAMLNode(.mapping(entries), at: position), height)
     }
 
-    /// The entries behind `<<: *small` or `<<: [*small, *late]`.
+    /// Returns the entries that `<<: *small` or `<<: [*small, *late]` merges into a mapping.
     private mutating func entries(
         toMerge node: YAMLNode,
         at position: YAMLPosition
@@ -176,7 +176,7 @@ package struct YAMLReader {
             guard let mapping = source.mapping else {
                 throw YAMLError(.mergedValueIsNotMapping, at: position)
             }
-            // Merge keys inside each other copy the same entries again, also without an alias.
+            // Count merged entries again, because nested merge keys copy them repeatedly even without an alias.
             try count(nodes: mapping.count, at: position)
             entries += mapping
         }

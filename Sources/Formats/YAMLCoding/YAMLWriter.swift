@@ -3,13 +3,13 @@ internal import MetricsModel
 
 /// Writes a document in block style, without aliases, and without breaking long lines.
 package final class YAMLWriter {
-    // libyaml keeps a pointer to it, so it must not move.
+    // libyaml keeps a pointer to the emitter, so it must not move.
     private let emitter = UnsafeMutablePointer<yaml_emitter_t>.allocate(capacity: 1)
     private var bytes: [UInt8] = []
 
     /// A text that ``YAMLReader`` reads as the same values.
     ///
-    /// A scalar gets quotes if its style cannot hold it; a key gets them unless it is a usual name.
+    /// A scalar gets quotes if its style cannot hold it; a key gets them unless it is a plain identifier.
     package static func text(of root: YAMLNode) -> String {
         let writer = YAMLWriter()
         writer.emit { yaml_stream_start_event_initialize($0, YAML_UTF8_ENCODING) }
