@@ -2,7 +2,8 @@ internal import ServiceLifecycle
 
 /// Ends work when the process stops.
 ///
-/// The functions of `ServiceLifecycle` for this wake their task from another thread, which the simulation cannot follow.
+/// It replaces the equivalent functions of `ServiceLifecycle`, because they wake their task from another thread, which
+/// the simulation cannot follow.
 package enum GracefulStop {
     /// Returns when the process is told to stop, or the task is cancelled.
     package static func wait() async {
@@ -29,7 +30,7 @@ package enum GracefulStop {
 
     /// Cancels work that is still under way some time after the process was told to stop, and drops its result.
     ///
-    /// - Parameter delay: Waits for that time.
+    /// - Parameter delay: Sleeps for the grace period.
     package static func abandoning<Value: Sendable>(
         after delay: @escaping @Sendable () async throws -> Void,
         _ work: @escaping @Sendable () async throws -> Value

@@ -4,7 +4,7 @@ package import ClusterInterface
 package struct Reminder {
     private let interval: Duration
     private let clock: any ProcessClock
-    /// The uptime of the next warning.
+    /// The process uptime in milliseconds at which the next warning is due.
     private var next = Int64.min
 
     package init(every interval: Duration, on clock: any ProcessClock) {
@@ -12,7 +12,7 @@ package struct Reminder {
         self.clock = clock
     }
 
-    /// Whether to warn now: at once when the reason begins, and then at the interval.
+    /// Whether to warn now: immediately when `lasts` becomes true, and then once per interval while it stays true.
     package mutating func isDue(while lasts: Bool) -> Bool {
         if !lasts { next = .min }
         guard lasts, clock.uptime >= next else { return false }
