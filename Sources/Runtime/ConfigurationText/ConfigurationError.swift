@@ -4,7 +4,7 @@ internal import YAMLCoding
 /// Why a configuration is refused.
 ///
 /// The description names the key, flag, variable or file, in one line for each mistake; passwords are masked before a
-/// value gets in here.
+/// value is stored in the error.
 package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
     /// An unknown flag; `suggestion` is the closest known one.
     case unknownFlag(flag: String, suggestion: String?)
@@ -37,7 +37,7 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
     case missingKey(key: String, executable: Executable, expectation: String)
     /// A value that is valid by itself, but contradicts another one.
     case contradiction(key: String, value: String, source: ValueSource, reason: String)
-    /// Several mistakes, by line; `count` includes those that are omitted.
+    /// Several errors, sorted by line; `count` includes errors that are omitted from the list.
     case several([ConfigurationError], count: Int)
 
     /// The exit status of the process.

@@ -1,6 +1,6 @@
 /// Something in a file that is accepted, but may not do what its author expects.
 package struct ConfigurationWarning: Sendable, Equatable, CustomStringConvertible {
-    /// The first place, such as `overrides.team-a.ingestion_rate`.
+    /// The first key that caused the warning, such as `overrides.team-a.ingestion_rate`.
     package let key: String
     package let source: ValueSource
     /// The number of other locations in the file with the same warning.

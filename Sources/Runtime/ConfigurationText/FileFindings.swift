@@ -2,11 +2,11 @@ internal import YAMLCoding
 
 /// The errors and warnings of a file, collected so that all are reported at once.
 package struct FileFindings {
-    /// Further mistakes are only counted.
+    /// The maximum number of errors that are kept; further ones are only counted.
     static let maximumCount = MessageLimits.maximumCount
 
     package private(set) var warnings: [ConfigurationWarning] = []
-    /// All mistakes, also those that are only counted.
+    /// The total number of errors, including those beyond ``maximumCount``.
     package private(set) var mistakeCount = 0
     private var mistakes: [ConfigurationError] = []
     /// Positions in ``warnings`` by their texts.
@@ -33,7 +33,7 @@ package struct FileFindings {
     package var error: ConfigurationError? {
         guard let first = mistakes.first else { return nil }
         guard mistakeCount > 1 else { return first }
-        // Mistakes without a line, which are not of a file, come first.
+        // Errors without a line number come first.
         let sorted = mistakes.enumerated()
             .sorted { ($0.element.line ?? 0, $0.offset) < ($1.element.line ?? 0, $1.offset) }
         return .several(sorted.map(\.element), count: mistakeCount)

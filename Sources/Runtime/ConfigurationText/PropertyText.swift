@@ -1,4 +1,4 @@
-/// One property of some settings as text: how it is read, checked and written.
+/// Parses, validates and formats one property of a settings type.
 package struct PropertyText<Settings>: Sendable {
     /// The placeholder for the value in `--help`, such as `DURATION`.
     package let placeholder: String
@@ -7,7 +7,7 @@ package struct PropertyText<Settings>: Sendable {
     package let form: ValueForm
     /// Reads a text into the property.
     package let assign: @Sendable (String, inout Settings) throws(ValueRefusal) -> Void
-    /// The value in some settings as text, without passwords.
+    /// Formats the property's value in the given settings, with passwords masked.
     package let text: @Sendable (Settings) -> String
 
     package init<Value>(

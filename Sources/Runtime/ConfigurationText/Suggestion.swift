@@ -1,12 +1,12 @@
-/// Finds the name that a mistyped one was probably meant to be.
+/// Suggests the intended name for a mistyped one.
 package enum Suggestion {
-    /// Longest name that is compared, bytes: comparing takes time, and no real name is longer.
+    /// The maximum size in bytes of a name that is compared; comparing is expensive, and no real name is longer.
     private static let maximumSize = 128
 
     /// The closest candidate; nil if none is close.
     ///
-    /// A candidate is close if its edit distance is at most 2 or a quarter of the length. A name that is the end of exactly
-    /// one candidate, such as a key without its section, finds that one.
+    /// A candidate is close if its edit distance is at most 2 or a quarter of the length. Otherwise, if the name is a
+    /// suffix of exactly one candidate, such as a key without its section, that candidate is returned.
     package static func closest(to name: String, among candidates: [String]) -> String? {
         guard name.utf8.count <= maximumSize else { return nil }
         let limit = max(2, name.count / 4)

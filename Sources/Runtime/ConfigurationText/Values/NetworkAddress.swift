@@ -36,7 +36,7 @@ package struct NetworkAddress: Sendable, Hashable, CustomStringConvertible {
     /// Whether listening here means listening on every interface.
     package var isWildcard: Bool { host.isEmpty || host == "0.0.0.0" || host == "::" }
 
-    /// Whether it certainly is this machine; a name other than `localhost` may be any machine.
+    /// Whether the host is certainly a loopback address; names other than `localhost` are not resolved.
     package var isLoopback: Bool {
         host == "localhost" || host == "::1"
             || host.hasPrefix("127.") && host.utf8.allSatisfy { $0 <= UInt8(ascii: "9") }

@@ -4,7 +4,7 @@ internal import PromQL
 internal import YAMLCoding
 
 extension SettingType where Value == [RetentionRule] {
-    /// A list in which the first selector that matches decides.
+    /// A list of retention rules; the first rule whose selector matches a series applies.
     package static var retentionRules: SettingType<[RetentionRule]> {
         Self(
             "LIST",
@@ -24,9 +24,9 @@ extension SettingType where Value == [RetentionRule] {
 
 private enum RetentionRulesText {
     private static let maximumCount = 32
-    /// Bytes of a selector.
+    /// The maximum size in bytes of a selector.
     private static let maximumSize = 4096
-    /// The minimum catches `6m` that was meant as six months.
+    /// The allowed retention periods in milliseconds; the minimum of 24h catches a `6m` meant as six months.
     private static let periods: ClosedRange<Int64> = 86_400_000...36_500 * 86_400_000
 
     static func read(_ text: String) throws(ValueRefusal) -> [RetentionRule] {

@@ -146,7 +146,7 @@ extension SettingType where Value == String {
         }
     }
 
-    /// A label's name, other than that of the metric.
+    /// A label name other than `__name__`.
     package static var labelName: Self {
         Self("LABEL", "the name of a label, up to 1024 bytes, other than __name__") { text in
             guard (1...1024).contains(text.utf8.count), text != "__name__" else { return nil }
@@ -199,7 +199,7 @@ extension SettingType where Value == [String] {
         }
     }
 
-    /// A comma-separated list of any names; spaces around them and empty ones do not count.
+    /// A comma-separated list of arbitrary names; surrounding spaces and empty entries are ignored.
     package static var names: Self {
         Self("LIST", "a list of up to 1000 names, separated by commas", .list) { text in
             let names = text.split(separator: ",").compactMap { part -> String? in
@@ -270,7 +270,7 @@ extension SettingType where Value == String {
 }
 
 extension String {
-    /// Whether a text is a URL with a scheme of the web and a host.
+    /// Whether the string is an `http` or `https` URL with a host.
     fileprivate var isWebURL: Bool {
         guard let border = firstRange(of: "://"),
             ["http", "https"].contains(self[..<border.lowerBound].lowercased())

@@ -10,7 +10,7 @@ package struct SettingType<Value: Sendable>: Sendable {
     /// Writes a value as ``parse`` reads it.
     package let format: @Sendable (Value) -> String
 
-    /// A type that gives its own reasons for refusals.
+    /// Creates a type whose `parse` closure supplies the reason for refusing a value.
     package init(
         _ placeholder: String,
         _ expectation: String,
@@ -25,7 +25,7 @@ package struct SettingType<Value: Sendable>: Sendable {
         self.format = format
     }
 
-    /// A type whose refusals say what is expected.
+    /// Creates a type that refuses a value with "expected" and the `expectation` if `read` returns nil.
     package init(
         _ placeholder: String,
         _ expectation: String,
@@ -55,17 +55,17 @@ package enum ValueForm: Sendable {
     /// A number of bytes, or a text with a unit.
     case size
     case boolean
-    /// A text; unlike other texts, durations have an order.
+    /// A string such as `1h30m`; unlike other strings, durations can be compared by size.
     case duration
     /// A list of words, or one text with commas between them.
     case list
-    /// Lists and mappings inside each other.
+    /// Nested lists and mappings.
     case structure
 }
 
 /// Why a text is not a value of its type.
 package struct ValueRefusal: Error {
-    /// Follows the key and the value in the message.
+    /// The explanation, which follows the key and the value in the error message.
     package let reason: String
 
     package init(reason: String) {

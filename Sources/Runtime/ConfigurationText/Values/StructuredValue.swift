@@ -1,13 +1,13 @@
 internal import MetricsModel
 package import YAMLCoding
 
-/// Values of limits that are lists or mappings inside each other.
+/// Parses and formats limit values that are nested lists or mappings.
 ///
 /// They are YAML in the overrides file, and one text (YAML or JSON) in the other sources of the configuration.
 package enum StructuredValue {
     /// Largest depth of nesting.
     package static let maximumDepth = 8
-    /// Largest size of a value as text, bytes.
+    /// The maximum size in bytes of a value as text.
     private static let maximumSize = 1 << 20
     /// The YAML limits for one value; it is parsed once for each tenant that has it, so its aliases must not expand
     /// it much.
@@ -62,7 +62,7 @@ package enum StructuredValue {
     /// A text in quotes that JSON and YAML read in the same way, whatever is in it.
     package static func quoted(_ text: String) -> String { text.jsonQuoted(escaping: isUnsafe) }
 
-    /// Whether YAML needs a character to be escaped that JSON allows as it is.
+    /// Whether a character must be escaped in YAML although JSON allows it unescaped.
     package static func isUnsafe(_ scalar: Unicode.Scalar) -> Bool {
         (0x7F...0x9F).contains(scalar.value) || [0x2028, 0x2029, 0xFEFF].contains(scalar.value)
     }
@@ -71,7 +71,7 @@ package enum StructuredValue {
     static func text(of node: YAMLNode, depth: Int = 0) -> String? {
         guard depth <= maximumDepth else { return nil }
         if let text = node.text {
-            // The whole value may be one text in the file too.
+            // The file may also give the whole value as one string, which is returned unquoted.
             return depth == 0 ? text : node.isNull ? "null" : quoted(text)
         }
         if let sequence = node.sequence {

@@ -1,14 +1,14 @@
 package import YAMLCoding
 
 extension PropertyText {
-    /// A value of a file as flags and variables write it; nil if the property has no such values.
+    /// Converts a YAML value to the syntax of flags and environment variables; nil if it has the wrong form.
     package func text(in node: YAMLNode) -> String? { node.text(as: form) }
 }
 
 extension YAMLNode {
-    /// The value as flags and variables write it: `true` for `yes`, `1500` for `1_500`, a list with commas.
+    /// Converts the node to flag syntax: `true` for `yes`, `1500` for `1_500`, and commas between list items.
     ///
-    /// - Returns: nil if the form has no such values. Null is an empty structure, and no value of any other form.
+    /// - Returns: nil if the node does not fit the form. Null counts as an empty structure, and fits no other form.
     package func text(as form: ValueForm) -> String? {
         if isNull, form != .structure { return nil }
         switch form {
