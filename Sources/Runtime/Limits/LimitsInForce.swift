@@ -6,7 +6,7 @@ internal import Telemetry
 
 /// The limits that are in force: the table that the roles read, and the overrides behind it.
 ///
-/// Overrides come from the file and from the store. A change of one keeps what the other has.
+/// Overrides come from the file and from the store. A change in one source preserves the overrides from the other.
 package final class LimitsInForce: Sendable {
     /// Stored limits that this version does not fully understand.
     struct Refused {
@@ -15,7 +15,7 @@ package final class LimitsInForce: Sendable {
         var reasons: [String]
     }
 
-    /// The state that changes work on, one after the other.
+    /// The working state, which updates modify one at a time under a lock.
     ///
     /// Readers use a copy and do not wait.
     private struct Work {
@@ -84,10 +84,10 @@ package final class LimitsInForce: Sendable {
         }
     }
 
-    /// Puts rows of the store in force, unless newer ones are.
+    /// Applies override rows from the store, unless newer versions are already in force.
     ///
-    /// - Parameter version: nil if these are only some rows of the store. If they are all rows, limits that came from
-    ///   the store up to this version are replaced, even by older rows, and removed if they have no row.
+    /// - Parameter version: nil if `rows` is only a subset of the store's rows. If `rows` is complete, limits that came
+    ///   from the store up to this version are replaced, even by older rows, and removed if they have no row.
     /// - Returns: Rows that are not fully understood.
     func apply(
         stored rows: [TenantOverridesRow],
@@ -159,7 +159,7 @@ package final class LimitsInForce: Sendable {
     private static func limits(of overrides: TenantOverrides) -> [TenantID: TenantLimits] {
         var limits: [TenantID: TenantLimits] = [:]
         for (name, own) in overrides.limits {
-            // The file was checked by the same rules for names.
+            // This is not expected to fail, because tenant names in the file were validated by the same rules.
             guard let tenant = try? TenantID(name) else { continue }
             limits[tenant] = own
         }

@@ -9,7 +9,7 @@ package struct TenantOverrides: Sendable, Equatable {
         case boolean(Bool)
         case text(String)
         case list([String])
-        /// Lists and objects inside each other, as JSON.
+        /// Nested lists and objects, as JSON.
         case json(String)
     }
 
@@ -96,7 +96,7 @@ package struct TenantOverrides: Sendable, Equatable {
         fileEntries == other.fileEntries && policy == other.policy
     }
 
-    /// The version of what the store has for a tenant; 0 if it has nothing.
+    /// The version of a tenant's stored overrides; 0 if there are none.
     package func storedVersion(of tenant: String) -> Int64 { stored[tenant]?.version ?? 0 }
 
     /// Applies a tenant's overrides from the store on top of those from the file.
@@ -107,7 +107,7 @@ package struct TenantOverrides: Sendable, Equatable {
         combine(tenant)
     }
 
-    /// Keeps what the store has when the file has changed.
+    /// Carries the stored overrides over after the file has been reloaded.
     ///
     /// - Parameter earlier: The overrides before the change.
     package mutating func takeStored(of earlier: TenantOverrides) {
@@ -135,10 +135,10 @@ package struct TenantOverrides: Sendable, Equatable {
         entries[tenant] = entry
     }
 
-    /// All limits of each tenant that has some of its own, by tenant.
+    /// The complete limits of each tenant that has overrides.
     package var limits: [String: TenantLimits] { entries.mapValues(\.limits) }
 
-    /// All limits of a tenant that has some of its own.
+    /// The complete limits of a tenant; nil if it has no overrides.
     package func limits(of tenant: String) -> TenantLimits? { entries[tenant]?.limits }
 
     /// The overrides of individual tenants, in the form of the file; comments name values that are not from the file.
@@ -164,7 +164,7 @@ package struct TenantOverrides: Sendable, Equatable {
         return (text.isEmpty ? "overrides: {}\n" : "overrides:\n" + text) + policy.yaml(names)
     }
 
-    /// The limits of tenants without an entry, as far as the executable uses them; in the form of the configuration.
+    /// Formats the default limits that this executable uses as the `limits` section of the configuration.
     package func defaultsYAML(names: LimitNames = .own) -> String {
         "limits:\n"
             + LimitKey.all.filter { $0.executables.contains(executable) }.map { key in

@@ -1,14 +1,14 @@
 internal import ClusterInterface
 internal import ConfigurationText
 
-/// The limits that the overrides API may change, and their greatest values: the sections `api_allowed_limits`,
+/// The limits that the overrides API may change, and their maximum values: the sections `api_allowed_limits`,
 /// `hard_limits` and `hard_overrides` of the overrides file.
 package struct OverridesPolicy: Sendable, Equatable {
     /// Names of the limits that may be changed.
     var allowed: Set<String> = []
-    /// Greatest values for every tenant, as text, by name of the limit.
+    /// The hard limits for all tenants, as text, keyed by limit name.
     var hardLimits: [String: String] = [:]
-    /// Greatest values of single tenants, which replace those for every tenant.
+    /// The hard limits of individual tenants, which take precedence over `hardLimits`.
     var hardOverrides: [String: [String: String]] = [:]
 
     /// Returns the hard limit if a tenant's value exceeds it.
@@ -33,7 +33,7 @@ package struct OverridesPolicy: Sendable, Equatable {
         return shortened == rules ? nil : type.format(shortened)
     }
 
-    /// The sections as the file has them; empty if there are none.
+    /// Formats the policy as sections of the overrides file; empty if nothing is set.
     func yaml(_ names: LimitNames) -> String {
         var text = ""
         if !hardLimits.isEmpty {
@@ -64,7 +64,7 @@ package struct OverridesPolicy: Sendable, Equatable {
         }.joined()
     }
 
-    /// A number or a duration for comparison; 0 is the greatest value if it means no limit.
+    /// Converts a number or duration to a comparable integer; a 0 that means "unlimited" becomes `Int64.max`.
     private static func magnitude(_ text: String, _ key: LimitKey) -> Int64? {
         let value =
             key.property.form == .duration

@@ -14,7 +14,7 @@ package struct OverridesReader {
         case hardLimits
         case apiAllowedLimits
 
-        /// The name, or its spelling in Cortex.
+        /// The accepted names of the section: Engram's spelling and Cortex's.
         var names: [String] {
             switch self {
             case .overrides: [rawValue]
@@ -37,13 +37,13 @@ package struct OverridesReader {
     private let defaults: TenantLimits
     private let isStrategySet: Bool
     private let isConverting: Bool
-    /// The limits of single tenants, by tenant; without those that have a mistake.
+    /// The overrides of each tenant; invalid values are omitted.
     package private(set) var entries: [String: TenantOverrides.Entry] = [:]
     /// Tenants with a mistake in their limits.
     private(set) var refusedTenants: Set<String> = []
     package private(set) var policy = OverridesPolicy()
     package private(set) var findings = FileFindings()
-    /// Mistakes that concern only the limits of single tenants.
+    /// The number of errors that affect only individual tenants.
     private var tenantMistakes = 0
     private var sections: Set<Section> = []
 
@@ -51,7 +51,7 @@ package struct OverridesReader {
     ///   - path: The path of the file, for messages.
     ///   - defaults: The limits that a tenant has if the file does not say otherwise.
     ///   - isStrategySet: Whether the configuration sets the ingestion rate strategy.
-    ///   - isConverting: Whether values get their meaning in Cortex, see ``LimitsReader``.
+    ///   - isConverting: Whether values are converted so that they keep their Cortex meaning; see ``LimitsReader``.
     package init(
         path: String,
         defaults: TenantLimits,
@@ -64,7 +64,7 @@ package struct OverridesReader {
         self.isStrategySet = isStrategySet
     }
 
-    /// Whether a mistake concerns more than the limits of single tenants.
+    /// Whether the whole file is refused, because it has an error outside the entries of individual tenants.
     var isRefused: Bool { findings.mistakeCount > tenantMistakes }
 
     package mutating func read(_ root: YAMLNode) {
@@ -151,7 +151,8 @@ package struct OverridesReader {
         return tenants
     }
 
-    /// - Parameter isGreatest: Whether the values are hard limits, for which the ingestion rate strategy does not matter.
+    /// - Parameter isGreatest: Whether the values are hard limits, for which the ingestion rate strategy does not
+    ///   matter.
     private mutating func entry(
         _ node: YAMLNode,
         _ place: String,
@@ -187,7 +188,7 @@ package struct OverridesReader {
         return entry
     }
 
-    /// Greatest values as text, by name of the limit.
+    /// Reads a mapping of hard limits, and returns their values as text, keyed by limit name.
     private mutating func hardLimits(_ node: YAMLNode, _ place: String) -> [String: String] {
         for (name, _) in pairs(of: node, place) {
             guard let key = LimitKey.named(name.text), !key.isOrdered else { continue }
@@ -254,7 +255,7 @@ package struct OverridesReader {
         )
     }
 
-    /// The entries of a mapping, merged ones last; none if there is nothing below a name.
+    /// The entries of a mapping, merged ones last; empty if the node is null.
     private mutating func pairs(
         of node: YAMLNode,
         _ place: String

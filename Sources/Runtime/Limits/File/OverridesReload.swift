@@ -15,7 +15,7 @@ struct OverridesReload {
         case none
         /// Put the new limits in force.
         case apply(TenantOverrides)
-        /// Keep the limits as they are, and report the error; this comes once for each change of the file.
+        /// Keep the limits as they are, and report the error; this is returned once for each change of the file.
         case refuse(ConfigurationError)
     }
 

@@ -1,4 +1,4 @@
-/// The source of the limits of single tenants.
+/// The location and reload interval of the per-tenant overrides file.
 package struct OverridesSettings: Sendable, Equatable {
     /// The path of the overrides file; empty if there is none.
     package var file = ""

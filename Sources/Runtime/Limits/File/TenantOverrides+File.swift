@@ -3,17 +3,17 @@ package import ConfigurationText
 package import YAMLCoding
 
 extension TenantOverrides {
-    /// Largest file that is read, bytes; ten thousand tenants take less than a tenth of it.
+    /// The maximum file size in bytes; ten thousand tenants take less than a tenth of it.
     static let maxSize = 16 << 20
     /// The YAML limits, enough for ten thousand tenants that each merge all limits, with rules for relabelling.
     package static let yamlLimits = YAMLLimits(
         maximumNodeCount: 5_000_000,
         maximumRepeatedSize: 128 << 20
     )
-    /// Bytes of the file's text that a message repeats.
+    /// The maximum number of bytes from the file that an error message quotes.
     private static let quotedSize = 100
 
-    /// Reads the file at a path; if that is empty, no tenant has limits of its own.
+    /// Reads the overrides file; if `path` is empty, no tenant has overrides.
     package static func load(
         path: String,
         defaults: TenantLimits,
@@ -70,7 +70,7 @@ extension TenantOverrides {
         if let mistakes, let earlier, hasSameFile(as: earlier) { throw mistakes }
     }
 
-    /// The start of a text for a message.
+    /// Truncates a text for quoting in an error message.
     package static func short(_ text: String) -> String {
         MessageLimits.excerpt(text, maximumSize: quotedSize)
     }

@@ -7,7 +7,7 @@ extension SettingType where Value == LabelSetLimits {
     /// Largest number of entries of a list.
     private static var maximumCount: Int { 100 }
 
-    /// The form that Cortex has.
+    /// Series limits per label set, in the syntax of Cortex.
     static var labelSetLimits: Self {
         Self(
             "LIST",

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import ConfigurationText
 
-/// Values that Cortex and Mimir accept, and that mean or allow something else here.
+/// Handling of values that Cortex and Mimir accept, but whose meaning or valid range differs in Engram.
 extension LimitKey {
     /// A value that a file sets under a Cortex or Mimir name.
     struct CortexValue {

@@ -1,7 +1,7 @@
 package import ClusterInterface
 package import ConfigurationText
 
-/// A limit of tenants as text: in the configuration, in overrides files and in the API.
+/// Parses and formats one per-tenant limit for the configuration, overrides files and the API.
 package struct LimitKey: Sendable {
     package let definition: LimitDefinition
     package let property: PropertyText<TenantLimits>
@@ -9,7 +9,7 @@ package struct LimitKey: Sendable {
     /// Every limit, in the order of the configuration.
     package static let all = TenantLimits.definitions.map(LimitKey.init)
 
-    /// The limit that has a name in any of its spellings.
+    /// Looks up a limit by any of its spellings; nil if the name is unknown.
     package static func named(_ name: String) -> LimitKey? { byName[name] }
 
     /// All spellings of all limits, sorted.
@@ -69,6 +69,6 @@ package struct LimitKey: Sendable {
         }
     }
 
-    /// Whether one value can be greater than another.
+    /// Whether the limit is a number or a duration, so that its values can be compared.
     var isOrdered: Bool { property.form == .number || property.form == .duration }
 }

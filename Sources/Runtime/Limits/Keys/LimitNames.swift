@@ -1,6 +1,6 @@
 internal import ClusterInterface
 
-/// The spelling of limits and sections in an overrides file; both are read.
+/// The spelling used to write limit and section names; the reader accepts both spellings.
 package enum LimitNames: Sendable {
     /// Names as in the configuration: `ingestionRate`.
     case own

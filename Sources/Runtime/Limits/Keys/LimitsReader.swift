@@ -10,7 +10,7 @@ package struct LimitsReader {
     package struct Name {
         let text: String
         package let source: ValueSource
-        /// Whether a merge key has brought it in.
+        /// Whether the name comes from a YAML merge key.
         let isMerged: Bool
 
         package init(text: String, source: ValueSource, isMerged: Bool = false) {
@@ -20,7 +20,7 @@ package struct LimitsReader {
         }
     }
 
-    /// The value of a limit, as the other sources of the configuration write it.
+    /// The value of a limit, in the syntax of flags and environment variables.
     package struct Value {
         package let key: LimitKey
         package let text: String
@@ -35,7 +35,7 @@ package struct LimitsReader {
         var maxAge: Value?
 
         static let names = ["reject_old_samples", "reject_old_samples_max_age"]
-        /// The age in Cortex if a file does not name one.
+        /// Cortex's default for `reject_old_samples_max_age`.
         static let usualMaxAge = "2w"
     }
 
@@ -48,7 +48,7 @@ package struct LimitsReader {
 
     /// The path of the section that contains the limits, for messages.
     private let section: String
-    /// Whether values get their meaning in Cortex, so that they need no warning.
+    /// Whether values are converted so that they keep their Cortex meaning, instead of causing a warning.
     private let isConverting: Bool
     /// The error for an unknown name.
     private let unknown: (Name, _ place: String) -> ConfigurationError
@@ -66,7 +66,7 @@ package struct LimitsReader {
         self.unknown = unknown
     }
 
-    /// The limit that a name of a file sets, alone or with another name; nil if it sets none.
+    /// The limit that a key in a file sets, alone or together with another key; nil if it sets none.
     package static func key(setBy name: String) -> LimitKey? {
         OldSamples.names.contains(name) ? ageKey : LimitKey.named(name)
     }
@@ -77,7 +77,7 @@ package struct LimitsReader {
         let place = section + "." + TenantOverrides.short(name.text)
         if let key = LimitKey.named(name.text) {
             guard !values.contains(where: { $0.key.name == key.name }) else {
-                // The tenant's own value counts, even if the merged one has another of the limit's names.
+                // An explicit value overrides a merged one without an error, even if they spell the limit differently.
                 if !name.isMerged { findings.add(.repeatedKey(key: place, source: name.source)) }
                 return
             }
@@ -185,7 +185,7 @@ package struct LimitsReader {
         if isAge { oldSamples.maxAge = value } else { oldSamples.areRejected = value }
     }
 
-    /// Makes one limit of the two that Cortex has for old samples.
+    /// Combines Cortex's `reject_old_samples` and `reject_old_samples_max_age` into `maxSampleAge`.
     private mutating func addMaxSampleAge(
         _ defaults: TenantLimits,
         _ findings: inout FileFindings

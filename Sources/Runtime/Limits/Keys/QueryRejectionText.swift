@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import YAMLCoding
 
 extension SettingType where Value == QueryRejection {
-    /// The form that Cortex has, with an `action` for each entry.
+    /// Query rejection rules in the syntax of Cortex, extended by an optional `action` for each entry.
     static var queryRejection: Self {
         Self(
             "MAPPING",
@@ -118,7 +118,7 @@ private enum QueryRejectionText {
         return #"{"enabled":\#(rejection.isEnabled),"query_attributes":[\#(rules)]}"#
     }
 
-    /// The conditions, and the action if it is another one than in Cortex.
+    /// Formats a rule as JSON; the action is omitted if it is `reject`, which is what Cortex does.
     private static func text(of rule: QueryRule) -> String {
         var parts: [String] = []
         func add(_ name: String, _ value: String) {

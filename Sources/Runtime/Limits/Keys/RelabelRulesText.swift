@@ -6,7 +6,7 @@ internal import YAMLCoding
 private enum RelabelText {
     /// Largest number of entries of a list.
     static let maximumCount = 100
-    /// Largest size of one text of a rule, bytes.
+    /// The maximum size in bytes of one string in a rule.
     static let maximumSize = 4096
 
     static func word(_ node: YAMLNode, _ place: String) throws(ValueRefusal) -> String {
@@ -117,7 +117,7 @@ extension SettingType where Value == [RelabelRule] {
         return rule
     }
 
-    /// The action, and everything that differs from the defaults.
+    /// Formats a rule as JSON, with its action and every field that differs from its default.
     private static func text(of rule: RelabelRule) -> String {
         let usual = RelabelRule()
         var parts: [String] = []

@@ -1,7 +1,7 @@
 package import ClusterInterface
 internal import ConfigurationText
 
-/// The retention of a tenant as the routes about it read and write it.
+/// Parses and formats a tenant's retention settings for the HTTP API.
 package enum RetentionText {
     /// Why a proposed value is refused.
     package struct Refusal: Error {
@@ -10,9 +10,9 @@ package enum RetentionText {
         package let reason: String
     }
 
-    /// The policy that a tenant would have with other values.
+    /// Returns the retention policy that a tenant would have with the proposed values.
     ///
-    /// - Parameter proposed: The value for the name of a limit; nil keeps the current one.
+    /// - Parameter proposed: Returns the proposed value for a limit name, or nil to keep the current value.
     package static func policy(
         of limits: TenantLimits,
         changing proposed: (String) -> String?
@@ -29,7 +29,7 @@ package enum RetentionText {
         return limits.retentionPolicy
     }
 
-    /// Milliseconds as limits are written: `14d`, `0`.
+    /// Formats a period in milliseconds in the syntax of limits, such as `14d` or `0`.
     package static func text(ofPeriod period: Int64) -> String {
         ConfigurationDuration.format(.milliseconds(period))
     }

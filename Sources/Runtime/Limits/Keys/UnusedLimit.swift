@@ -1,7 +1,7 @@
 /// A limit of Cortex or Mimir that has no effect in Engram.
 ///
-/// Files may have it, and get a warning with the reason. ``all`` and the limits in ``LimitKey/all`` are all names of both
-/// references, and those that earlier versions had.
+/// A file that sets it is accepted with a warning. Together, ``all`` and ``LimitKey/all`` cover every limit in the
+/// configuration references of Cortex and Mimir, including those of earlier versions.
 struct UnusedLimit: Sendable {
     let name: String
     /// Why it has no effect, and what there is instead: a clause without a full stop.
@@ -17,7 +17,7 @@ struct UnusedLimit: Sendable {
 
     private static let byName = Dictionary(uniqueKeysWithValues: all.map { ($0.name, $0) })
 
-    /// The names by reason, in the order of the documents.
+    /// The whitespace-separated limit names for each reason, in the order of the documentation.
     static let reasons: KeyValuePairs<String, String> = [
         "`max_samples_per_query` limits what a query reads, and `querier.maxQueryMemory` its memory":
             """

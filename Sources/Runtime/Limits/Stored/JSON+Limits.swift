@@ -1,7 +1,7 @@
 internal import ConfigurationText
 internal import JSONCoding
 
-/// Values of limits as the overrides API takes and stores them.
+/// Values of limits as the overrides API accepts and stores them.
 extension JSON {
     /// Reads a text and sorts its members, so that equal documents are equal values.
     init(parsing text: String) throws(JSONReader.Failure) {
@@ -11,7 +11,7 @@ extension JSON {
     /// The value as text that is valid YAML too.
     var storedText: String { text(escaping: StructuredValue.isUnsafe) }
 
-    /// A single value as the configuration writes it; nil for null, arrays and objects.
+    /// A scalar value in the syntax of the configuration; nil for null, arrays and objects.
     var word: String? {
         switch self {
         case .boolean, .integer, .number: text()
@@ -20,8 +20,8 @@ extension JSON {
         }
     }
 
-    /// The same JSON with every single value as a string, so that YAML does not interpret it; nil if it is nested
-    /// too deeply or has a null.
+    /// The same JSON with every scalar as a string, so that YAML does not interpret it; nil if it is nested too deeply
+    /// or has a null.
     func quotingWords(depth: Int = 0) -> JSON? {
         guard depth <= StructuredValue.maximumDepth else { return nil }
         switch self {

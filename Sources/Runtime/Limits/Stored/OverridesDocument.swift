@@ -11,7 +11,7 @@ package struct OverridesDocument: Sendable, Equatable {
         package var after: String?
     }
 
-    /// Largest size of a document, bytes.
+    /// The maximum size in bytes of a document.
     package static let maximumSize = 1 << 20
 
     var values: [String: JSON]

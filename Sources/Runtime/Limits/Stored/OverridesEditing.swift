@@ -76,7 +76,7 @@ package struct OverridesVersion: Sendable, Equatable {
     }
 }
 
-/// Limits cannot be changed or read.
+/// Why a tenant's stored limits cannot be changed or read.
 package enum OverridesError: Error, Equatable {
     /// The edit is wrong or not allowed.
     case refused(String)
@@ -84,6 +84,6 @@ package enum OverridesError: Error, Equatable {
     case conflict(current: Int64)
     /// The tenant never had the version.
     case unknownVersion(Int64)
-    /// The store does not answer, or other changes come first again and again.
+    /// The store is unavailable, or every attempt conflicted with a concurrent change.
     case unavailable(String)
 }

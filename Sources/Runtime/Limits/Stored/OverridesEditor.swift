@@ -11,7 +11,7 @@ package struct OverridesEditor: OverridesEditing {
     /// Called with each written row.
     let onWrite: @Sendable (TenantOverridesRow) -> Void
 
-    /// How often a change is tried if others come in between.
+    /// The maximum number of attempts at a change that conflicts with concurrent changes.
     private static let maximumAttempts = 20
 
     package init(
@@ -71,7 +71,7 @@ package struct OverridesEditor: OverridesEditing {
         limit: Int
     ) async throws -> [OverridesVersion] {
         do {
-            // One more row, to find the changes of the last one.
+            // Fetch one extra row, so that the oldest returned version can be compared with its predecessor.
             let rows = try await store.tenantOverrides(
                 of: tenant,
                 through: before.map { $0 - 1 },
@@ -146,7 +146,7 @@ package struct OverridesEditor: OverridesEditing {
         }
     }
 
-    /// A malformed row appears as one without limits.
+    /// Converts a row to a history entry; a malformed row is treated as having no limits.
     private static func version(
         _ row: TenantOverridesRow,
         after earlier: TenantOverridesRow?

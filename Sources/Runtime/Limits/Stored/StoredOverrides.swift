@@ -8,7 +8,7 @@ internal import ServiceLifecycle
 internal import Synchronization
 internal import Telemetry
 
-/// Keeps the limits that the overrides API has set in force: reads changes from the store at a regular interval.
+/// Polls the store for limits that were set through the overrides API, and puts them in force.
 ///
 /// While the store is unavailable, the limits stay as they are.
 package final class StoredOverrides: Service {
@@ -18,7 +18,7 @@ package final class StoredOverrides: Service {
         /// Successful polls.
         var polls = 0
         var isAway = false
-        /// The store's term before the last successful poll.
+        /// The store's term, which changes with its server, as read before the last successful poll.
         var term: String?
         /// The rows in the local copy; nil before the first read.
         var rows: [TenantID: TenantOverridesRow]?
@@ -36,7 +36,7 @@ package final class StoredOverrides: Service {
 
     /// The number of polls between full reads, which are needed because a restore from a backup may lower the versions.
     private static let pollsForAll = 60
-    /// Largest number of rows of one statement.
+    /// The maximum number of rows that one database query fetches.
     private static let pageSize = 1000
     /// The wait after a failed poll, if it is shorter than the interval.
     private static let retryInterval = Duration.seconds(2)
@@ -62,7 +62,7 @@ package final class StoredOverrides: Service {
     }
 
     func run() async throws {
-        // The first poll came when the store became ready.
+        // Wait before polling, because the first poll already ran when the store became ready.
         var due = uptime + pause
         let job = PeriodicJob(
             every: min(max(due - self.uptime, .milliseconds(1)), Self.termInterval),
@@ -116,7 +116,8 @@ package final class StoredOverrides: Service {
         let (known, polls, isNewTerm) = state.withLock { ($0.version, $0.polls, $0.term != term) }
         let isWhole = isNewTerm || polls % Self.pollsForAll == 0
         let rows = try await read(after: isWhole ? 0 : known)
-        // A new term may also lack rows that this process has written since the last poll.
+        // After a server change, replace all versions: the store may have lost rows that this process wrote since the
+        // last poll.
         let replaced = isNewTerm ? .max : known
         let refused = limits.apply(stored: rows, replacingThrough: isWhole ? replaced : nil)
         let newest = rows.last?.version ?? (isWhole ? 0 : known)
@@ -140,7 +141,7 @@ package final class StoredOverrides: Service {
         }
     }
 
-    /// Puts the limits of the last run in force, if this run has read none.
+    /// Applies the local copy of the limits from the previous run, unless this run has already read the store.
     private func restore() {
         state.withLock { state in
             guard !limits.isStoreRead,
@@ -156,7 +157,7 @@ package final class StoredOverrides: Service {
         note(limits.apply(stored: [row], replacingThrough: nil))
     }
 
-    /// - Returns: Rows by version.
+    /// - Returns: The rows in ascending order of version.
     private func read(after version: Int64) async throws -> [TenantOverridesRow] {
         var rows: [TenantOverridesRow] = []
         while true {

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import ConfigurationText
 internal import JSONCoding
 
-/// The limits that the overrides API keeps in the store: read, and changed.
+/// Reading and editing of the limits that the overrides API keeps in the store.
 extension TenantOverrides {
     /// A change of a tenant's limits by the overrides API.
     package enum Edit: Sendable, Equatable {
@@ -16,7 +16,7 @@ extension TenantOverrides {
 
     /// Puts a document of the store in force.
     ///
-    /// Limits that this version does not know, as a later one has written them, are ignored.
+    /// Unknown limits, which a newer version of Engram may have written, are ignored.
     ///
     /// - Returns: One message for each ignored limit. If the whole document is malformed, the limits stay as they were.
     package mutating func setStored(
@@ -28,7 +28,7 @@ extension TenantOverrides {
         do throws(OverridesRefusal) {
             document = try OverridesDocument(json: json)
         } catch {
-            // The next change starts from this version.
+            // Record the version anyway, because the next change starts from it.
             setStored(Stored(version: version, texts: stored[tenant]?.texts ?? [:]), of: tenant)
             return [error.description]
         }
@@ -46,10 +46,10 @@ extension TenantOverrides {
         return ignored
     }
 
-    /// Forgets what the store had for a tenant.
+    /// Removes a tenant's stored overrides from memory.
     package mutating func removeStored(of tenant: String) { setStored(nil, of: tenant) }
 
-    /// Tenants for which the store has something.
+    /// The tenants that have overrides in the store.
     package var storedTenants: [String] { Array(stored.keys) }
 
     /// Computes the document to store for a tenant after an edit.
@@ -148,7 +148,7 @@ extension TenantOverrides {
         return key
     }
 
-    /// Checks a value, and writes it as the configuration does.
+    /// Validates a value, and returns it in the syntax of the configuration.
     private func text(
         of value: JSON,
         for key: LimitKey,
@@ -178,12 +178,12 @@ extension TenantOverrides {
             return form == .list && words.count == values.count
                 ? words.joined(separator: ",") : nil
         case .object: return form == .structure ? value.quotingWords()?.storedText : nil
-        // A structure as one text would be YAML from a client, with aliases and other dangers.
+        // Refuse a structure sent as a string: it would be parsed as untrusted YAML, with risks such as aliases.
         default: return form == .structure ? nil : value.word
         }
     }
 
-    /// A valid value for the store.
+    /// Converts a validated value to the JSON that is stored.
     private static func json(
         of text: String,
         _ key: LimitKey,
