@@ -20,7 +20,7 @@ enum Allocator {
     }
 
     static func turnOffHugePages() {
-        // Swift does not import `prctl`, which is variadic; Linux passes integers to it as to any function.
+        // Swift does not import the variadic `prctl`; calling it with a fixed signature works for integers on Linux.
         _ = function("prctl", as: ProcessControl.self)?(disableHugePages, 1, 0, 0, 0)
     }
 

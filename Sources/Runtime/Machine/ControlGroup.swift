@@ -22,7 +22,7 @@ package struct ControlGroup: Equatable {
         )
         let groups = (read("/proc/self/cgroup") ?? "").split(separator: "\n")
         for folder in groups.flatMap({ Self.folders(of: $0, mounts) }) {
-            // Above memory.high the kernel slows the process down until it is of no use.
+            // memory.high counts as a limit, because above it the kernel throttles the process until it is unusable.
             for name in ["memory.max", "memory.high", "memory.limit_in_bytes"] {
                 guard let size = numbers("\(folder)/\(name)").first else { continue }
                 memory = min(memory ?? size, size)

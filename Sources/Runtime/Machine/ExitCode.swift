@@ -14,7 +14,7 @@ package enum ExitCode: Int32, Sendable {
     /// Ends the process.
     package func exit() -> Never { Self.exit(status: rawValue) }
 
-    /// Writes what is buffered, and ends the process without the clean-up of libraries.
+    /// Flushes the stdio buffers, and ends the process without running the exit handlers of libraries.
     ///
     /// OpenSSL's clean-up frees memory that other threads may still use, such as one that connects to PostgreSQL.
     package static func exit(status: Int32) -> Never {

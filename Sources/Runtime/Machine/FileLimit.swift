@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// The number of files that a process may have open, and the parts of it that clients may take.
+/// The limit on open file descriptors, and the shares of it that HTTP and RPC connections may use.
 ///
 /// The rest is for the log, the store, calls to other servers and the runtime, which ends the process if it cannot open
 /// a file.

@@ -4,7 +4,7 @@ import Glibc
 package struct HostFacts: Sendable {
     /// The host name; never empty.
     package var name: String
-    /// The first IPv4 address that is neither loopback nor link-local, or else the first such IPv6 address; nil without a network.
+    /// The first address that is neither loopback nor link-local, preferring IPv4; nil without a network.
     package var address: String?
     package var resources: ProcessResources
 
@@ -17,7 +17,7 @@ package struct HostFacts: Sendable {
     /// Reads the facts of this machine.
     package static func current() -> Self { Self(name: hostName(), address: firstAddress()) }
 
-    /// The address that stands for every interface, in both address families if one socket can have both.
+    /// The wildcard address to listen on: `::` if sockets are dual-stack or the host has only IPv6, else `0.0.0.0`.
     package static var wildcard: String {
         let descriptor = socket(AF_INET6, Int32(SOCK_STREAM.rawValue), 0)
         guard descriptor >= 0 else { return "0.0.0.0" }
@@ -57,7 +57,7 @@ package struct HostFacts: Sendable {
         return routed.first { !$0.contains(":") } ?? routed.first
     }
 
-    /// nil if it is not an IP address.
+    /// Formats a socket address numerically; nil if it is not an IP address.
     private static func text(of address: UnsafeMutablePointer<sockaddr>) -> String? {
         let size: Int
         switch Int32(address.pointee.sa_family) {

@@ -12,7 +12,7 @@ package struct ProcessResources: Sendable, Equatable {
         self.memory = memory
     }
 
-    /// The least of what the machine has, and what control groups and the CPU affinity allow.
+    /// The machine's cores and memory, capped by control groups and the CPU affinity.
     package static let system: Self = {
         let group = ControlGroup()
         let processors = max(1, Int(sysconf(Int32(_SC_NPROCESSORS_ONLN))))

@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// Makes the services that read files at an interval read them now.
+/// Triggers an immediate reload in the services that poll files.
 package final class ReloadSignal: Sendable {
     private let listeners = Mutex<[AsyncStream<Void>.Continuation]>([])
 

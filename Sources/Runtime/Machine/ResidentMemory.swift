@@ -5,12 +5,12 @@ package enum ResidentMemory {
     /// The assumed maximum growth of memory in bytes per millisecond, which determines when to measure again.
     private static let fastestGrowth = 4 << 20
     private static let pauseMilliseconds = 4...1000
-    /// Below this limit, huge pages waste too large a part of the memory.
+    /// The memory limit in bytes below which transparent huge pages are disabled, because they waste too much of it.
     private static let hugePagesFrom = 2 << 30
 
-    /// Measures on a thread of its own for the rest of the life of the process, more often near the limit.
+    /// Starts a thread that measures resident memory until the process ends, more often near the limit.
     ///
-    /// - Parameter report: Called with each size in bytes; never if the system does not tell it.
+    /// - Parameter report: Called with each size in bytes; never if the system does not report the size.
     package static func watch(
         limit: Int,
         report: @escaping @Sendable (Int) -> Void

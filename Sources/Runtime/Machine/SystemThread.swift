@@ -2,7 +2,7 @@ internal import Glibc
 
 /// Starts threads for work that blocks.
 package enum SystemThread {
-    /// The system has no room for another thread.
+    /// The system could not create another thread.
     package struct Failure: Error {
         /// The error code, an `errno` value.
         package let code: Int32
