@@ -3,9 +3,9 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     private struct Entry {
         var value: Value
         var size: Int
-        /// Uses since the value was added or last spared, at most 3.
+        /// The use count, capped at 3; it is reduced each time that it saves the entry from eviction.
         var useCount: UInt8 = 0
-        /// Whether the key is in the small queue.
+        /// Whether the key is in `probation`, the small queue of S3-FIFO.
         var isOnProbation: Bool
     }
 
@@ -29,7 +29,7 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         return entries.values[index].value
     }
 
-    /// - Parameter note: Called with each value that comes or goes, and the change of ``size``.
+    /// - Parameter note: Called with each value that is added or removed, and the change of ``size``.
     /// - Returns: The number of values that were evicted.
     mutating func insert(
         _ value: Value,
@@ -66,7 +66,7 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         return evicted
     }
 
-    /// Evicts a value, or moves one to another place in the queues and returns nil.
+    /// Evicts and returns the oldest entry of a queue; if it was used, requeues it in `main` and returns nil.
     private mutating func removeOne() -> Entry? {
         if probationSize > limit / 10 || main.isEmpty {
             guard let key = probation.next(), let entry = entries[key] else {

@@ -1,11 +1,11 @@
 internal import MetricsModel
 
-/// The entries of the ``MemoryLedger``, and its decisions about whom to refuse and which request to end.
+/// The state of the ``MemoryLedger``; it decides which tenant to refuse and which request to cancel.
 struct MemoryBook {
     /// How near the resident memory of the process is to its limit.
     enum Pressure: Comparable {
         case none
-        /// At 80 % memory use or more, large requests end.
+        /// At 80 % memory use or more, large requests are cancelled.
         case short
         /// At 90 % memory use or more, tenants above both the average and 1/32 of the process's memory get no more.
         case critical
@@ -28,7 +28,7 @@ struct MemoryBook {
         var isEnding = false
     }
 
-    /// A request that has to end, and why.
+    /// The callback that cancels a request, and the shortage to pass to it.
     typealias Ending = (end: @Sendable (MemoryShortage) -> Void, cause: MemoryShortage)
 
     private struct Page {
@@ -43,7 +43,7 @@ struct MemoryBook {
 
     private let processSize: Int
     private var uses = MemoryUse.allCases.map { _ in Page() }
-    /// The sum of all uses that take memory.
+    /// The totals over all uses except `spool`, which is on disk.
     private var whole = Page()
     private var holders: [ObjectIdentifier: Holder] = [:]
     private(set) var pressure = Pressure.none
@@ -82,7 +82,7 @@ struct MemoryBook {
         whole.shares.add(bytes, to: requester.tenant, weight: requester.weight)
     }
 
-    /// Notes that bytes belong to a request that can be ended.
+    /// Attributes bytes to a cancellable request.
     mutating func add(_ bytes: Int, to id: ObjectIdentifier, _ holder: @autoclosure () -> Holder) {
         holders[id, default: holder()].size += bytes
         if holders[id]?.size == 0 { holders[id] = nil }
@@ -127,13 +127,15 @@ struct MemoryBook {
         return processShortage(for: tenant, isLarge ? .limit : .crowded)
     }
 
-    /// Chooses a request of a tenant beyond its share, if the limit of a use or of the process is exceeded.
+    /// Chooses a request to cancel from a tenant above its share, if `bytes` more would exceed a limit.
+    ///
+    /// It checks the limit of the requester's use first, and then the limit on the sum of all uses.
     mutating func chooseEnding(for requester: Requester, wanting bytes: Int) -> Ending? {
         for use in [requester.use, nil] where bytes > limit(of: use) - size(of: use) {
             let (page, inside) = (
                 page(use), holders.filter { use == nil || $0.value.requester.use == use }
             )
-            // Requests that end need some time to give back their memory.
+            // Count the memory of cancelled requests as free, because they need some time to release it.
             let returning = inside.values.reduce(0) { $0 + ($1.isEnding ? $1.size : 0) }
             guard bytes - returning > page.limit - page.shares.total,
                 let (id, holder) = Self.largest(of: inside, by: page.shares),
@@ -155,7 +157,7 @@ struct MemoryBook {
         return nil
     }
 
-    /// Takes a measurement of the resident memory, and chooses a large request to end if it is near the limit.
+    /// Records the measured resident memory and, near the limit, chooses a large request to cancel.
     mutating func note(residentSize size: Int) -> Ending? {
         residentSize = size
         let percent = size / max(1, processSize / 100)

@@ -4,11 +4,11 @@ internal import Synchronization
 
 /// The bytes that one request, head, cache or rule group holds in the ``MemoryLedger``.
 ///
-/// They are given back when the claim is gone. Several threads may use it.
+/// The bytes are released when the claim is deinitialised. Several threads may use it.
 package final class MemoryClaim: Sendable {
     package let tenant: TenantID
     let use: MemoryUse
-    /// Makes the holder end soon, and so give back its bytes; nil if it cannot.
+    /// Cancels the claim's owner so that it releases its memory soon; nil if the owner cannot be cancelled.
     let end: (@Sendable (MemoryShortage) -> Void)?
     private let ledger: MemoryLedger
     private let held = Atomic(0)
@@ -34,7 +34,7 @@ package final class MemoryClaim: Sendable {
 
     var weight: Int { tenantWeight.load(ordering: .relaxed) }
 
-    /// Takes bytes before they are allocated, if the tenant may have them.
+    /// Reserves bytes before they are allocated; throws if the ledger refuses them.
     package func take(_ bytes: Int) throws(MemoryShortage) {
         guard bytes > 0 else { return }
         try ledger.take(bytes, for: self)
@@ -44,7 +44,7 @@ package final class MemoryClaim: Sendable {
     /// Grows the claim to at least `size` bytes.
     package func cover(_ size: Int) throws(MemoryShortage) { try take(size - self.size) }
 
-    /// Counts bytes that cannot be refused; a negative number gives them back.
+    /// Adds bytes without checking any limit; a negative number releases bytes.
     package func add(_ bytes: Int) {
         guard bytes != 0 else { return }
         held.add(bytes, ordering: .relaxed)
@@ -64,13 +64,13 @@ package final class MemoryClaim: Sendable {
     }
 }
 
-/// Takes bytes in steps, so that the threads of queries rarely wait for the lock of the ledger.
+/// Reserves memory in batches, so that query threads rarely wait for the ledger's lock.
 private final class BufferedClaim: MemorySource {
     static let largestStep = 64 << 10
 
     private let claim: MemoryClaim
     private let step: Int
-    /// The bytes that were taken and are not charged.
+    /// The bytes that are reserved in the ledger but not used by any charge.
     private let spare = Atomic(0)
 
     init(_ claim: MemoryClaim, step: Int) {

@@ -2,7 +2,7 @@ package import ClusterInterface
 package import MetricsModel
 internal import Synchronization
 
-/// The one account of all memory that tenants make a process hold.
+/// Accounts for all memory that a process holds on behalf of tenants.
 ///
 /// A feature takes a ``MemoryClaim`` for a tenant and a ``MemoryUse``, and charges it before it allocates. Each use
 /// has a limit, and so has their sum; at each of them, ``TenantShares`` decides which tenant is refused. Charges
@@ -20,9 +20,9 @@ package final class MemoryLedger: Sendable {
         self.limits = limits
     }
 
-    /// Sets the limit of a use, which has none before.
+    /// Sets the limit of a use, which is unlimited by default.
     ///
-    /// - Parameter key: The setting that errors name.
+    /// - Parameter key: The configuration key to mention in error messages.
     package func setLimit(_ bytes: Int, key: String = "process.memory", for use: MemoryUse) {
         book.withLock { $0.setLimit(bytes, key: key, for: use) }
     }
@@ -42,9 +42,9 @@ package final class MemoryLedger: Sendable {
         return book.tenants.reduce(into: [:]) { $0[$1] = book.sizes(of: $1) }
     }
 
-    /// Begins a claim without bytes.
+    /// Creates an empty claim.
     ///
-    /// - Parameter end: Makes the holder end soon, when others need its memory; it must return at once.
+    /// - Parameter end: Cancels the claim's owner when others need its memory; it must return at once.
     package func claim(
         of tenant: TenantID,
         for use: MemoryUse,
@@ -53,7 +53,9 @@ package final class MemoryLedger: Sendable {
         MemoryClaim(of: tenant, for: use, in: self, end: end)
     }
 
-    /// Counts bytes of a store that has a limit of its own and many small entries; a negative number gives them back.
+    /// Counts bytes without a claim or a limit check; a negative number releases bytes.
+    ///
+    /// It is meant for containers, such as caches, that have many small entries and enforce their own limit.
     package func add(_ bytes: Int, of tenant: TenantID, for use: MemoryUse) {
         guard bytes != 0 else { return }
         let weight = bytes > 0 ? weight(of: tenant) : 1
@@ -73,13 +75,12 @@ package final class MemoryLedger: Sendable {
         return book.withLock { $0.shortage(of: 1, for: requester, held: -1, limit: limit) }
     }
 
-    /// Why large work of a tenant that is not charged has to end, because the process is short of memory; nil if it
-    /// may continue.
+    /// Returns an error if memory pressure requires a tenant's large, unaccounted work to stop; otherwise nil.
     package func shortage(forLargeWorkOf tenant: TenantID) -> MemoryShortage? {
         book.withLock { $0.shortage(for: tenant, from: .short) }
     }
 
-    /// Takes a measurement of the resident memory of the process.
+    /// Records the measured resident memory of the process, which may cancel a large request.
     package func note(residentSize: Int) {
         if let ending = book.withLock({ $0.note(residentSize: residentSize) }) {
             ending.end(ending.cause)

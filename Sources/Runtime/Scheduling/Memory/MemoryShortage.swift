@@ -1,8 +1,10 @@
-/// Why a tenant may not have more memory, with what it holds.
+/// The error for a refused memory request.
+///
+/// It names the limit that was reached and the tenant's current usage.
 package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertible {
-    /// The use whose limit is reached; nil if it is that of the whole process.
+    /// The use whose limit was reached; nil for the limit of the whole process.
     package let use: MemoryUse?
-    /// The key that sets the limit.
+    /// The configuration key that sets the limit.
     package let key: String
     /// The limit, in bytes like all sizes in this type.
     package let limit: Int
@@ -11,13 +13,13 @@ package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertib
     package let refusal: TenantShares.Refusal
     /// The memory that the tenant holds for each use.
     package let sizes: [MemoryUse: Int]
-    /// Whether other requests of the tenant hold so much that this one might succeed after them.
+    /// Whether the request might succeed once the tenant's other requests have released their memory.
     package var mayFitAlone = false
 
     /// The tenant's share; the whole limit if the share is not the reason.
     package var share: Int { if case .share(let share) = refusal { share } else { limit } }
 
-    /// Says what the tenant holds, the largest use first; it names no other tenant.
+    /// Describes the tenant's memory usage, largest use first, without naming other tenants.
     package var holdings: String {
         let largest = sizes.filter { $0.value > 0 }.sorted {
             ($0.value, $0.key.rawValue) > ($1.value, $1.key.rawValue)
@@ -27,7 +29,7 @@ package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertib
             + largest.map { "\($0.value) bytes for \($0.key.text)" }.joined(separator: ", ")
     }
 
-    /// Says whose fault the shortage is, and what the tenant holds; it follows the name of the limit.
+    /// The end of the error message, after the limit's name: who caused the shortage, and the tenant's usage.
     package var note: String {
         switch refusal {
         case .share(let share):

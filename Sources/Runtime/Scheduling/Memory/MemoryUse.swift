@@ -12,19 +12,19 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     case requests
     /// Parsed queries, regular expressions, fetched series, steps and results.
     case queries
-    /// Responses that wait for their clients.
+    /// Responses that clients have not read yet.
     case responses
     /// Alerts, and the series that recording rules have written last.
     case rules
     /// The rule groups themselves, which every process that evaluates rules has.
     case definitions
-    /// Alerts that a receiver has not taken yet.
+    /// Alerts that have not been delivered to a receiver yet.
     case notifications
     /// The buffers of connections, whose tenants are not known; they count for the anonymous tenant.
     case connections
     /// Caches, which evict entries at their own limits.
     case caches
-    /// Finished queries and the uses of metrics, of which the oldest are forgotten at their own limits.
+    /// The query history and metric usage records, which drop their oldest entries at their own limits.
     case history
     /// Files with long responses, which take room on the disk instead of memory.
     case spool
@@ -60,7 +60,7 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     /// Whether the use belongs to the write path; the process cancels queries rather than refuse such memory.
     var isWriting: Bool { self == .samples || self == .incomingWrites || self == .writes }
 
-    /// Whether one claim may exceed the limit while there is no other; the size of a request has a limit of its own.
+    /// Whether a claim may exceed the limit if it is the only claim of this use; request sizes are limited separately.
     var allowsOneLargeClaim: Bool {
         switch self {
         case .samples, .queries, .rules, .definitions, .notifications: false

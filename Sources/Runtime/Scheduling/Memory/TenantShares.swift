@@ -3,8 +3,8 @@ package import MetricsModel
 /// Decides which tenant may have more of a limited amount that tenants share, such as memory.
 ///
 /// Below the limit, each tenant may have as much as it likes. At the limit, the amount is divided by the weights of the
-/// tenants, and what one does not use goes to the others (max-min fairness). Tenants that would exceed their share are
-/// refused. The others may go a fourth beyond the limit, until some of the amount is given back.
+/// tenants, and a tenant's unused share goes to the others (max-min fairness). Tenants that would exceed their share
+/// are refused. The others may push the total up to 25 % above the limit, until some of the amount is released.
 package struct TenantShares {
     /// Why a tenant may not have more.
     package enum Refusal: Equatable, Sendable {
@@ -33,7 +33,7 @@ package struct TenantShares {
 
     package func amount(of tenant: TenantID) -> Int { holdings[tenant]?.amount ?? 0 }
 
-    /// Adds to what a tenant holds, whatever the limit is; a negative amount is given back.
+    /// Adds to a tenant's usage without checking the limit; a negative amount reduces the usage.
     package mutating func add(_ amount: Int, to tenant: TenantID, weight: Int) {
         total += amount
         peak = max(peak, total)
@@ -46,7 +46,7 @@ package struct TenantShares {
         if holdings.values[index].amount == 0 { holdings.remove(at: index) }
     }
 
-    /// Why a tenant may not have an amount more; nil if it may.
+    /// Returns the reason to refuse a tenant an additional amount; nil if it is allowed.
     package func refusal(of amount: Int, to tenant: TenantID, weight: Int, limit: Int) -> Refusal? {
         guard amount > limit - total else { return nil }
         let share = share(of: tenant, weight: weight, limit: limit)
@@ -56,7 +56,7 @@ package struct TenantShares {
         return amount - (limit - total) <= max(1, limit / 4) ? nil : .crowded
     }
 
-    /// The amount that a tenant may hold while the others want no more than they hold now.
+    /// The tenant's fair share of the limit, assuming that other tenants need no more than they hold now.
     package func share(of tenant: TenantID, weight: Int, limit: Int) -> Int {
         var (level, satisfiedCount) = (0, -1)
         // Each round redistributes, by weight, what the tenants below their share leave unused.

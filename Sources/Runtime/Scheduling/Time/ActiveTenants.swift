@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Knows whether several tenants send requests.
+/// Tracks whether more than one tenant has sent requests recently.
 struct ActiveTenants {
     private var latest: TenantID?
     /// When requests last changed from one tenant to another.

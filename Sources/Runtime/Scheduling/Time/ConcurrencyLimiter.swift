@@ -5,8 +5,8 @@ internal import Synchronization
 
 /// Limits how many queries run at the same time.
 ///
-/// Each tenant has its own queue. The next query is that of the tenant that has computed the least lately. A tenant without a
-/// running query does not wait for those of others.
+/// Each tenant has its own queue. The next query comes from the tenant that has recently used the least compute time. A
+/// tenant without a running query does not wait for other tenants' queries.
 package final class ConcurrencyLimiter: Sendable {
     private struct Waiting {
         let id: Int
@@ -16,11 +16,11 @@ package final class ConcurrencyLimiter: Sendable {
     private struct State {
         var queue: TenantQueue<Waiting>
         var nextID = 0
-        /// The number of a tenant's queries that wait to run alone, or do so.
+        /// The number of each tenant's waiting or running queries that were submitted with `isAlone`.
         var aloneCounts: [TenantID: Int] = [:]
     }
 
-    /// The maximum number of queries of one tenant that wait, whatever its own limit is.
+    /// The maximum number of waiting queries per tenant; it caps the tenant's own limit.
     private let maximumWaiting: Int
     /// The tenants' own limits; nil if they do not apply.
     private let limits: LimitsTable?
@@ -123,7 +123,7 @@ package final class ConcurrencyLimiter: Sendable {
         }
     }
 
-    /// Starts queries that may run after a change.
+    /// Applies `change` to the state, and then starts up to `count` waiting queries that are allowed to run.
     private func startWaiting(atMost count: Int, after change: (inout State) -> Void) {
         let started = state.withLock { state in
             change(&state)

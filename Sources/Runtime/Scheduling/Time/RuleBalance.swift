@@ -1,8 +1,8 @@
 internal import MetricsModel
 
-/// Compares how long the rules and the clients of each tenant have computed, so that both get the same time.
+/// Balances each tenant's compute time equally between rule evaluations and client queries.
 struct RuleBalance {
-    /// The lead of the rules in nanoseconds; for tenants without an entry, the clients have the greatest lead.
+    /// The compute time of rules minus that of client queries, in nanoseconds; a missing entry means `-greatestLead`.
     private var leads: [TenantID: Int64] = [:]
 
     /// The maximum credit in nanoseconds that either side can accumulate while only the other one runs.

@@ -5,12 +5,12 @@ package import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// The threads of one query that compute, or wait until they may.
+/// The scheduling state of one query, whose threads are running or waiting for a core.
 ///
 /// The ``Scheduler`` calls its methods under its own lock.
 package final class ScheduledQuery: EvaluationWorkers {
     private struct State {
-        /// Threads that compute.
+        /// The number of threads that are running.
         var running = 0
         /// The time in nanoseconds up to which computation has been counted.
         var counted: Int64 = 0
@@ -101,7 +101,7 @@ package final class ScheduledQuery: EvaluationWorkers {
 
     var count: Int { min(scheduler.cores, helpers.count) }
 
-    /// Computes on the cores that are idle now, besides the one of the calling thread.
+    /// Runs `body` for each index in parallel, on the caller's core and on the cores that are idle now.
     func forEach(_ count: Int, _ body: @escaping @Sendable (Int) -> Void) {
         let more = scheduler.takeIdle(max(0, min(self.count, count) - 1), self)
         guard more > 0 else { return SerialWorkers().forEach(count, body) }
@@ -116,10 +116,10 @@ package final class ScheduledQuery: EvaluationWorkers {
         own.wait()
     }
 
-    /// How long all threads have computed, except for the last moments.
+    /// The total compute time of all threads, up to the scheduler's last update.
     package var computed: Duration { .nanoseconds(state.withLock { $0.computed }) }
 
-    /// Lets the query compute only while no other one waits for a core.
+    /// Gives the query the lowest priority, so that it runs only while no normal query waits for a core.
     package func slowDown() { isSlowedDown.store(true, ordering: .relaxed) }
 
     package var isSlow: Bool { isSlowedDown.load(ordering: .relaxed) }
@@ -147,7 +147,7 @@ package final class ScheduledQuery: EvaluationWorkers {
         }
     }
 
-    /// - Returns: As ``stop()`` does.
+    /// Returns the compute time in nanoseconds since the last call of this method or ``stop()``.
     func take() -> Int64 { state.withLock { $0.take(Self.now) } }
 
     private static var now: Int64 {

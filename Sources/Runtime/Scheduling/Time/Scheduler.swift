@@ -4,11 +4,11 @@ package import MetricsModel
 package import PromQL
 internal import Synchronization
 
-/// Lets as many threads of queries compute at the same time as there are cores.
+/// Limits the number of running query threads to the number of cores.
 ///
-/// The other threads wait. The next time slice goes to the tenant with the least recent compute time. Within a
-/// tenant it goes to rules or to client queries, whichever have used less, and small queries come first. Queries
-/// that are slowed down come after all others. A long query yields when it checks whether it has to stop.
+/// The other threads wait. The next time slice goes to the tenant that has recently used the least compute time. Within
+/// a tenant it goes to rules or to client queries, whichever have used less, and small queries come first. Queries that
+/// are slowed down come after all others. A long query yields when it checks whether it has to stop.
 package final class Scheduler: Sendable {
     private struct Waiting {
         let query: ScheduledQuery
@@ -28,7 +28,7 @@ package final class Scheduler: Sendable {
         var parkedCount: Int { waiting.reduce(0) { $0 + ($1.isParked ? 1 : 0) } }
     }
 
-    /// How long a thread computes before it looks for others that wait, in nanoseconds.
+    /// The time slice in nanoseconds, after which a running thread checks for waiting queries.
     static let slice: Int64 = 2_000_000
 
     package let cores: Int
@@ -46,9 +46,9 @@ package final class Scheduler: Sendable {
 
     var waitingCount: Int { state.withLock { $0.waiting.count } }
 
-    /// Schedules a query, which computes nothing yet.
+    /// Creates the scheduling state for a query, without starting it.
     ///
-    /// - Parameter helpers: Threads that compute with the query's own.
+    /// - Parameter helpers: Additional threads for parallel evaluation.
     package func query(
         of tenant: TenantID,
         isForRule: Bool = false,
@@ -57,7 +57,7 @@ package final class Scheduler: Sendable {
         ScheduledQuery(tenant, isForRule: isForRule, self, helpers)
     }
 
-    /// Calls `wake` with true when the query may compute on another core.
+    /// Requests a core for the query, and calls `wake` with true once it is granted.
     func enter(
         _ query: ScheduledQuery,
         isParked: Bool = false,
@@ -75,7 +75,7 @@ package final class Scheduler: Sendable {
         if mayStart { wake(true) }
     }
 
-    /// Ends the wait of a query that does not compute yet.
+    /// Removes a query that has not started from the queue, and calls its `wake` with false.
     func abandon(_ query: ScheduledQuery) {
         let abandoned = state.withLock { state -> Waiting? in
             let index = state.waiting.firstIndex { $0.query === query && !$0.isParked }
@@ -106,7 +106,7 @@ package final class Scheduler: Sendable {
         next?.wake(true)
     }
 
-    /// Lets another thread compute first if it comes before the query, and blocks until this one may continue.
+    /// Yields the core if a waiting query has higher priority, and then blocks until the caller gets a core again.
     func giveWay(_ query: ScheduledQuery) {
         let own = Semaphore()
         let next = state.withLock { state -> Waiting? in

@@ -1,6 +1,6 @@
-/// Why work that waited does not run.
+/// Why queued work was not run.
 package enum SchedulingError: Error, Equatable {
     case cancelled
-    /// The tenant has as much work waiting as it may.
+    /// The tenant's queue is full.
     case tooManyWaiting(limit: Int)
 }

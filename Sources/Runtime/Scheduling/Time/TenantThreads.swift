@@ -5,9 +5,9 @@ internal import Synchronization
 
 /// Shares threads among the requests of tenants.
 ///
-/// Tasks run here in short parts, from one suspension to the next. The next part is that of the tenant that has computed
-/// the least lately. A tenant of which nothing runs gets a thread at once: then there are more threads than cores, and the
-/// operating system shares the cores.
+/// Tasks run in parts; a part is the executor job between two suspension points. The next part comes from the tenant
+/// that has recently used the least compute time. A tenant with no running part gets a thread at once: then there are
+/// more threads than cores, and the operating system shares the cores.
 package final class TenantThreads: Sendable {
     private struct Part {
         let job: UnownedJob
@@ -24,13 +24,13 @@ package final class TenantThreads: Sendable {
     private let withoutSuccessor = Mutex<[pthread_t: TenantID]>([:])
     private let active = Mutex(ActiveTenants())
 
-    /// Tenants that can compute at the same time, beyond one for each core.
+    /// The number of extra threads, beyond one per core, for tenants that have nothing else running.
     package static let spareCount = 14
 
     /// - Parameters:
     ///   - threads: One for each core.
-    ///   - spareThreads: ``spareCount`` more. They are a pool of their own, because a pool wakes its threads in turn,
-    ///     and each would find its stack and its allocator outside the processor's caches.
+    ///   - spareThreads: ``spareCount`` more. They are a pool of their own, because a pool wakes its threads
+    ///     round-robin: in one large pool, each thread's stack and allocator state would drop out of the CPU caches.
     package init(cores: Int, threads: any WorkerPool, spareThreads: any WorkerPool, use: TenantUse)
     {
         self.threads = threads
@@ -40,14 +40,15 @@ package final class TenantThreads: Sendable {
         queue = Mutex(TenantQueue(softLimit: cores, hardLimit: cores + Self.spareCount))
     }
 
-    /// Where tasks for a tenant run.
+    /// Returns the executor for a tenant's tasks.
     @Sendable package func executor(of tenant: TenantID) -> any TaskExecutor {
         _ = active.withLock { $0.isAlone(tenant, at: .now) }
         return TenantExecutor(tenant, self)
     }
 
-    /// Where a write of ordinary size runs; nil while no other tenant sends requests, because changing threads costs a
-    /// tenth of such a write.
+    /// Returns the executor for a write of ordinary size; nil while no other tenant sends requests.
+    ///
+    /// Switching threads adds a tenth to the cost of such a write, so it is avoided if there is only one tenant.
     @Sendable package func executorBesideOthers(of tenant: TenantID) -> (any TaskExecutor)? {
         let isAlone = active.withLock { $0.isAlone(tenant, at: .now) }
         return isAlone ? nil : TenantExecutor(tenant, self)
@@ -56,7 +57,8 @@ package final class TenantThreads: Sendable {
     fileprivate func enqueue(_ job: UnownedJob, on executor: TenantExecutor) {
         use.begin(executor.tenant)
         queue.withLock { $0.add(Part(job: job, executor: executor), of: executor.tenant) }
-        // A part usually ends right after it enqueues a successor, so waiting for its thread is faster than waking another.
+        // A part usually ends right after it enqueues a successor, so waiting for its thread is faster than waking
+        // another.
         guard !takeSuccessor(of: executor.tenant), let first = next() else { return }
         // If the pool has stopped, the part runs on this thread, because every task has to finish.
         guard freeCount.subtract(1, ordering: .relaxed).oldValue > 0 else {
@@ -96,7 +98,7 @@ package final class TenantThreads: Sendable {
         queue.withLock { $0.next(time: use.time)?.work }
     }
 
-    /// Nanoseconds that this thread has computed.
+    /// The CPU time of the current thread, in nanoseconds.
     private static var threadTime: Int64 {
         var time = timespec()
         clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)

@@ -2,13 +2,13 @@ package import ClusterInterface
 package import MetricsModel
 internal import Synchronization
 
-/// How long each tenant has computed lately, to choose whose work is next.
+/// Tracks each tenant's recent compute time, to choose whose work runs next.
 ///
 /// Only differences between tenants count. A tenant that returns after a pause starts level with the others: it did
 /// not save up time, and does not have to pay back what it used when nobody else wanted it.
 package final class TenantUse: Sendable {
     private struct State {
-        /// Nanoseconds, divided by the weight; by tenant.
+        /// Each tenant's compute time in nanoseconds, divided by its weight.
         var time: [TenantID: Int64] = [:]
         /// The tenants whose work runs or waits.
         var active: [TenantID: Active] = [:]
@@ -39,7 +39,7 @@ package final class TenantUse: Sendable {
         }
     }
 
-    /// Counts work of the tenant, which runs or waits.
+    /// Records that a piece of the tenant's work has begun to wait or run.
     package func begin(_ tenant: TenantID) {
         let weight = Int64(limits?.limits(for: tenant).tenantWeight ?? 1)
         state.withLock { state in
@@ -51,7 +51,7 @@ package final class TenantUse: Sendable {
         }
     }
 
-    /// Records that a piece of work has ended, and forgets tenants that are level with the others.
+    /// Records that a piece of work has ended, and forgets idle tenants whose time is not above `floor`.
     package func end(_ tenant: TenantID) {
         state.withLock { state in
             guard let active = state.active[tenant] else { return }
