@@ -17,7 +17,7 @@ package struct ConnectionLimit: Sendable {
 
     package var hasRoom: Bool { count < maximum }
 
-    /// Whether nine tenths of the connections are open.
+    /// Whether at least 90 % of the allowed connections are open.
     package var isNearlyFull: Bool { count >= maximum - maximum / 10 }
 
     package mutating func noteOpened() {

@@ -20,7 +20,7 @@ package final class Readiness: Sendable {
     /// Sets a condition, which may be a new one.
     package func set(_ name: String, _ condition: Condition) { follow(name) { condition } }
 
-    /// Finds out the state of a condition each time that somebody asks; the closure must return at once.
+    /// Registers a closure that computes a condition at each readiness check; it must not block.
     package func follow(_ name: String, _ condition: @escaping @Sendable () -> Condition) {
         conditions.withLock { $0[name] = condition }
     }
@@ -32,7 +32,7 @@ package final class Readiness: Sendable {
     /// The condition that a process has only while it stops.
     private static let stopping = "process"
 
-    /// The process stops, so it is not ready from here on.
+    /// Marks the process as stopping, so that it is no longer ready.
     package func beginStop() { set(Self.stopping, .notReady(reason: "stopping")) }
 
     /// Whether ``beginStop()`` was called.

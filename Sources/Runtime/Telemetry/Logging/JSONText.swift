@@ -31,7 +31,7 @@ enum JSONText {
             return size > maxSize
         }
         let shown = end.map { text[..<$0] + "…" } ?? text
-        // Both C0 and C1 control characters could control a terminal that shows the log.
+        // Escape DEL and the C1 characters too; like C0, C1 could control a terminal that shows the log.
         return shown.jsonQuoted { (0x7F...0x9F).contains($0.value) }
     }
 }

@@ -6,7 +6,7 @@ import Logging
 struct LogLine {
     /// Longest line, including its newline, in bytes.
     ///
-    /// A pipe takes this much in one piece (`PIPE_BUF`), so lines of several writers never mix.
+    /// A write of this size to a pipe is atomic (`PIPE_BUF`), so lines of several writers never mix.
     static let maxSize = 4096
     /// Longest single string, in bytes before escaping; the rest is cut off.
     static let maxValueSize = 1024
@@ -39,7 +39,7 @@ struct LogLine {
         }
     }
 
-    /// Adds one field; its name becomes snake_case, with `field_` in front if the line itself has such a field.
+    /// Adds one field; its name becomes snake_case, with `field_` in front if the name is reserved.
     mutating func add(_ name: String, _ value: Logger.MetadataValue) {
         var name = Self.snakeCase(name)
         if Self.reserved.contains(name) { name = "field_" + name }

@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// Decides which of many equal events are logged: one in 10 s.
+/// Rate-limits a repeated log message to one per 10 s.
 package final class LogPace: Sendable {
     private let state = Mutex<(quietUntil: ContinuousClock.Instant, silent: Int)>((.now, 0))
 
@@ -9,7 +9,7 @@ package final class LogPace: Sendable {
 
     package init() {}
 
-    /// - Returns: The number of events since the last message; nil if this one is not logged.
+    /// - Returns: The number of events suppressed since the last message; nil if this event is suppressed too.
     package func next() -> Int? {
         let now = ContinuousClock.now
         return state.withLock { state in

@@ -7,9 +7,9 @@ enum ReadableLog {
 
     /// The keys that identify the subject of a line, and so come first.
     private static let first = ["tenant", "namespace", "group", "rule", "caller", "peer", "path"]
-    /// Texts that may be long.
+    /// The keys whose values may be long, and so come last.
     private static let last = ["query", "warning", "error"]
-    /// Fields whose values users choose.
+    /// The keys whose values come from users, and so are never rewritten.
     private static let verbatim = Set(first + ["query", "user_agent", "dashboard", "panel", "url"])
 
     /// - Parameter sorted: The fields, sorted by name.
@@ -39,7 +39,7 @@ enum ReadableLog {
         return (field.key, .string(plain(error: text)))
     }
 
-    /// `0.4ms`, `7ms`, `1.07s`, `2m5s`, `3d4h`; nil if the text is not a number from 0 to 30,000 years.
+    /// Formats seconds as `0.4ms`, `7ms`, `1.07s`, `2m5s` or `3d4h`; nil unless the text is a number in `0..<1e12`.
     static func duration(seconds text: Substring) -> String? {
         guard let seconds = Double(text), seconds >= 0, seconds < 1e12 else { return nil }
         func rounded(_ value: Double, to parts: Double) -> String {
@@ -60,7 +60,7 @@ enum ReadableLog {
         return result
     }
 
-    /// Reduces SwiftNIO's texts for failed system calls to the words of the system, such as `connection refused`.
+    /// Reduces SwiftNIO's errors for failed system calls to the `errno` description, such as `connection refused`.
     static func plain(error text: String) -> String {
         guard text.utf8.count <= 4 * LogLine.maxValueSize, text.contains("(errno: ") else {
             return text

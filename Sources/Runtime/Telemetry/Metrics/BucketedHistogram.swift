@@ -39,7 +39,7 @@ final class BucketedHistogram: MetricSeriesStorage, RecorderHandler, TimerHandle
         }
     }
 
-    /// Counts a duration in seconds.
+    /// Records a duration, converted from nanoseconds to seconds.
     func recordNanoseconds(_ duration: Int64) { record(Double(duration) / 1e9) }
 
     func lines(labels: [MetricLabel]) -> [MetricFamily.Series] {

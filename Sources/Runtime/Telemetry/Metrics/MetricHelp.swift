@@ -5,7 +5,7 @@ internal import Synchronization
 enum MetricHelp {
     private static let texts = Mutex<[String: String]>([:])
 
-    /// Empty for a metric of a library.
+    /// Returns a metric's help text; empty if none was registered, as for metrics that libraries create.
     static func text(of name: String) -> String { texts.withLock { $0[name] ?? "" } }
 
     fileprivate static func set(_ text: String, of name: String) {

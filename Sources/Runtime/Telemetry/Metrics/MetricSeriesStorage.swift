@@ -1,5 +1,5 @@
 /// The live values of one series; ``MetricFamily/Series`` is a snapshot of them.
 protocol MetricSeriesStorage: AnyObject, Sendable {
-    /// The lines of this series now.
+    /// Returns the current values as exposition lines.
     func lines(labels: [MetricLabel]) -> [MetricFamily.Series]
 }

@@ -53,7 +53,7 @@ package enum ProcessMetrics {
         return { [family] }
     }
 
-    /// The collector for the disk that has a directory.
+    /// Returns a collector for the size and free space of the file system that contains `directory`.
     package static func disk(of directory: String) -> @Sendable () -> [MetricFamily] {
         {
             var facts = statvfs()

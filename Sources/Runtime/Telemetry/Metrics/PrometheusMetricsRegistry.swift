@@ -6,7 +6,7 @@ import Synchronization
 /// Handlers with the same name and labels share one series. All series of a name have the same kind. Series of another
 /// kind, and series above the limit of a name, are not exposed; ``droppedSeriesName`` counts them.
 package final class PrometheusMetricsRegistry: MetricsFactory, Sendable {
-    /// The counter of series that are not exposed.
+    /// The name of the counter of series that are not exposed.
     package static let droppedSeriesName = "engram_telemetry_series_dropped_total"
 
     private struct Family {
@@ -25,7 +25,7 @@ package final class PrometheusMetricsRegistry: MetricsFactory, Sendable {
     private let state = Mutex(State())
     private let dropped = CounterSeries()
 
-    /// Bounds for durations in seconds, from a lock to a long query.
+    /// The default bucket bounds in seconds, which cover durations from a lock wait to a long query.
     package static let secondsBuckets: [Double] = [
         0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120,
     ]

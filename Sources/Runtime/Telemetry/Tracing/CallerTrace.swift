@@ -4,10 +4,10 @@ internal import Tracing
 struct CallerTrace: Sendable, Equatable, ServiceContextKey {
     typealias Value = Self
 
-    /// The trace and the span of the caller; B3 allows a decision without them.
+    /// The caller's trace ID and span ID; nil if B3 headers carry only a sampling decision.
     var id: TraceID?
     var span: UInt64?
-    /// nil if the caller leaves the decision to this process.
+    /// The caller's sampling decision; nil if the caller leaves it to this process.
     var isSampled: Bool?
     /// The value of `tracestate`, which is only passed on.
     var state = ""
@@ -104,6 +104,6 @@ extension ArraySlice<UInt8> {
 }
 
 extension String {
-    /// Slices of an array are read several times as fast as those of a string.
+    /// The UTF-8 bytes as an array slice, which is several times faster to read than a substring.
     fileprivate var bytes: ArraySlice<UInt8> { ArraySlice(utf8) }
 }

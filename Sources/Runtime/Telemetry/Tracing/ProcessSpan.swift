@@ -11,7 +11,7 @@ final class LocalTrace: Sendable {
     /// The number of spans requested in this trace, including the first.
     let spanCount = Atomic(1)
 
-    /// Spans beyond this number are only counted.
+    /// The maximum number of recorded spans per trace in this process; further spans are only counted.
     static let maximumSpans = 1000
 
     init(_ tracer: ProcessTracer, id: TraceID, state: String, lane: TraceLane) {
@@ -108,7 +108,7 @@ package final class ProcessSpan: Tracing.Span {
         // The clock may have been set back.
         span.end = max(span.start, instant().nanosecondsSinceEpoch)
         var cut = 0
-        // The attributes are no sequence.
+        // `SpanAttributes` is not a `Sequence`, so a for loop is not possible.
         // swift-format-ignore: ReplaceForEachWithForLoop
         ended.attributes.forEach { name, attribute in
             guard span.attributes.count < Self.maximumAttributes,
@@ -129,7 +129,7 @@ package final class ProcessSpan: Tracing.Span {
         trace.tracer.enqueue(span, in: trace.lane)
     }
 
-    /// nil for a list.
+    /// Converts an attribute, truncating long strings; nil for a list.
     private static func value(_ attribute: SpanAttribute, cut: inout Int) -> FinishedSpan.Value? {
         switch attribute {
         case .string(let text): .text(shortened(text, cut: &cut))

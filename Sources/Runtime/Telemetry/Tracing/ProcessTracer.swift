@@ -3,14 +3,16 @@ package import Tracing
 
 /// The backend of swift-distributed-tracing: samples traces, and keeps their spans until they are sent.
 ///
-/// A trace begins only where ``TraceSpan`` says so. A library that makes a span of its own outside of a trace, as the
-/// HTTP client does, gets one that records nothing.
+/// Only Engram's own requests, calls and jobs begin a trace; see ``TraceSpan``. A library that makes a span of its own
+/// outside of a trace, as the HTTP client does, gets one that records nothing.
 package final class ProcessTracer: Tracer {
     package let losses = TracingLosses()
     private let sampling: TraceSampling
     private let rates = Mutex(TraceRates())
     private let queue: Mutex<SpanQueue>
-    /// The state of SplitMix64; a system call for each ID would be the main cost of a request without a trace.
+    /// The state of the SplitMix64 ID generator.
+    ///
+    /// A system call for each ID would be the main tracing cost of an unsampled request.
     private let random = Atomic(UInt64.random(in: .min ... .max))
 
     /// - Parameter queueSize: The maximum size in bytes of the spans that wait.
@@ -174,7 +176,7 @@ package final class ProcessTracer: Tracer {
     }
 }
 
-/// Says in a context that a trace may begin there, and why.
+/// A context value that allows a new trace to begin, with its cause and tenant.
 struct TraceStart: Sendable, ServiceContextKey {
     typealias Value = Self
 

@@ -1,6 +1,7 @@
 /// The spans that wait to be sent.
 ///
-/// When it is full, the lane that holds the most loses spans. A batch is filled from the lanes round-robin.
+/// When the queue is full, the ``TraceLane`` with the most bytes loses its newest spans. A batch is filled from the
+/// lanes round-robin.
 struct SpanQueue {
     private let maximumSize: Int
     private var lanes = [[FinishedSpan]](repeating: [], count: TraceLane.count)
@@ -35,7 +36,7 @@ struct SpanQueue {
         return dropped
     }
 
-    /// Removes spans until they have this many bytes, or none is left.
+    /// Removes and returns spans until their total size reaches `wanted` bytes or the queue is empty.
     mutating func take(size wanted: Int) -> [FinishedSpan] {
         var batch: [FinishedSpan] = []
         let rest = max(0, size - wanted)

@@ -1,6 +1,6 @@
 internal import Tracing
 
-/// The headers of a request that are about its trace: those of W3C Trace Context and of Zipkin's B3.
+/// The trace propagation headers of a request: W3C Trace Context and Zipkin's B3.
 package struct TraceHeaders: Sendable {
     package enum Name: String, Sendable, CaseIterable {
         case parent = "traceparent"
@@ -20,11 +20,11 @@ package struct TraceHeaders: Sendable {
 
     package init() {}
 
-    /// Keeps a header if it is about the trace, and if it can be passed on.
+    /// Keeps a header if it is a trace header whose value is printable ASCII and within the limits.
     ///
     /// - Parameter name: In lower case.
     package mutating func add(_ name: String, _ value: @autoclosure () -> String) {
-        // Most headers of a request are told apart by their first letter.
+        // Fast path: the first letter rules out most other headers.
         switch name.utf8.first {
         case UInt8(ascii: "t"), UInt8(ascii: "b"), UInt8(ascii: "x"): break
         default: return

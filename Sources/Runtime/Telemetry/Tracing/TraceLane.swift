@@ -1,4 +1,4 @@
-/// Traces that share a limit on their rate and a part of the queue: those of one tenant, name and cause.
+/// A group of traces with the same tenant, name and origin, which share a rate limit and a part of the span queue.
 ///
 /// A client that requests a trace for every request thus cannot starve other tenants or routes. The number of lanes
 /// is fixed, so two sources may share one.

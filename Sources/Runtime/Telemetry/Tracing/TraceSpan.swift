@@ -2,8 +2,8 @@ internal import Tracing
 
 /// A span that is being recorded, by whichever tracer swift-distributed-tracing has.
 ///
-/// Work that is not sampled has no span and no context, so code gets an optional one. It then costs a look at one
-/// task-local value, and `span?.set(…)` does not compute its arguments.
+/// Work that is not sampled has no span and no context, so callers get an optional span. Tracing then costs one
+/// task-local lookup, and `span?.set(…)` does not compute its arguments.
 @usableFromInline
 package final class TraceSpan: Sendable {
     private let span: any Tracing.Span
@@ -28,7 +28,7 @@ package final class TraceSpan: Sendable {
 
     /// Begins the span of work in the background, which is a trace of its own unless a traced request waits for it.
     ///
-    /// - Parameter isRare: Whether it is so rare that each one is traced.
+    /// - Parameter isRare: Whether the job is so rare that every run is traced.
     package static func job(_ name: String, of tenant: String, isRare: Bool) -> TraceSpan? {
         var context = ServiceContext.current ?? .topLevel
         context[TraceStart.self] = TraceStart(cause: .job(isRare: isRare), tenant: tenant)
@@ -87,7 +87,7 @@ package final class TraceSpan: Sendable {
     func end<Value, Failure>(with result: Result<Value, Failure>) {
         switch result {
         case .success: break
-        // A replica that is no longer needed is cancelled, which is no fault.
+        // Cancellation is not a failure: a call to a replica is cancelled when it is no longer needed.
         case .failure(let error) where error is CancellationError:
             span.attributes.set("engram.cancelled", value: .bool(true))
         case .failure(let error): fail("\(error)")

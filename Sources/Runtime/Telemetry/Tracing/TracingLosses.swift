@@ -1,13 +1,13 @@
 internal import CoreMetrics
 internal import Synchronization
 
-/// Counts what is missing in traces, for metrics and for the log.
+/// Counts dropped spans, skipped traces and truncated values, for metrics and for the log.
 package final class TracingLosses: Sendable {
-    /// The raw values are the label `reason`, and fields of the log.
+    /// Why spans were dropped; the raw value is used as the `reason` label and as a log field name.
     package enum Reason: String, Sendable, CaseIterable {
         case queueFull = "queue_full"
         case traceTooLong = "trace_too_long"
-        /// The receiver was unavailable, or has refused them.
+        /// The receiver was unavailable, or has refused the spans.
         case notDelivered = "not_delivered"
     }
 
