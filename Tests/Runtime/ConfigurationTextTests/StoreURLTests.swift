@@ -22,7 +22,12 @@ import Testing
             "postgres://me:one@db/engram?sslpassword=two",
             "postgres://me:***@db/engram?sslpassword=***"
         ),
-        ("postgres://me:s?password=t@u@db/engram", "postgres://me:***@db/engram"),
+        ("postgres://me:s?password=t@u@db/engram", "postgres://me:***"),
+        ("postgres://db:5432/e?password=se@cret&x=1", "postgres://db:***&x=1"),
+        (
+            "postgres://db:5432/e?user=me@corp&password=secret",
+            "postgres://db:***@corp&password=***"
+        ),
     ])
     func `only passwords are masked`(text: String, shown: String) throws {
         let url = try #require(StoreURL(text))

@@ -38,27 +38,34 @@ package enum StoreURL: Sendable, Hashable, CustomStringConvertible {
     package static func masked(_ text: String) -> String {
         guard let scheme = firstRange(of: "://", in: text) else { return text }
         let afterScheme = text[scheme.upperBound...]
-        var result = String(text[..<scheme.upperBound])
         let queryStart = afterScheme.firstIndex(of: "?") ?? afterScheme.endIndex
-        let userEnd =
-            afterScheme[..<queryStart].lastIndex(of: "@") ?? afterScheme.lastIndex(of: "@")
-        var rest = afterScheme
-        if let userEnd, let colon = afterScheme[..<userEnd].firstIndex(of: ":") {
-            result += afterScheme[...colon] + "***"
-            rest = afterScheme[userEnd...]
+        // A password may contain `?`, and a parameter `@`. So the secrets of both readings are masked.
+        var secrets = secretValues(inQueryOf: afterScheme)
+        if let userEnd = afterScheme[..<queryStart].lastIndex(of: "@")
+            ?? afterScheme.lastIndex(of: "@"),
+            let colon = afterScheme[..<userEnd].firstIndex(of: ":")
+        {
+            secrets +=
+                [text.index(after: colon)..<userEnd]
+                + secretValues(inQueryOf: afterScheme[userEnd...])
         }
-        guard let question = rest.firstIndex(of: "?") else { return result + rest }
-        result += rest[...question]
-        let parameters = rest[rest.index(after: question)...]
-            .split(separator: "&", omittingEmptySubsequences: false)
-        return result + parameters.map(maskedParameter).joined(separator: "&")
+        var (result, end) = ("", text.startIndex)
+        for secret in secrets.sorted(by: { $0.lowerBound < $1.lowerBound }) {
+            if secret.lowerBound > end { result += text[end..<secret.lowerBound] + "***" }
+            end = max(end, secret.upperBound)
+        }
+        return result + text[end...]
     }
 
-    private static func maskedParameter(_ parameter: Substring) -> String {
-        guard let equals = parameter.firstIndex(of: "=") else { return String(parameter) }
-        let name = percentDecoded(parameter[..<equals]).lowercased()
-        let holdsSecret = ["password", "secret", "scram_", "token"].contains { name.contains($0) }
-        return holdsSecret ? "\(parameter[...equals])***" : String(parameter)
+    private static func secretValues(inQueryOf text: Substring) -> [Range<String.Index>] {
+        text.drop { $0 != "?" }.split(separator: "&").compactMap { parameter in
+            guard let equals = parameter.firstIndex(of: "=") else { return nil }
+            let name = percentDecoded(parameter[..<equals]).lowercased()
+            let holdsSecret = ["password", "secret", "scram_", "token"].contains {
+                name.contains($0)
+            }
+            return holdsSecret ? parameter.index(after: equals)..<parameter.endIndex : nil
+        }
     }
 
     private static func percentDecoded(_ text: Substring) -> String {
