@@ -63,7 +63,10 @@ public struct ReplacementTemplate: Sendable {
 
     /// The group's number; nil if there is no such group, which is then replaced by nothing.
     private static func group(_ name: Substring, _ expression: RegularExpression) -> Int? {
-        if name.utf8.allSatisfy({ $0 >= UInt8(ascii: "0") && $0 <= UInt8(ascii: "9") }) {
+        // As in Prometheus, digits with a leading zero are a name.
+        if name == "0" || name.first != "0",
+            name.utf8.allSatisfy({ $0 >= UInt8(ascii: "0") && $0 <= UInt8(ascii: "9") })
+        {
             guard let index = Int(name), index <= expression.groupCount else { return nil }
             return index
         }

@@ -12,6 +12,10 @@ import Testing
         #expect(expression.pattern == pattern)
         let template = ReplacementTemplate("${second}$first", for: expression)
         #expect(template.expand(["aa-b", "aa", "b"]) == "baa")
+        #expect(
+            ReplacementTemplate("$01,$1,$0", for: expression).expand(["aa-b", "aa", "b"])
+                == ",aa,aa-b"
+        )
     }
 
     @Test(arguments: [
