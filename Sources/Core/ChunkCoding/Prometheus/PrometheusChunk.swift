@@ -65,14 +65,14 @@ package struct PrometheusChunk: Sendable, Equatable {
         var (float, histogram) = (0, 0)
         while float < times.count || histogram < others.count {
             let floatLimit = histogram < others.count ? others[histogram] : .max
-            let floatEnd = times[float...].prefix { $0 < floatLimit }.prefix(maximumCount).endIndex
+            let floatEnd = times[float...].prefix(maximumCount).prefix { $0 <= floatLimit }.endIndex
             if floatEnd > float {
                 chunks.append(floatChunk(samples, float..<floatEnd))
                 float = floatEnd
                 continue
             }
-            let limit = float < times.count ? times[float] : .max
-            let end = others[histogram...].prefix { $0 < limit }.endIndex
+            let end = others[histogram...].prefix { float == times.count || $0 < times[float] }
+                .endIndex
             let starts = samples.histograms.startTimestamps
             chunks += PrometheusHistograms.chunks(
                 of: HistogramColumns(

@@ -147,4 +147,14 @@ import Testing
         for value in [1.0, 0, 1] { expected.write(value) }
         #expect(chunk.bytes == expected.finish())
     }
+
+    @Test func `a float and a histogram with the same timestamp are both written`() {
+        var samples = SampleColumns(timestamps: [1, 2, 3], values: [1, 1, 1])
+        samples.histograms = HistogramColumns(
+            timestamps: [2],
+            values: [Histogram()],
+            startTimestamps: []
+        )
+        #expect(PrometheusChunk.chunks(of: samples).map(\.minTime) == [1, 2, 3])
+    }
 }
