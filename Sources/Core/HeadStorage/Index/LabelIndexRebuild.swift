@@ -24,7 +24,7 @@ struct LabelIndexRebuild: ~Copyable {
     ///
     /// - Returns: Whether there are more.
     mutating func advance(over old: borrowing LabelIndex, limit: Int) -> Bool {
-        let end = UInt32(min(old.serialCount, Int(next) + limit))
+        let end = UInt32(Int(next) + min(limit, old.serialCount - Int(next)))
         while next < end {
             if let number = old.number(of: next) { copy(next, number, from: old) }
             next += 1
