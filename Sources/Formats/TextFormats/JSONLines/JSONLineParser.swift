@@ -168,7 +168,9 @@ package struct JSONLineParser: ~Copyable {
     private mutating func reserve(_ size: Int, at cursor: TextCursor) throws(LineFault) {
         othersSize += size
         guard othersSize > maximumOthersSize else { return }
-        throw cursor.fault("the histograms and exemplars of the line take more than 64 MiB")
+        throw cursor.fault(
+            "the histograms and exemplars of the line take too much memory; divide the line"
+        )
     }
 
     @inline(__always)
