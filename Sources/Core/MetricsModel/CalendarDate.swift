@@ -19,7 +19,7 @@ package struct CalendarDate {
     /// so that a leap day is the last of its year.
     package init(seconds: Int64) {
         let days = seconds.flooredDivision(by: 86_400)
-        let secondOfDay = seconds - days * 86_400
+        let secondOfDay = (seconds % 86_400 + 86_400) % 86_400
         hour = secondOfDay / 3600
         minute = secondOfDay / 60 % 60
         second = secondOfDay % 60

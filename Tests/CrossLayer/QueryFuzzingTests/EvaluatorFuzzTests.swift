@@ -31,6 +31,42 @@ import Testing
         #expect(answers * 3 > total, "only \(answers) of \(total) queries have an answer")
     }
 
+    @Test func `every function ends for each extreme number in each argument`() {
+        var drawing = DataSetGenerator(random: SeededGenerator(seed: 1))
+        let (data, parameters) = (drawing.dataSet(), QueryParameters(time: 600_000))
+        let numbers = [
+            "9223372036854775808", "9223372036854774784", "1e308", "5e-324", "Inf", "NaN", "0",
+        ]
+        var answered: Set<Function> = []
+        for function in Function.allCases {
+            let types = function.signature.argumentTypes
+            for extreme in types.indices {
+                for number in numbers + numbers.map({ "-" + $0 }) {
+                    let arguments = types.indices.map {
+                        Self.argument(types[$0], $0 == extreme ? number : "0.5")
+                    }
+                    if Self.evaluate(
+                        "\(function.rawValue)(\(arguments.joined(separator: ", ")))",
+                        parameters,
+                        data
+                    ) {
+                        answered.insert(function)
+                    }
+                }
+            }
+        }
+        #expect(answered.contains(.year) && 10 * answered.count > 8 * Function.allCases.count)
+    }
+
+    private static func argument(_ type: ValueType, _ number: String) -> String {
+        switch type {
+        case .scalar: number
+        case .vector: "vector(\(number))"
+        case .matrix: "vector(\(number))[3m:1m]"
+        case .string: #""a""#
+        }
+    }
+
     /// - Returns: Whether there is a result.
     private static func evaluate(
         _ text: String,
