@@ -70,7 +70,7 @@ package final class CrashGuard: Sendable {
     private func begin(_ name: String) throws(Quarantined) {
         let now = now()
         try entries.withLock { entries throws(Quarantined) in
-            // A clock that was set back does not make the wait longer than the longest one.
+            // Ignore a wait beyond the maximum, which can only result from a clock that was set back.
             if let entry = entries[bytesOf: name], now < entry.notBefore,
                 entry.notBefore <= now + Self.wait.longest
             {

@@ -138,9 +138,9 @@ public struct SampledSeries: Sendable {
 public struct SampleWriteAnswer: Sendable, Equatable {
     /// The number of samples that a quorum has, including those that it already had.
     public var writtenCount: Int
-    /// Samples that were refused for good.
+    /// The number of samples that were refused permanently.
     public var refusedCount: Int
-    /// The refused samples whose series has another sample at their time, or a later one.
+    /// The number of refused samples whose series already has another sample at the same or a later timestamp.
     public var conflictCount = 0
     /// The first refusal with its series, and the count of each reason; nil if nothing was refused.
     public var message: String?

@@ -11,7 +11,7 @@ package struct BlockBodyReader: Sendable {
     /// The maximum number of attempts; a read is retried when one of its blocks has moved.
     private static let maximumAttempts = 16
 
-    /// - Parameter bucket: nil if this process has none.
+    /// - Parameter bucket: The object store; nil if none is configured for this process.
     package init(catalog: any ObjectCatalog, bucket: (any ObjectStore)?) {
         self.catalog = catalog
         self.bucket = bucket
@@ -40,7 +40,7 @@ package struct BlockBodyReader: Sendable {
                     hasMoved = hasMoved || row.objectKey != wanted[index].block.objectKey
                     wanted[index].block.objectKey = row.objectKey
                 }
-                // A block that was moved to the bucket and back has the same row as before.
+                // A block that was moved to the bucket and back has an unchanged row, so retry once anyway.
                 let mayBeBack = attempts == 1 && error is StoreError
                 guard hasMoved || mayBeBack, attempts < Self.maximumAttempts else {
                     throw try await explained(error, wanted)

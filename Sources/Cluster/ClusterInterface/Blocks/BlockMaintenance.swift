@@ -7,7 +7,7 @@ public import MetricsModel
 public protocol BlockMaintenance: BlockStore {
     /// The same as ``BlockCatalog/tenantsWithBlocks(after:limit:)``.
     ///
-    /// Declared here too, because a common parent would change the type of both protocols for programs that use them.
+    /// It is declared twice, because adding a common parent protocol would change the public API of both protocols.
     func tenantsWithBlocks(after last: TenantID?, limit: Int) async throws -> [TenantID]
 
     /// Live blocks of all tenants below a level, by tenant, start and id.

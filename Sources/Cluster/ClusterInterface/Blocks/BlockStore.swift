@@ -69,7 +69,7 @@ public struct BlockRecord: Sendable, Equatable {
     public var size: Int
     /// The position of the directory in the body.
     public var directory: Range<Int>
-    /// The newest deletion that no longer applies to the block's samples, 0 for none; see ``SeriesDeletion``.
+    /// The number of the newest deletion that no longer applies to the block, or 0; see ``SeriesDeletion``.
     ///
     /// The store sets it when a block is published.
     public var deletionsSeen: Int64
@@ -105,9 +105,10 @@ public struct NewBlock: Sendable {
     /// A summary of each metric, by name, for planning and cardinality.
     public var metrics: [MetricSummary]
     public var body: [UInt8]
-    /// The newest deletion that does not concern the block's samples.
+    /// The number of the newest deletion that does not apply to the block's samples.
     ///
-    /// nil if the publishing ingester has flushed its samples for every deletion, as all ingesters have.
+    /// It is nil if the publishing ingester has missed no deletion, that is, it flushed for each one like all other
+    /// ingesters.
     public var deletionsSeen: Int64?
 
     public init(

@@ -23,7 +23,7 @@ package struct BucketState: Sendable, Equatable {
     package var damagedBlocks: [BlockRecord] = []
     /// Whether a sweep has begun and finished in the current term of the database.
     package var isSweptInTerm = true
-    /// Whether the database owned the bucket then, so that the sweep could remove objects.
+    /// Whether the database owned the bucket during that sweep, so that the sweep could remove objects.
     package var isSweptByOwner = true
     /// The database's record of the owner of the bucket, as JSON; empty before it has claimed it.
     package var ownership = ""
@@ -34,11 +34,11 @@ package struct BucketState: Sendable, Equatable {
 
     package init(keys: ObjectKeys) { self.keys = keys }
 
-    /// Throws unless a process with this bucket can read moved blocks; mostly takes one small request.
+    /// Throws unless a process with this bucket can read moved blocks; usually needs one small request.
     ///
-    /// A bucket with another name is accepted if it has the objects, as after a copy. A single lost object is not
-    /// an error here. But if the owner mark and the sweep mark are missing too, this is a different bucket with the
-    /// same name at another endpoint.
+    /// A bucket with another name is accepted if it has the objects, as after a copy. A single lost object is not an
+    /// error here. But if the owner mark and the sweep mark are missing too, this is a different bucket with the same
+    /// name at another endpoint.
     ///
     /// - Throws: ``ObjectStoreError``, ``BlockElsewhere``.
     package func check(_ bucket: (any ObjectStore)?) async throws {

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// The database's records of the bucket, and the transactions that move bytes between both.
+/// The database's records of the bucket, and the transactions that move bytes between database and bucket.
 ///
 /// Ages are by the database's clock, and every call throws ``StoreError``. The steps of a sweep throw
 /// ``StoreError/leaseLost(_:)`` unless that sweep is the newest.
@@ -22,9 +22,10 @@ package protocol ObjectCatalog: Sendable {
 
     // MARK: Moving
 
-    /// Makes a bucket the one that blocks move to.
+    /// Sets the bucket that blocks move to.
     ///
-    /// - Parameter hasMovedBlocks: Whether a moved block was found in it. If not, nothing changes once a block has moved.
+    /// - Parameter hasMovedBlocks: Whether an already moved block was found in this bucket. If false, the bucket is
+    ///   adopted only while no block has moved.
     /// - Returns: Whether blocks now move to this bucket.
     func adopt(_ location: String, hasMovedBlocks: Bool) async throws -> Bool
 
@@ -33,7 +34,7 @@ package protocol ObjectCatalog: Sendable {
     /// Tenants are served round-robin, each with its oldest block first.
     func blocksToMove(endingBy time: Int64, limit: Int) async throws -> [BlockRecord]
 
-    /// Announces an upload.
+    /// Records that a block is about to be uploaded as `key`.
     ///
     /// - Returns: false if the block is no longer live or no longer in the database, or if blocks are moved back.
     func beginMove(of block: BlockRecord, to key: String) async throws -> Bool
@@ -105,7 +106,7 @@ package protocol ObjectCatalog: Sendable {
     /// Records that objects exist.
     func note(_ keys: [String], in sweep: String) async throws
 
-    /// Returns the keys that were released longer than a time ago; none of their uploads can finish afterwards.
+    /// Returns the keys that were released more than `age` ago, and prevents their uploads from finishing.
     func condemn(
         _ keys: [String],
         releasedFor age: Duration,
@@ -120,7 +121,7 @@ package protocol ObjectCatalog: Sendable {
 
     // MARK: Checking
 
-    /// Live blocks in the bucket whose last check is older than a time, the oldest check first.
+    /// Live blocks in the bucket that were last checked more than `age` ago, least recently checked first.
     func blocks(uncheckedFor age: Duration, limit: Int) async throws -> [BlockRecord]
 
     func noteChecked(_ block: BlockRecord, isDamaged: Bool) async throws
@@ -170,7 +171,7 @@ package struct KnownObjects: Sendable {
 /// An object that the catalog no longer references.
 package struct RetiredObject: Sendable, Equatable {
     package var key: String
-    /// The objects of the live blocks of its tenant and time.
+    /// The object keys of the live blocks with the same tenant and an overlapping time range.
     package var successors: [String]
 
     /// The largest number of successors that are recorded.
@@ -193,7 +194,7 @@ package struct UnknownObjects: Sendable, Equatable {
 
 /// The result of a sweep, as stored in the database.
 package struct SweepResult: Sendable, Equatable {
-    /// Objects that a block names and that are not in the bucket; no more than a thousand are looked for.
+    /// The number of objects that a block references but the bucket lacks; at most a thousand are checked.
     package var missingCount = 0
     /// A description of one block whose object is missing.
     package var missingExample = ""

@@ -68,14 +68,14 @@ package struct ObjectKeys: Sendable, Equatable {
 
     package static func sweepName(random: UInt64) -> String { BlockID.hexadecimal(random) }
 
-    /// The name in the bytes of ``sweepMark``; other bytes give a name that no sweep has.
+    /// Parses the sweep name in the contents of ``sweepMark``; invalid contents give a name that no sweep has.
     package static func sweepName(in bytes: [UInt8]) -> String {
         bytes.allSatisfy(isHexadecimal) ? String(decoding: bytes, as: UTF8.self) : "unknown"
     }
 
     /// A key for one upload of a block; tenant and day (since 1970) are there only for people.
     package func key(for block: BlockRecord, random: UInt64) -> String {
-        // MinIO lists no key below that of an object, such as `sweepMark`.
+        // MinIO does not list keys below an existing object such as `sweepMark`, so avoid that folder name.
         let name = block.tenant.name == "sweep" ? "sweep_" : block.tenant.name
         let tenant = name.utf8.map { Self.isPlain($0) ? $0 : UInt8(ascii: "_") }
         return

@@ -1,6 +1,6 @@
 /// Turns the wanted ranges of an object into few requests: neighbours are joined, and large ranges are cut.
 package enum RangeRequests {
-    /// One request, and what its bytes are for.
+    /// One range request, and the wanted ranges that it covers.
     package struct Request: Sendable, Equatable {
         /// Offsets in the object; never empty.
         package var bytes: Range<Int>

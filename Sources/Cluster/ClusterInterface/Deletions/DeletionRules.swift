@@ -19,7 +19,7 @@ public struct DeletionRules: Sendable {
         }
     }
 
-    /// Where samples are.
+    /// The location of samples, which determines the deletions that apply to them.
     public enum Place: Sendable {
         case memory
         /// A block that has seen the deletions up to a number.

@@ -16,7 +16,7 @@ struct CatalogWait {
     /// How long queries wait for ingesters in a new term, in milliseconds.
     static let patience: Int64 = 5000
 
-    /// The newest term of which this process has heard, and its uptime then.
+    /// The newest term that this process has seen, and the process uptime when it first saw that term.
     private var seen: (term: String, at: Int64)?
     /// The term of the last status.
     private var checkedTerm: String?

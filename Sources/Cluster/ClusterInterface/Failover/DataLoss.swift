@@ -1,7 +1,7 @@
 public import HashRing
 public import MetricsModel
 
-/// Acknowledged samples that may be gone for good.
+/// Acknowledged samples that may be permanently lost.
 public struct DataLoss: Sendable, Hashable {
     /// Why samples are gone; raw values are stored, and are labels of metrics.
     public struct Cause: RawRepresentable, Sendable, Hashable {
@@ -20,10 +20,10 @@ public struct DataLoss: Sendable, Hashable {
         public static let blockDropped = Cause(rawValue: "block_dropped")
         /// The catalog has fewer rows than were written, as after an incomplete copy of the database.
         package static let catalogIncomplete = Cause(rawValue: "catalog_incomplete")
-        /// The bucket has blocks that the catalog lacks; the record ends when a recovery has entered them.
+        /// The bucket has blocks that the catalog lacks; the record ends when a recovery has added them.
         package static let objectsUnknown = Cause(rawValue: "objects_unknown")
 
-        /// The cause as a clause.
+        /// The cause as a clause for use in messages.
         public var text: String {
             switch self {
             case .logsLost: "the logs that held them were lost or damaged"

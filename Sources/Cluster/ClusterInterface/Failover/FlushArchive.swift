@@ -1,6 +1,6 @@
-/// The files in which an ingester keeps what it has flushed, in case that the database loses it.
+/// The files in which an ingester keeps its flushed blocks, in case the database loses them.
 ///
-/// Calls block. What a call has written is on stable storage when it returns.
+/// Calls block the thread. Written data is on stable storage when the call returns.
 public protocol FlushArchive: Sendable {
     /// Loads the blocks and notes that earlier runs saved.
     func load() throws -> FlushArchiveContents
@@ -53,7 +53,7 @@ public struct FlushArchiveContents: Sendable {
 
 /// An ingester's record of its flushes, apart from the blocks that it keeps.
 public struct FlushNotes: Sendable, Equatable {
-    /// Records that a database that has reached the mark contains the archived blocks up to a number.
+    /// Records that a database that has reached `mark` contains the archived blocks numbered up to `through`.
     public struct Receipt: Sendable, Equatable {
         public var through: UInt64
         public var mark: StoreMark

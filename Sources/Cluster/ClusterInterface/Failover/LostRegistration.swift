@@ -3,16 +3,16 @@ package struct LostRegistration: Sendable, Equatable {
     package var instance: String
     /// The last epoch that the instance is known to have had.
     package var epoch: Int64
-    /// Whether queries have to wait for it; false if the ring has its log already.
+    /// Whether queries have to wait for this ingester; false if the ring already lists it with the same log.
     package var isAwaited: Bool
     /// A time before all its lost registrations, in milliseconds since the Unix epoch; 0 if none is known.
     package var joinedAt: Int64
     /// When the last registration was first seen; a term with later progress began after the loss.
     package var seenAt: Int64
 
-    /// How much these times may differ from those of the database, in milliseconds.
+    /// The maximum difference between `joinedAt` or `seenAt` and the database's clock, in milliseconds.
     ///
-    /// It includes the second after which a new ingester begins to note its flushes.
+    /// It includes the one second that passes before a new ingester begins to record its flushes.
     package static let margin: Int64 = 10_000
 
     package init(instance: String, epoch: Int64, isAwaited: Bool, joinedAt: Int64, seenAt: Int64) {

@@ -6,6 +6,6 @@ public protocol PositionExchange: Sendable {
     /// The newest position that this process knows, in printable ASCII; nil if it knows none.
     var positionText: String? { get }
 
-    /// Takes the position of an ingester; from then on, no older server is used.
+    /// Adopts the position that an ingester reported; database servers with an older position are no longer used.
     func learn(positionText: String)
 }

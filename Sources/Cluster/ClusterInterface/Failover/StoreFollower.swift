@@ -11,7 +11,7 @@ public final class StoreFollower: Sendable {
         public var isNewTerm = false
         /// The mark that this process knew but the database has lost; nil if it was not lost.
         public var lostMark: StoreMark?
-        /// Ingesters that were given up; their ranges are recorded as lost.
+        /// The ingesters that are no longer waited for; their time ranges are recorded as lost.
         public var givenUp: [StoreStatus.Unchecked] = []
         /// The given-up ingesters that were dead, and were removed from the ring.
         package var removed: [String] = []
@@ -97,7 +97,7 @@ public final class StoreFollower: Sendable {
             return try await readStatus(isCheckedLocally: isCheckedLocally)
         } catch let error as StoreError {
             if case .unavailable = error, error.refusal == nil { throw error }
-            // The database is reachable, and every check may fail with the same error.
+            // The database is reachable and every check may fail like this, so let queries proceed with a warning.
             let cause = error.refusal ?? "\(error)"
             state.withLock { $0.wait.noteRefusal(in: history.currentTerm, cause: cause) }
             throw error
@@ -114,7 +114,7 @@ public final class StoreFollower: Sendable {
                 report.lostMark = known
                 try await history.noteWentBack()
             }
-            // This process or another one may have added to the list meanwhile.
+            // Read again, because this process or another may have added unchecked ingesters meanwhile.
             report.status = try await history.status(advancing: .never)
             guard report.status.mark.term == term else {
                 throw StoreError.unavailable("its server has changed")
@@ -183,7 +183,7 @@ public final class StoreFollower: Sendable {
     private func mustGiveUp(_ ingester: StoreStatus.Unchecked, at now: Int64) -> Bool {
         let isOverdue = now - ingester.since >= timeout
         if ingester.wentBack { return ingester.cannotTell || isOverdue }
-        // Most failovers lose nothing, and a doubt blocks no query. So it stays open while the ingester may return.
+        // Most failovers lose nothing, and a doubtful ingester blocks no query, so keep it listed while it may return.
         return ingester.isDoubtful && (ingester.cannotTell || isOverdue && ingester.hasLeftRing)
     }
 
@@ -199,7 +199,8 @@ public final class StoreFollower: Sendable {
             $0.instance == ingester.instance && $0.heartbeatAge >= timeout
         }
         if let dead {
-            // If it is only cut off from the database, it takes writes until all distributors have read the ring.
+            // An ingester that is only cut off from the database accepts writes until all distributors have read the
+            // ring, so the range extends into the future.
             let unstored = dead.gapWithoutLog.times(at: status.now, margin: 0)
             ingester.range = ingester.range.union(
                 TimeRange(start: unstored.start, end: status.now + timeout)
@@ -225,14 +226,14 @@ public final class StoreFollower: Sendable {
     }
 }
 
-/// Blocks whose catalog answers only when ``CatalogWait`` allows it.
+/// A block store that lists blocks only when ``CatalogWait`` allows it.
 private struct GuardedBlocks: BlockStore {
     let store: any BlockStore
     let history: any StoreHistory
     let follower: StoreFollower
     let sleep: @Sendable (Duration) async throws -> Void
 
-    /// How often the catalog is read for one answer while the term keeps changing.
+    /// The maximum number of catalog reads for one call; a read is repeated if the term changed during it.
     private static let maximumReads = 4
 
     func blocks(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockRecord] {

@@ -29,7 +29,7 @@ public protocol StoreHistory: Sendable {
     /// Ends the wait for an ingester, unless the term is over.
     ///
     /// - Parameter isComplete: Whether the database has all that the ingester has flushed. If not, the ingester stays
-    ///   on the list as one that cannot tell.
+    ///   on the list with `cannotTell` set.
     func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws
 
     /// The given blocks that are neither live nor retired.
@@ -57,9 +57,9 @@ public struct StoreMark: Sendable, Equatable {
         self.progress = progress
     }
 
-    /// Whether a database has this mark.
+    /// Whether a database has reached this mark.
     ///
-    /// - Parameter terms: How far its terms got.
+    /// - Parameter terms: The progress of each term in that database.
     public func isReached(by terms: [String: Int64]) -> Bool { terms[term] ?? .min >= progress }
 }
 
@@ -80,7 +80,7 @@ public struct StoreStatus: Sendable, Equatable {
         public var instance: String
         /// The times of the samples that it may have flushed after `reached`.
         public var range: TimeRange
-        /// How far the database had got before the term in which the ingester was listed.
+        /// The progress that the database had reached before the term in which the ingester was listed.
         public var reached: Int64
         /// When it was listed, or when a process last noted that commits were lost.
         public var since: Int64

@@ -4,7 +4,7 @@ public import MetricsModel
 ///
 /// Such a client needs no change when a call is added.
 public protocol ForwardingIngesterClient: IngesterClient {
-    /// Makes a call with the client that this one stands for.
+    /// Runs `call` with the underlying client.
     func forward<Answer: Sendable>(
         _ kind: IngesterCallKind,
         _ call: @escaping @Sendable (any IngesterClient) async throws -> Answer

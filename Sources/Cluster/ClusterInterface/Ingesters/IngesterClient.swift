@@ -29,9 +29,9 @@ public protocol IngesterClient: Sendable {
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
     ) async throws
 
-    /// Answers in pieces; each is made after `take` has returned for the one before.
+    /// Streams the response in pieces; each is built after `take` has returned for the previous piece.
     ///
-    /// The three calls above are other forms of this one. Queries use them only if it is unsupported.
+    /// Queries fall back to `select`, `pages` and `streamSeries` only if this call is unsupported.
     ///
     /// - Parameter take: An error that it throws ends the call.
     func read(
@@ -51,7 +51,7 @@ public protocol IngesterClient: Sendable {
     /// Exemplars in the range of the series that match, series by series, sorted by labels.
     func exemplars(_ request: SelectRequest) async throws -> [SelectedExemplars]
 
-    /// Metadata of one metric, or of all, several entries of a metric where senders differ.
+    /// The metadata of one metric or of all metrics; a metric has several entries if its senders disagree.
     func metadata(_ request: MetadataRequest) async throws -> [SeenMetadata]
 
     /// Flushes all samples of a tenant that are in memory now.
@@ -98,7 +98,9 @@ public protocol IngesterClient: Sendable {
     /// - Returns: Milliseconds since the Unix epoch; nil if none has come since the ingester started.
     func newestSent(by tenant: TenantID) async throws -> Int64?
 
-    /// Returns the stamp of the log; an ingester whose log has never had the stamp that the caller saw is on an old copy.
+    /// Returns the stamp of the ingester's log.
+    ///
+    /// If the log has never had the stamp `lastSeen`, the ingester is running on an old copy of its disk.
     func logStamp(lastSeen: Int64) async throws -> Int64
 
     /// Reports that another ingester has missed writes, so that this one may hold under-replicated samples.
@@ -109,9 +111,9 @@ public protocol IngesterClient: Sendable {
     /// Each begins with a key of its series and a space. Distributors thus see the senders that reach other distributors.
     func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String]
 
-    /// Takes the heartbeat of a process that evaluates rules, and returns the recent heartbeats of all of them.
+    /// Records the heartbeat of a rule-evaluating process, and returns the recent heartbeats of all such processes.
     ///
-    /// Each is a text that begins with the name of its process and a space.
+    /// Each heartbeat begins with the name of its process and a space.
     func ruleHeartbeats(adding own: String) async throws -> [String]
 
     /// The changes of a tenant's samples in memory, the latest last.
@@ -246,11 +248,11 @@ public struct SelectRequest: Sendable, Equatable {
     /// A series must pass all of them; without matchers, every series is selected.
     public var matchers: [LabelMatcher]
     public var range: TimeRange
-    /// Samples of other series are not needed; only ``IngesterClient/read(_:_:)`` leaves them out.
+    /// The query shards whose series are needed; only ``IngesterClient/read(_:_:)`` omits the other series.
     public var shards = SeriesShards.all
     /// The number of leading entries needed from a list of series, label names or values; nil if all are needed.
     ///
-    /// An answer may have more, because earlier versions ignore it.
+    /// A response may have more entries, because earlier versions ignore the limit.
     package var limit: Int?
 
     public init(tenant: TenantID, matchers: [LabelMatcher], range: TimeRange) {

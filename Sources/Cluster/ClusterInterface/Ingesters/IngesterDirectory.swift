@@ -66,7 +66,7 @@ public struct ReadSet: Sendable {
 
     public var members: [Member]
     public var missing: [Missing]
-    /// An acknowledged sample is in W failure domains, so W − 1 of them may be missing.
+    /// The number of failure domains that may be missing: W − 1, since an acknowledged sample is in W of them.
     public var tolerated: Int
     /// No ingester other than those listed here has left since this time, in milliseconds since the Unix epoch.
     ///

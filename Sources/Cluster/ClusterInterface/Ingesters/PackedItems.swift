@@ -5,7 +5,7 @@ internal import MetricsModel
 ///
 /// Valid as long as the arrays that hold them.
 public struct PackedItems: @unchecked Sendable {
-    // Nobody changes the bytes while they are read here.
+    // Sharing these pointers is safe, because the arrays are not mutated while they are read.
     private let ends: UnsafeBufferPointer<UInt32>
     private let bytes: UnsafeBufferPointer<UInt8>
 

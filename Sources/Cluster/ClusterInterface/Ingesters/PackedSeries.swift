@@ -31,23 +31,23 @@ public struct PackedSeries: Sendable, Equatable {
         public internal(set) var left: Int
     }
 
-    /// The size at which a piece is passed on, bytes.
+    /// The size in bytes at which a piece of a response is passed on.
     public static let pieceSize = 512 << 10
     /// The size of the smallest item, bytes.
     public static let leastItemSize = SeriesPage.leastItemSize
-    /// First and last time, number of samples, number of bytes.
+    /// The size in bytes of a chunk header: first and last timestamp, sample count and byte count.
     public static let chunkHeaderSize = SeriesPage.chunkHeaderSize
 
     public init() {}
 
-    /// Takes series that a head in this process has packed.
+    /// Wraps series that a head in this process has packed.
     public init(_ page: SeriesPage) {
         fingerprints = page.fingerprints
         ends = page.ends
         bytes = page.bytes
     }
 
-    /// Takes columns that another process sent; ``check(_:seed:visit:)`` checks the content of the items.
+    /// Wraps columns that another process sent; ``check(_:seed:visit:)`` checks the content of the items.
     public init(
         fingerprints: [Fingerprint],
         ends: [UInt32],

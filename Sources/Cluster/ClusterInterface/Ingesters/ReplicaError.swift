@@ -2,7 +2,7 @@
 public protocol ReplicaError: Error {
     var failure: ReplicaFailure { get }
 
-    /// Whether the batch is larger than any ingester takes, so that a retry cannot succeed.
+    /// Whether the batch is larger than any ingester accepts, so that a retry cannot succeed.
     var isTooLarge: Bool { get }
 }
 

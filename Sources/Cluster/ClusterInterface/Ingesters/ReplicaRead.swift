@@ -22,14 +22,14 @@ public struct ReplicaRead: Sendable, Equatable {
         case only([Fingerprint])
     }
 
-    /// An answer says whether samples have left memory within this time, in milliseconds.
+    /// The period in milliseconds for which responses report that a flush has removed samples from memory.
     public static let flushNoticeTime: Int64 = 10_000
 
     public var request: SelectRequest
     public var content: Content
-    /// Whether no other replica is asked; it is not sent to other processes.
+    /// Whether this is the only replica that is queried; the flag is not sent to other processes.
     ///
-    /// An ingester in the same process then makes no digests, and may pass on pieces from several tasks at once.
+    /// An ingester in the same process then computes no digests, and may deliver pieces from several tasks at once.
     package var isAlone = false
 
     public init(_ request: SelectRequest, _ content: Content) {

@@ -112,7 +112,7 @@ public struct LogPosition: Sendable, Hashable, Comparable, CustomStringConvertib
     public var description: String { "segment \(segment), offset \(offset)" }
 }
 
-/// The number of a record in the log.
+/// The sequence number of a log record, used to wait until the record is durable.
 public struct LogTicket: Sendable, Hashable, Comparable {
     public var sequence: UInt64
 

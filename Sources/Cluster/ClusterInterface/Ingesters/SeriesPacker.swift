@@ -20,7 +20,7 @@ public struct SeriesPacker {
                 return []
             }
             let full = finish()
-            // Room for as much as the last piece had: arrays that grow are copied several times.
+            // Reserve as much as the last piece needed, because a growing array is copied several times.
             piece.reserveCapacity(items: full?.count ?? 0, bytes: pieceSize)
             piece.append(fingerprint, series)
             return full.map { [$0] } ?? []
@@ -45,7 +45,7 @@ public struct SeriesPacker {
 }
 
 extension PackedSeries {
-    /// The same series in pieces that are not much larger than twice a size.
+    /// The same series in pieces that are not much larger than `2 * size` bytes.
     ///
     /// - Precondition: The items were checked, or made here.
     public func pieces(ofSize size: Int) throws(PackedSeriesError) -> [PackedSeries] {

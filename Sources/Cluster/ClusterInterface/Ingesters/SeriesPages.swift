@@ -11,7 +11,7 @@ public struct SeriesPages: Sendable {
 
     public init() {}
 
-    /// Takes pages whose samples were counted before.
+    /// Wraps pages whose samples are already counted.
     public init(pages: [PackedSeries], floatCount: Int, histogramCount: Int) {
         self.pages = pages
         self.floatCount = floatCount

@@ -6,9 +6,9 @@ public struct TenantStatistics: Sendable, Equatable {
     public var seriesCount: Int
     /// Series with a sample in the last ``activeTime``.
     public var activeSeriesCount: Int
-    /// Samples stored in a second, over the last minute or two.
+    /// Samples stored per second, averaged over the last minute or two.
     public var sampleRate: Double
-    /// The ingesters whose numbers are added up here.
+    /// The number of ingesters whose statistics are summed here.
     public var ingesterCount: Int
 
     /// A series is active for this long after its newest sample, in milliseconds; as in Mimir.

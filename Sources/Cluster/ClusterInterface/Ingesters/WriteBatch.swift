@@ -31,9 +31,9 @@ public struct WriteBatch: Sendable, Equatable {
     public var metadata: [MetricMetadata] = []
     /// False for samples that Engram has made itself, such as results of rules.
     public var isFromClient = true
-    /// Set if the samples are to be taken back: the ``WriteAnswer/receipt`` of their write.
+    /// If set, the batch withdraws its samples from the write that returned this ``WriteAnswer/receipt``.
     ///
-    /// The answer then refuses a sample of each row in which some may stay.
+    /// The response then has a refusal for each row in which some of the samples may remain.
     package var withdrawnReceipt: UInt64?
 
     public init(tenant: TenantID) { self.tenant = tenant }
@@ -51,13 +51,13 @@ public struct WriteBatch: Sendable, Equatable {
         (row == 0 ? 0 : Int(sampleEnds[row - 1]))..<Int(sampleEnds[row])
     }
 
-    /// Numbers of a row's histograms in the columns of histograms.
+    /// The indices of a row's histograms in ``histograms``.
     public func histogramRange(ofRow row: Int) -> Range<Int> {
         guard !histogramEnds.isEmpty else { return 0..<0 }
         return (row == 0 ? 0 : Int(histogramEnds[row - 1]))..<Int(histogramEnds[row])
     }
 
-    /// Numbers of a row's exemplars in their column.
+    /// The indices of a row's exemplars in ``exemplars``.
     public func exemplarRange(ofRow row: Int) -> Range<Int> {
         guard !exemplarEnds.isEmpty else { return 0..<0 }
         return (row == 0 ? 0 : Int(exemplarEnds[row - 1]))..<Int(exemplarEnds[row])
@@ -117,7 +117,7 @@ public struct WriteAnswer: Sendable, Equatable {
     /// Lets the caller withdraw samples of this write; nil from an earlier version.
     package var receipt: UInt64?
 
-    /// Compares what was stored; receipts are random.
+    /// Compares two responses, ignoring their receipts, which are random.
     public static func == (left: Self, right: Self) -> Bool {
         left.unknownRows == right.unknownRows && left.refusals == right.refusals
     }
@@ -174,7 +174,7 @@ public enum RefusalReason: String, Sendable, CaseIterable {
     /// A reason that this version does not know, from an ingester of a later version.
     case other = "refused_by_ingester"
 
-    /// The reason of a byte in RPC messages.
+    /// Decodes the reason from its byte in RPC messages.
     public init(code: UInt8) { self = Self.allCases.first { $0.code == code } ?? .other }
 
     /// The byte of the reason in RPC messages.

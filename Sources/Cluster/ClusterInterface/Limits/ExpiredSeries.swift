@@ -23,7 +23,7 @@ package struct ExpiredSeries: Sendable {
 
     /// A hash that identifies the set of expired series, independent of the periods; 0 if the set is empty.
     ///
-    /// The catalog stores it, so another way to compute it makes compaction read all old blocks again.
+    /// The catalog stores it, so changing the hash makes compaction read all old blocks again.
     package var digest: Int64 {
         guard !isEmpty else { return 0 }
         let lines = zip(isExpired, rules.map(\.selector) + [""]).map { "\($0) \($1)\n" }
@@ -39,7 +39,7 @@ package struct ExpiredSeries: Sendable {
     ) -> [NeededPage] {
         var pages: Set<NeededPage> = []
         for (matchers, isExpired) in zip(rules.map(\.matchers) + [[]], isExpired) where isExpired {
-            // The seed is for the fingerprints of series, and none is read here.
+            // Any seed works, because it only affects series fingerprints, which are not read here.
             let selection = BlockSelection(
                 directory: directory,
                 matchers: matchers + selector,

@@ -1,8 +1,8 @@
 public import MetricsModel
 
-/// Limits on the number of series with certain labels, in columns of the same order.
+/// Limits on the number of series with certain labels, as two parallel arrays.
 public struct LabelSetLimits: Sendable, Equatable {
-    /// A series counts for each set whose labels it all has, or for the empty set if there is none.
+    /// The label sets; a series counts towards every set that it matches, or the empty set if it matches no other.
     public private(set) var sets: [Labels] = []
     /// The limit of each set, for the whole cluster.
     public private(set) var maxSeries: [Int] = []

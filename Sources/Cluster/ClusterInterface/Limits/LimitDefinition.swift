@@ -23,7 +23,7 @@ public struct LimitDefinition: Sendable {
         case boolean(Property<Bool>)
         /// Two words, one of which stands for false and one for true.
         case choice(Property<Bool>, whenFalse: String, whenTrue: String)
-        /// Different words, each from a list; any words if the list is empty.
+        /// A list of distinct words from the allowed list `of`; any word is allowed if that list is empty.
         case words(Property<[String]>, of: [String])
         case labelName(Property<String>)
         case labelNames(Property<[String]>)
@@ -39,7 +39,7 @@ public struct LimitDefinition: Sendable {
         public let here: String
         /// The meaning of 0 in Cortex, in the same form.
         public let inCortex: String
-        /// The limit to switch on for that meaning; nil if the file must not have the limit.
+        /// The limit to enable to get Cortex's behaviour; nil if the limit has to be omitted from the file instead.
         public let instead: String?
     }
 
@@ -49,7 +49,7 @@ public struct LimitDefinition: Sendable {
     public let externalName: String
     /// All names that overrides files and the API accept: `lateWindow`, `late_window`, `out_of_order_time_window`.
     public let names: [String]
-    /// Those of these names that Cortex or Mimir have, if they have the limit.
+    /// The entries of ``names`` that Cortex or Mimir use, if they have the limit.
     public let cortexNames: [String]
     public let value: Value
     /// The roles that need the limit, in the order of ``Role``.
@@ -64,7 +64,7 @@ public struct LimitDefinition: Sendable {
     package let takesOneWord: Bool
     /// The `reason` labels of what is refused because of the limit.
     public let refusals: [String]
-    /// The default of Cortex, if it is another one than here.
+    /// The default in Cortex, if it differs from Engram's.
     public let cortexDefault: String?
     public let cortexZero: CortexZero?
     /// What the limit does, in whole sentences.

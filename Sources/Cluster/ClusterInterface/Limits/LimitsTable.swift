@@ -3,7 +3,8 @@ internal import Synchronization
 
 /// The limits of all tenants that are in force now; roles read them once for each request.
 ///
-/// A change replaces all limits at once. Requests that have read theirs before keep them, so no request sees a mixture.
+/// A change replaces all limits at once. A running request keeps the limits that it has read, so no request sees a
+/// mixture.
 public final class LimitsTable: Sendable {
     /// Limits at one time.
     private struct Snapshot {

@@ -9,7 +9,7 @@ public struct QueryRejection: Sendable, Equatable {
 
     public init() {}
 
-    /// The rule for a query, with its place in the list, from 1 on; nil if there is none.
+    /// The first rule that matches a query, with its 1-based position; nil if none matches or rules are disabled.
     public func rule(for query: QueryTraits) -> (number: Int, rule: QueryRule)? {
         guard isEnabled, let index = rules.firstIndex(where: { $0.matches(query) }) else {
             return nil
@@ -68,9 +68,9 @@ public struct QueryRule: Sendable, Equatable {
     public var panel = ""
     /// The maximum (`first`) and minimum (`second`) age of the samples that the query reads; 0 means no bound.
     public var ages = Bounds()
-    /// The length of the time range of all samples.
+    /// The minimum and maximum length of the time range that the query reads.
     public var length = Bounds()
-    /// The step of a range query; no condition for others.
+    /// The minimum and maximum step of a range query; ignored for other queries.
     public var step = Bounds()
 
     /// Two durations; 0 is no bound.

@@ -66,7 +66,7 @@ package struct RetentionCutoffs: Sendable {
 }
 
 extension LabelMatcher {
-    /// Whether all series of a selector pass, or none; nil if that is not known.
+    /// Returns true if this matcher accepts all series of a selector, false if it accepts none, and nil if unknown.
     fileprivate func outcome(forSeriesOf selector: [LabelMatcher]) -> Bool? {
         for other in selector where other.name.hasSameBytes(as: name) {
             if other == self { return true }

@@ -1,14 +1,14 @@
 package import MetricsModel
 
-/// The retention policies that a tenant has had within the delay of changes.
+/// The retention policies that a tenant has had within the last `limits.retentionChangeDelay`.
 ///
-/// Compaction removes a sample only if none of them keeps it. So a change that removes more waits for the delay, one that
-/// keeps more applies at once, and compactors with different policies remove only what they agree on.
+/// Compaction removes a sample only if none of them keeps it. So a change that removes more waits for the delay, one
+/// that keeps more applies at once, and compactors with different policies remove only what they agree on.
 package struct RetentionHistory: Sendable {
     package struct Entry: Sendable, Equatable {
         /// See ``RetentionPolicy/text``.
         package var text: String
-        /// When a compactor first had another policy, by the store's clock; nil if none has yet.
+        /// When a compactor first saw a different policy, by the store's clock; nil if none has yet.
         package var replacedAt: Int64?
 
         package init(text: String, replacedAt: Int64? = nil) {
@@ -44,7 +44,7 @@ package struct RetentionHistory: Sendable {
         (entries.last?.text ?? RetentionPolicy.forever.text).hasSameBytes(as: policy.text)
     }
 
-    /// Whether another policy took the place of this one within the delay.
+    /// Whether `policy` was replaced by another policy within its change delay.
     package func hasReplaced(_ policy: RetentionPolicy) -> Bool {
         entries.contains { entry in
             entry.text.hasSameBytes(as: policy.text)

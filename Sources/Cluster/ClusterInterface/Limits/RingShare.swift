@@ -4,12 +4,12 @@ internal import HashRing
 ///
 /// It assumes that series are spread evenly, and that each has as many copies as the replication factor says.
 public struct RingShare: Sendable, Equatable {
-    /// Ingesters that accept writes, including this one.
+    /// The number of ingesters that accept writes, including this one.
     public var ingesterCount: Int
     /// Copies of each series.
     public var replicationFactor: Int
 
-    /// Zones of these ingesters.
+    /// The number of zones that these ingesters are in.
     public var zoneCount: Int
 
     /// By default, the share of a single ingester, which has all series.
@@ -36,7 +36,7 @@ public struct RingShare: Sendable, Equatable {
 
     /// This ingester's share of a limit for the whole cluster, rounded up.
     public func of(_ global: Int) -> Int {
-        // Fewer ingesters than copies: each has everything.
+        // With no more ingesters than replicas, each ingester has all series.
         guard ingesterCount > replicationFactor, replicationFactor > 0 else { return global }
         let (copies, isOverflow) = global.multipliedReportingOverflow(by: replicationFactor)
         guard !isOverflow else { return global }

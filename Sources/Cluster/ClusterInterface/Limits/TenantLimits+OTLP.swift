@@ -1,6 +1,6 @@
 /// How the metrics of OpenTelemetry become series; the defaults are those of Prometheus.
 package struct OTLPLimits: Sendable, Equatable {
-    /// At most one name; without one, ``addsSuffixes`` chooses.
+    /// The name of the translation strategy, as at most one element; if empty, ``addsSuffixes`` selects it.
     package var translationStrategy: [String] = []
     package var addsSuffixes = true
     package var promotedResourceAttributes: [String] = []

@@ -10,12 +10,12 @@ extension TenantLimits {
         }
     }
 
-    /// Exemplars that an ingester with a share of the cluster keeps.
+    /// The maximum number of exemplars on an ingester with the given share of the cluster.
     public func exemplars(with share: RingShare) -> Int {
         keepsExemplars ? Self.smaller(maxExemplars, share.of(maxGlobalExemplars)) : 0
     }
 
-    /// Series that an ingester with a share of the cluster has in memory; `Int.max` is no limit.
+    /// The limit on in-memory series for an ingester with a share of the cluster; `Int.max` is no limit.
     public func series(with share: RingShare) -> Int {
         Self.smaller(maxSeries, share.of(maxGlobalSeries))
     }
@@ -25,12 +25,12 @@ extension TenantLimits {
         Self.smaller(maxSeriesPerMetric, share.of(maxGlobalSeriesPerMetric))
     }
 
-    /// Metrics whose metadata an ingester with a share of the cluster keeps; `Int.max` is no limit.
+    /// The limit on metrics with metadata for an ingester with a share of the cluster; `Int.max` is no limit.
     public func metadata(with share: RingShare) -> Int {
         Self.smaller(maxMetadata, share.of(maxGlobalMetadata))
     }
 
-    /// Metadata entries that an ingester keeps of one metric; `Int.max` is no limit.
+    /// The maximum number of metadata entries per metric on an ingester; `Int.max` is no limit.
     public var metadataPerMetric: Int {
         Self.smaller(maxMetadataPerMetric, maxGlobalMetadataPerMetric)
     }

@@ -2,16 +2,16 @@ public import MetricsModel
 
 /// The limits of one tenant, for all paths that its data takes.
 ///
-/// To add a limit, write a property with its default here, and an entry in one of the files whose lists ``definitions``
-/// has. Then apply it where it belongs.
+/// To add a limit, write a property with its default here, and an entry in one of the lists that make up
+/// ``definitions``. Then apply it where it belongs.
 public struct TenantLimits: Sendable, Equatable {
-    /// Labels of a series, `__name__` included.
+    /// The maximum number of labels per series, `__name__` included.
     public var maxLabelNamesPerSeries = 60
-    /// Bytes of a label's name.
+    /// The maximum length of a label name, in bytes.
     public var maxLabelNameLength = 1024
-    /// Bytes of a label's value, the metric's name included.
+    /// The maximum length of a label value or metric name, in bytes.
     public var maxLabelValueLength = 2048
-    /// Bytes of all names and values of a series together; 0 is no limit.
+    /// The maximum total size of a series' label names and values, in bytes; 0 is no limit.
     public var maxLabelsSize = 0
     /// The out-of-order window; 0 refuses every out-of-order sample.
     public var lateWindowMilliseconds: Int64 = 86_400_000
@@ -23,25 +23,25 @@ public struct TenantLimits: Sendable, Equatable {
     public var promqlFeatures: [String] = []
     /// How long samples are kept; 0 keeps them for ever.
     public var retentionMilliseconds: Int64 = 0
-    /// Other periods for some series; the first rule that matches decides.
+    /// Retention periods for selected series; the first rule that matches decides.
     package var retentionRules: [RetentionRule] = []
     /// How long a change of the retention waits before it removes bytes.
     public var retentionChangeDelayMilliseconds: Int64 = 86_400_000
-    /// How far back queries reach; for this and the next two, 0 is no limit.
+    /// How far back queries may reach; 0 is no limit.
     public var maxQueryLookbackMilliseconds: Int64 = 0
-    /// The time from the first to the last step of a range query.
+    /// The maximum time from the first to the last step of a range query; 0 is no limit.
     public var maxQueryLengthMilliseconds: Int64 = 0
-    /// Series that one query reads.
+    /// The maximum number of series that one query reads; 0 is no limit.
     public var maxFetchedSeriesPerQuery = 0
-    /// Samples that one query reads; 0 is no limit.
+    /// The maximum number of samples that one query reads; 0 is no limit.
     public var maxSamplesPerQuery = 0
-    /// Steps of a range query.
+    /// The maximum number of steps of a range query.
     public var maxPointsPerSeries = 11_000
-    /// Bytes of an answer before it is compressed; 0 is no limit.
+    /// The maximum size of a response before compression, in bytes; 0 is no limit.
     public var maxQueryResponseSize = 0
-    /// Queries that one querier runs at the same time; 0 is no limit but that of the process.
+    /// The maximum number of concurrent queries per querier; with 0, only the limit of the process applies.
     public var maxConcurrentQueries = 0
-    /// Queries that wait in one querier.
+    /// The maximum number of queued queries per querier.
     public var maxOutstandingRequestsPerTenant = 200
     /// Queries that are refused or slowed down.
     public var queryRejection = QueryRejection()
@@ -51,39 +51,45 @@ public struct TenantLimits: Sendable, Equatable {
     package var recordServices = false
     /// The tenant's share of common resources, relative to a tenant with weight 1.
     public var tenantWeight = 1
-    /// Exemplars that each ingester keeps in memory.
+    /// The maximum number of exemplars that each ingester keeps in memory.
     public var maxExemplars = 100_000
-    /// Exemplars that all ingesters keep in memory, replicas counted once; with 0 here and above, none are kept.
+    /// The maximum number of in-memory exemplars in the cluster, replicas counted once.
+    ///
+    /// If both this limit and ``maxExemplars`` are 0, no exemplars are kept.
     public var maxGlobalExemplars = 0
-    /// Metrics whose metadata each ingester keeps; for this and the next three, 0 is no limit.
+    /// The maximum number of metrics with metadata per ingester; 0 is no limit.
     public var maxMetadata = 8000
-    /// Metrics whose metadata all ingesters keep, replicas counted once.
+    /// The maximum number of metrics with metadata in the cluster, replicas counted once; 0 is no limit.
     public var maxGlobalMetadata = 0
-    /// Different metadata entries that each ingester keeps of one metric.
+    /// The maximum number of distinct metadata entries per metric on each ingester; 0 is no limit.
     public var maxMetadataPerMetric = 10
-    /// Another name for the limit above, as a metric's metadata is always on the same ingesters; the smaller one counts.
+    /// Equivalent to ``maxMetadataPerMetric``, because a metric's metadata is always on the same ingesters.
+    ///
+    /// The smaller of the two limits applies; 0 is no limit.
     public var maxGlobalMetadataPerMetric = 0
-    /// Bytes of a metadata entry's name, help or unit.
+    /// The maximum length of a metadata entry's name, help or unit, in bytes.
     public var maxMetadataLength = 1024
-    /// Samples in a second; 0 is no limit.
+    /// The maximum number of samples per second; 0 is no limit.
     public var ingestionRate = 0
-    /// Samples accepted at once after a pause; 0 is the rate of two seconds.
+    /// The number of samples accepted in one burst; 0 means twice ``ingestionRate``.
     public var ingestionBurstSize = 0
     /// Whether all distributors share the rate; otherwise each accepts the whole of it.
     public var sharesIngestionRate = true
     /// Whether all writes are refused.
     public var blockWrites = false
-    /// Series in memory of each ingester; for this and the next three, 0 is no limit, and only new series are refused.
+    /// The maximum number of in-memory series per ingester; 0 is no limit.
+    ///
+    /// Like all series limits, it refuses only new series.
     public var maxSeries = 0
-    /// Series in the whole cluster.
+    /// The maximum number of in-memory series in the whole cluster; 0 is no limit.
     public var maxGlobalSeries = 0
-    /// Series of one metric in memory of each ingester.
+    /// The maximum number of in-memory series of one metric per ingester; 0 is no limit.
     public var maxSeriesPerMetric = 0
-    /// Series of one metric in the whole cluster.
+    /// The maximum number of in-memory series of one metric in the whole cluster; 0 is no limit.
     public var maxGlobalSeriesPerMetric = 0
     /// The limits on the number of series with certain labels.
     public var labelSetLimits = LabelSetLimits()
-    /// Ingesters in the tenant's shard; 0 is all.
+    /// The number of ingesters in the tenant's shard; 0 means all ingesters.
     public var ingestionTenantShardSize = 0
     /// The relabelling that is applied to series before validation; nil if there is none.
     public var relabeling: Relabeling?
@@ -93,17 +99,17 @@ public struct TenantLimits: Sendable, Equatable {
     public var haClusterLabel = "cluster"
     /// The label that names the HA replica; it is removed.
     public var haReplicaLabel = "__replica__"
-    /// Clusters with HA replicas; 0 is no limit.
+    /// The maximum number of HA clusters; 0 is no limit.
     public var haMaxClusters = 0
-    /// Rule groups; 0 is no limit.
+    /// The maximum number of rule groups; 0 is no limit.
     public var maxRuleGroups = 0
-    /// Rules in one group; 0 is no limit.
+    /// The maximum number of rules per group; 0 is no limit.
     public var maxRulesPerRuleGroup = 0
     /// Labels that the tenant's alerts get unless they have them.
     public var externalLabels = Labels.empty
     /// The shortest interval of a rule group.
     public var minRuleEvaluationIntervalMilliseconds: Int64 = 0
-    /// Series or alerts of one rule; 0 is no limit.
+    /// The maximum number of series or alerts that one rule produces; 0 is no limit.
     public var maxRuleEvaluationResults = 0
     /// Whether rules may read the data of other tenants.
     public var allowsRuleFederation = false

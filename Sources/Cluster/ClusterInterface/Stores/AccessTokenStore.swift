@@ -45,7 +45,7 @@ public struct AccessTokenDefinition: Sendable, Equatable, Codable {
     public var hash: String
     /// The tenants that the token is valid for, at least one; nil for all tenants.
     public var tenants: [TenantID]?
-    /// Words without line breaks.
+    /// The names of the token's scopes, which must not contain line breaks.
     public var scopes: [String]
     /// Reads return only series that match this PromQL selector; all series if it is empty.
     public var selector: String

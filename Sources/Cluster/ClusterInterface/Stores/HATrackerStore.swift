@@ -32,7 +32,7 @@ public struct HAElectionRow: Sendable, Equatable, Codable {
     public var version: Int64
     /// Samples up to this time are those of the previously elected replica, in milliseconds; `Int64.min` if there was none.
     public var startTime: Int64
-    /// The replica's newest sample, in milliseconds; no later than it was received.
+    /// The timestamp of the replica's newest sample in milliseconds, capped at the time of its arrival.
     public var newestSample: Int64
     /// Time since the replica last sent something when the row was read, in milliseconds; not negative.
     public var receivedAge: Int64

@@ -45,7 +45,7 @@ public struct TenantOverridesRow: Sendable, Equatable, Codable {
     public var document: String
     /// The author of the change, as given by the client; empty if unknown.
     public var author: String
-    /// The reason, as the client says.
+    /// The reason for the change, as given by the client.
     public var comment: String
     /// The time of the change by the store's clock, in milliseconds since the Unix epoch.
     public var changedAt: Int64

@@ -23,13 +23,15 @@ package protocol RetentionStore: Sendable {
 
     /// Marks blocks as containing none of the expired series that a digest identifies; see ``ExpiredSeries/digest``.
     ///
-    /// It needs no lease: blocks never change, so it stays true.
+    /// It needs no lease: blocks never change, so the mark stays true.
     func mark(_ blocks: [BlockID], of tenant: TenantID, with digest: Int64) async throws
 
     /// The marks of the tenant's live blocks that overlap a range and have one.
     func marks(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockID: Int64]
 
-    /// The sums of the live blocks whose first sample is in a range, for the tenants that have any, by name.
+    /// The storage usage per tenant of the live blocks whose first sample is in a range, ordered by tenant.
+    ///
+    /// Tenants without such blocks are omitted.
     ///
     /// - Parameters:
     ///   - last: Only tenants after this one; nil starts with the first.

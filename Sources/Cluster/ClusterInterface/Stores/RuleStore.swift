@@ -63,7 +63,7 @@ public protocol RuleStore: LeaseStore {
 
 /// The leases of processes that evaluate rules.
 ///
-/// They are about groups of all tenants, but every lease has a tenant.
+/// They cover the groups of all tenants. Every lease needs a tenant, so they use the anonymous one.
 public enum RuleLeases {
     public static let tenant = TenantID.anonymous
     /// The prefix of the names of these leases; no other lease uses it.
@@ -128,7 +128,7 @@ public struct RuleStateRow: Sendable, Equatable, Codable {
     public var key: RuleGroupKey
     /// The time of the last evaluation, in milliseconds since the Unix epoch.
     public var evaluatedAt: Int64
-    /// JSON.
+    /// The state as JSON.
     public var document: String
 
     public init(key: RuleGroupKey, evaluatedAt: Int64, document: String) {
