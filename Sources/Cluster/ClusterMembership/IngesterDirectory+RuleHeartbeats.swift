@@ -1,9 +1,9 @@
 package import ClusterInterface
 
 extension IngesterDirectory {
-    /// Sends the heartbeat of a process that evaluates rules to a few ingesters, and returns all that they have.
+    /// Sends a rule-evaluating process's heartbeat to a few ingesters, and returns all heartbeats that they hold.
     ///
-    /// All processes choose the same ones: the first two by name in each of the first five failure domains.
+    /// All processes choose the same ingesters: the first two by name in each of the first five failure domains.
     package func ruleHeartbeats(adding own: String, clock: any ProcessClock) async -> [String] {
         let members = Dictionary(
             grouping: readers().members.sorted { $0.instance < $1.instance },

@@ -22,7 +22,7 @@ package struct KnownIngesters: Sendable, Equatable {
 
     private var entries: [String: Entry] = [:]
 
-    /// The number of remembered instances that are not on the ring; those that joined first are dropped.
+    /// The maximum number of departed instances to remember; beyond it, those that joined first are dropped.
     static let maximumDeparted = 1024
     /// The valid range of parsed numbers, chosen so that their sums cannot overflow.
     private static let numbers: Range<Int64> = 0..<1 << 53
@@ -97,7 +97,7 @@ package struct KnownIngesters: Sendable, Equatable {
         }
     }
 
-    /// Notes that the database has taken the result of ``lost(epochs:members:)`` for these members.
+    /// Notes that the database has recorded the result of ``lost(epochs:members:)`` for these members.
     package mutating func noteListed(_ members: [RingMember]) {
         for row in members where entries[row.instance]?.isReused(by: row) == true {
             entries[row.instance]?.logID = row.logID

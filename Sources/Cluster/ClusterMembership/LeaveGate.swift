@@ -10,7 +10,7 @@ package struct LeaveGate: Sendable {
     /// An event to be logged.
     package enum Event: Sendable, Equatable {
         case waiting(cause: String)
-        /// The time is over, and the ingester leaves anyway.
+        /// The leave timeout has expired, and the ingester leaves anyway.
         case timedOut(cause: String)
     }
 
@@ -29,7 +29,8 @@ package struct LeaveGate: Sendable {
 
     /// Returns nil if ``MembershipSettings/leaveTimeout`` is zero.
     ///
-    /// - Parameter hasClients: Whether a distributor or a querier runs; if none does, the whole cluster stops.
+    /// - Parameter hasClients: Whether a distributor or a querier runs; if none does, the whole cluster is shutting
+    ///   down, and the ingester leaves at once.
     package init?(
         instance: String,
         settings: MembershipSettings,

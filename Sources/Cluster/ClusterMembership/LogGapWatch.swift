@@ -5,16 +5,16 @@ internal import Synchronization
 
 /// Keeps an ingester from answering for samples that its log has lost: carries out what `GapRepair` decides.
 package final class LogGapWatch: CallAdmission {
-    /// Something that has happened, for the disk, logs and metrics.
+    /// An event for the caller to persist, log or count.
     package enum Event: Sendable {
         /// The disk has to remember whether the log is complete.
         case logChanged(isComplete: Bool)
-        /// The ingester lacks samples that it took in this time.
+        /// The ingester lacks samples that it accepted in this time range.
         case gapOpened(TimeRange)
         /// The other ingesters have stored their copies.
         case gapClosed
         case lossRecorded(DataLoss)
-        /// This is tried again after the next read of the ring.
+        /// Recording the loss failed; it is retried after the next read of the ring.
         case lossNotRecorded(any Error)
     }
 
@@ -86,7 +86,7 @@ package final class LogGapWatch: CallAdmission {
     /// Whether the log has been compared with what the ring knew of it.
     package var knowsPredecessor: Bool { state.withLock { $0.repair.knowsPredecessor } }
 
-    /// Whether another process has the row, so that this one has none to remove.
+    /// Whether another process holds this instance's ring row, so that this process has no row to remove.
     var waitsForName: Bool {
         state.withLock { !$0.repair.knowsPredecessor && $0.claim.isHolderAlive }
     }
@@ -180,7 +180,7 @@ package final class LogGapWatch: CallAdmission {
     /// Throws while another process may hold the row.
     private func claim(_ row: RingMember, at address: String, now: Int64) throws(NameInUse) {
         let refusal = state.withLock { state -> NameInUse? in
-            // A fresh copy of a disk has the same log as its original.
+            // Compare the address too, because a fresh copy of a disk has the same log as its original.
             guard state.repair.namesOtherLog(row) || row.address != address,
                 !state.claim.isGone(row, at: now)
             else { return nil }

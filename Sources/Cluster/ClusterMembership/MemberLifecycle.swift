@@ -13,7 +13,7 @@ package final class MemberLifecycle: Sendable {
         case spared
     }
 
-    /// Where an ingester is at the ``LeaveGate``.
+    /// The progress of an ingester through the ``LeaveGate``.
     private enum Passage {
         case before
         case waiting
@@ -231,7 +231,7 @@ package final class MemberLifecycle: Sendable {
     private func end(_ runState: RunState, _ reason: RingMembership.StopReason) async {
         let hasLeft = reason == .left && runState.takesReads && gaps.gap == nil
         control.noteEnd(hasLeft: hasLeft)
-        // Queriers count it as missing if it ends before they have read the ring again.
+        // Keep running until queriers have read the ring again, or they would count this ingester as missing.
         if hasLeft, runState.passage == .through { try? await clock.sleep(propagationDelay) }
     }
 
@@ -239,9 +239,9 @@ package final class MemberLifecycle: Sendable {
         if await participant.replayLog() { feed.yield(.event(.logReplayed)) }
     }
 
-    /// Tries until everything is stored.
+    /// Retries the flush until all samples are stored.
     ///
-    /// If the task is cancelled before, the rest stays in the log.
+    /// If the task is cancelled first, the remaining samples stay in the log.
     private func flushEverything(isLeaving: Bool) async {
         while !(await participant.flushAll()) {
             guard (try? await clock.sleep(Self.flushPause)) != nil else { return }

@@ -16,7 +16,7 @@ package struct ObservedRing: Sendable {
 
     /// The members as they were last read.
     package private(set) var members: [RingMember] = []
-    /// The same members with what their heartbeats say.
+    /// The members, each marked as silent if its heartbeat has timed out.
     package var shownMembers: [ShownMember] {
         members.map {
             ShownMember($0, isSilent: silence.silence(of: $0) > heartbeatTimeout)
@@ -48,11 +48,11 @@ package struct ObservedRing: Sendable {
         history = RingHistory(lag: lag)
     }
 
-    /// Takes the members that left while this process did not watch the ring.
+    /// Records the members that left while this process did not watch the ring.
     ///
     /// - Parameters:
-    ///   - departed: The departed members, whose ages tell when they left; nil if any number of members may have
-    ///     left just now.
+    ///   - departed: The departed members, whose ages tell when they left; nil if any number of members may have left
+    ///     just now.
     ///   - wallClock: Milliseconds since the Unix epoch.
     mutating func take(departed: [RingMember]?, wallClock: Int64) {
         guard let departed else { return departures.add([], others: wallClock, at: wallClock) }
@@ -65,12 +65,12 @@ package struct ObservedRing: Sendable {
         )
     }
 
-    /// Takes the time of the last departure that an earlier run has seen.
+    /// Records the time of the last departure that an earlier run has seen.
     mutating func take(lastDeparture: Int64, wallClock: Int64) {
         departures.add([], others: lastDeparture, at: wallClock)
     }
 
-    /// Takes the members that were read from the store.
+    /// Updates the ring with the members that were read from the store.
     ///
     /// - Parameters:
     ///   - uptime: Milliseconds of a clock that does not go back.
@@ -85,7 +85,7 @@ package struct ObservedRing: Sendable {
         let former = ring
         self.members = members
         silence.update(members, at: uptime)
-        // Held members stay in their tenant shards, as dead members do.
+        // Members that the shard handover holds stay in their tenant shards, as dead members do.
         let held = handover.update(members, byZone: zones.countsByZone, at: uptime)
         var placed = members
         for index in placed.indices where held.contains(placed[index].instance) {

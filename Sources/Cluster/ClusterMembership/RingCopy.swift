@@ -42,7 +42,7 @@ struct RingCopy: Codable, Equatable {
         lastDeparture = ring.allReaders.knownSince
     }
 
-    /// - Parameter heartbeatTimeout: Milliseconds; the heartbeats of silent members are older.
+    /// - Parameter heartbeatTimeout: In milliseconds; silent members get a heartbeat age just above it.
     func members(heartbeatTimeout: Int64) -> [RingMember] {
         all.map { saved in
             var member = RingMember(

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import HashRing
 internal import MetricsModel
 
-/// The members that may have samples that are in no block, by one read of the ring.
+/// The members that may have unflushed samples, according to one read of the ring.
 struct RingReaders: Sendable {
     /// Whether a query can ask a member.
     private enum Reader {

@@ -19,7 +19,7 @@ package final class RingWatch: IngesterDirectory {
         case notForgotten(RingMember, any Error)
     }
 
-    /// The copy for other code.
+    /// The snapshot of the ring that callers read.
     ///
     /// It is replaced as a whole, so that no caller waits while a new ring is computed.
     private struct Known {
@@ -34,7 +34,7 @@ package final class RingWatch: IngesterDirectory {
         var observed: ObservedRing
         /// The number of reads that were begun.
         var begunReadings = 0
-        /// The number of the read that ``observed`` is from.
+        /// The sequence number of the read that ``observed`` is from.
         var takenReading = 0
         /// The uptime at which that read began; nil before the first one.
         var begunAt: Int64?
@@ -113,7 +113,8 @@ package final class RingWatch: IngesterDirectory {
 
     /// Makes the watch also compare its intervals with those of the first ingesters that it sees.
     ///
-    /// Later ones are not compared, so that a rollout with other intervals does not end the processes that still serve.
+    /// Later ingesters are not compared, so that a rollout with new intervals does not stop the processes that still
+    /// serve.
     package func checkTiming() { work.withLock { $0.checksTiming = true } }
 
     /// Saves each change of the ring, and begins with the saved ring if the store is unavailable.

@@ -1,14 +1,15 @@
-/// Decides from the comparisons of shard sizes when a process may write, and how long its queries may rely on shards.
+/// Decides when a process may write, and how long its queries may rely on tenant shards.
 ///
-/// A comparison holds for two intervals. A process with other sizes waits as long before it writes, so every querier has
-/// either seen its sizes or asks all ingesters anyway.
+/// In each round, the process compares its shard sizes with those of the other processes. The result is valid for two
+/// intervals. A process with different sizes waits that long before it writes, so every querier has either seen its
+/// sizes or queries all ingesters anyway.
 package struct ShardRounds {
     /// The number of rounds for which a digest stays in the store.
     package static let leaseRounds = 8
 
-    /// Once this is true, it stays so; later changes of sizes have their own delay in ``TenantShards``.
+    /// Whether the process may write; it stays true, because ``TenantShards`` delays later size changes itself.
     package private(set) var mayWrite = false
-    /// The uptime until which no unknown process with other sizes writes.
+    /// The uptime until which no undetected process can be writing with different shard sizes.
     package private(set) var trustedUntil = Int64.min
     /// Milliseconds between two rounds.
     private let interval: Int64

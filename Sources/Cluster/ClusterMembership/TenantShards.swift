@@ -16,7 +16,7 @@ package final class TenantShards: Sendable {
     private let digests = Mutex((own: [String: Int64](), foreign: [String: Int64]()))
     /// The uptime until which the last comparison with other processes holds.
     private let trustedUntil = Atomic<Int64>(.max)
-    /// Whether other processes may not have noticed the sizes of this one yet.
+    /// Whether other processes may not have noticed this process's shard sizes yet.
     private let areUnannounced = Atomic(false)
     /// The delay in milliseconds between queries and writes adopting a new shard size.
     private let delay: Int64
@@ -49,15 +49,15 @@ package final class TenantShards: Sendable {
     /// Whether the limits with the sizes have been read.
     package var areKnown: Bool { isRead() }
 
-    /// Whether series may be written by these sizes.
+    /// Whether writes may use these shard sizes.
     package var areUsable: Bool { areKnown && !areUnannounced.load(ordering: .relaxed) }
 
-    /// Says whether other processes have had the time to notice the sizes of this one.
+    /// Records whether other processes have had time to notice this process's shard sizes.
     package func setAnnounced(_ areAnnounced: Bool) {
         areUnannounced.store(!areAnnounced, ordering: .relaxed)
     }
 
-    /// Makes queries ask all ingesters after an uptime, because a process with other sizes may write by then.
+    /// Sets the uptime after which queries go to all ingesters, as a process with other sizes may write by then.
     package func trust(until time: Int64) { trustedUntil.store(time, ordering: .relaxed) }
 
     /// A hash of the sizes of all tenants.
@@ -72,7 +72,7 @@ package final class TenantShards: Sendable {
         return "\(usual)-\(hash)"
     }
 
-    /// Takes the digests of all processes that write, and returns whether one has sizes that this process does not know.
+    /// Returns whether the digest of any writing process stands for shard sizes that this process does not know.
     ///
     /// Queries then ask all ingesters, until the samples of that time are in blocks or this process has the same sizes.
     package func compare(with others: [String]) -> Bool {
@@ -106,7 +106,7 @@ package final class TenantShards: Sendable {
         on ring: HashRing,
         _ lookBack: RingHistory.LookBack
     ) -> [Int]? {
-        // Read before the sizes: if the limit changes after this line, its former size was recorded before.
+        // Read the limit before `sizes`: a change records the former size first, so no size is missed.
         let present = limits.limits(for: tenant).ingestionTenantShardSize
         guard let since = lookBack.since, clock.uptime <= trustedUntil.load(ordering: .relaxed),
             digests.withLock({ $0.foreign.values.allSatisfy { $0 < since } })
