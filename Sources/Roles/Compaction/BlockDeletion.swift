@@ -3,13 +3,13 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Synchronization
 
-/// Writes one block again without deleted samples.
+/// Rewrites one block without its deleted samples.
 struct BlockDeletion {
     /// The replacement for a block.
     struct Result {
         /// Staged blocks, or the block itself if it loses nothing.
         var children: [BlockRecord]
-        /// The number of samples by deletion request.
+        /// The number of removed samples, keyed by the number of the deletion request.
         var removed: [Int64: Int] = [:]
     }
 
@@ -75,7 +75,7 @@ struct BlockDeletion {
 }
 
 extension SeriesDeletion {
-    /// Whether no sample of a block is left, so that it need not be read.
+    /// Whether the deletion covers all samples of a block, so that the block need not be read.
     func removesAll(of block: BlockRecord) -> Bool {
         selectors.isEmpty && range.start <= block.range.start && block.range.end <= range.end
     }

@@ -29,7 +29,7 @@ public struct CompactionDay: Sendable, Hashable {
 
     /// Interleaves the days of tenants by their merged bytes, so that a large tenant does not hold up the others.
     ///
-    /// - Parameter days: The last one of each tenant comes first, as in the result.
+    /// - Parameter days: The days in reverse processing order, which is also the order of the result.
     static func interleaved(_ days: [Self], sizes: [Self: Int]) -> [Self] {
         var merged: [TenantID: Int] = [:]
         let ends = days.reversed().map { day in

@@ -28,7 +28,7 @@ public struct CompactionPlan: Sendable, Equatable {
     static let smallCount = 4
     /// The number of blocks with late samples that makes a merge with the day's blocks worthwhile.
     static let lateCount = 8
-    /// Bytes of late samples of a day in the bucket that may wait in the database.
+    /// The maximum size in bytes of late blocks that wait in the database while their day is in the bucket.
     static let largestWaitingSize = 1 << 30
 
     /// The jobs, in order of time.
@@ -113,8 +113,8 @@ public struct CompactionPlan: Sendable, Equatable {
 
     /// The jobs of a day in the bucket; at most one.
     ///
-    /// Replaced objects are kept for weeks. So late samples are merged only with as many bytes of the day as
-    /// they have themselves, and otherwise become a small block beside the others.
+    /// Replaced objects are kept for weeks. So late blocks are merged only with day blocks of at most the same total
+    /// size, and otherwise become a small block beside the others.
     private static func late(
         _ fresh: [BlockRecord],
         beside merged: [BlockRecord],
@@ -162,7 +162,7 @@ public struct CompactionPlan: Sendable, Equatable {
 
     /// The smallest blocks, in the order of the catalog.
     ///
-    /// So the results of earlier merges are not written again before all others are merged as well.
+    /// Choosing them avoids rewriting the results of earlier merges before all other blocks are merged.
     private static func smallest(_ count: Int, of blocks: [BlockRecord]) -> [BlockRecord] {
         blocks.indices.sorted { (blocks[$0].size, $0) < (blocks[$1].size, $1) }
             .prefix(count).sorted().map { blocks[$0] }

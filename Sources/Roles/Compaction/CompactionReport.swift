@@ -9,7 +9,7 @@ public struct CompactionReport: Sendable, Equatable {
     public var bytesOut = 0
     public var seriesOut = 0
     public var samplesIn = 0
-    /// A sample that several blocks had counts once.
+    /// The number of samples written; a sample that was in several input blocks counts once.
     public var samplesOut = 0
     public var duration = Duration.zero
     /// The peak number of bytes that the merge held at a time, approximately.

@@ -3,7 +3,7 @@ package import MetricsModel
 
 /// How blocks are merged.
 ///
-/// Plain numbers of time are milliseconds.
+/// Durations of type `Int64` are in milliseconds.
 public struct CompactionSettings: Sendable {
     /// How often a process looks for blocks to merge or remove, with ``Compactor/runPass()``.
     public var interval: Duration = .seconds(300)
@@ -17,15 +17,14 @@ public struct CompactionSettings: Sendable {
     public var maximumInputs = 64
     /// The maximum number of series in one block.
     ///
-    /// A merge of more makes several blocks.
+    /// A merge with more series produces several blocks.
     public var maximumSeries = 1_000_000
-    /// Approximate size in bytes of the largest block.
+    /// The approximate maximum size of a block, in bytes.
     ///
-    /// A merge of more makes several blocks.
-    ///
-    /// A block is held in memory until it is complete, and twice at its end.
+    /// A larger merge produces several blocks. A block is held in memory until it is complete, and needs twice its size
+    /// while it is finished.
     public var maximumBlockSize = 128 << 20
-    /// About how many bytes the decoded samples of a series may take in one block; more stay in several blocks.
+    /// The approximate limit in bytes on a series' decoded samples per block; a larger series spans several blocks.
     package var maximumSeriesSize = Int.max
     /// The size limit in bytes for the directories of all input blocks, and separately for one series of one block.
     package var maximumInputSize = Int.max
@@ -46,7 +45,7 @@ public struct CompactionSettings: Sendable {
     public var grace: Duration = .seconds(900)
     /// How long a lease lasts unless it is renewed.
     public var leaseDuration: Duration = .seconds(30)
-    /// Merges that run at the same time.
+    /// The maximum number of concurrent merges.
     public var concurrency = 1
     /// The name that operators see as the holder of the leases.
     public var holder = "compactor"

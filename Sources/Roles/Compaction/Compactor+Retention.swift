@@ -3,7 +3,7 @@ internal import CoreMetrics
 internal import MetricsModel
 
 extension Compactor {
-    /// Retires a tenant's blocks that are past its longest period, and removes expired series from the later ones.
+    /// Retires a tenant's blocks that are past its longest retention, and removes expired series from newer blocks.
     func applyRetention(of tenant: TenantID, _ tally: PassTally) async throws {
         guard let policy = retention.policy(tenant) else { return }
         let plan = try await plan(policy, of: tenant)
@@ -45,7 +45,7 @@ extension Compactor {
             return RetentionPlan(policies: [policy], now: retention.now())
         }
         let before = try await support.store.history(of: tenant)
-        // Most passes find nothing new, and in SQLite a write has to wait for others.
+        // Write only on a change: most passes find nothing new, and in SQLite a write has to wait for others.
         let isChanged = before.recording(policy).entries != before.entries
         let history = isChanged ? try await support.store.record(policy, of: tenant) : before
         let earlier = try history.holdingBack(policy, parse: support.parse)
@@ -56,7 +56,7 @@ extension Compactor {
         } else if isChanged {
             support.onEvent(tenant, before.hasReplaced(policy) ? .takenBack : .inForce)
         }
-        // A clock that is ahead must not remove more.
+        // Use the earlier of the two clocks, so that a clock that is ahead cannot remove samples early.
         let now = min(retention.now(), history.now)
         return RetentionPlan(policies: [policy] + earlier.map(\.policy), now: now)
     }

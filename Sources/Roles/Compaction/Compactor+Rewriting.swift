@@ -6,7 +6,7 @@ extension Compactor {
     /// The result of ``rewriteBlocks()``.
     package struct RewriteReport: Sendable, Equatable {
         package var count = 0
-        /// Bytes of these blocks.
+        /// The total size in bytes of the rewritten blocks before the rewrite.
         package var sizeBefore = 0
         package var sizeAfter = 0
         /// Blocks that stay as they are, because summaries would take too large a part of them.

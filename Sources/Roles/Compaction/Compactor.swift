@@ -16,7 +16,7 @@ public final class Compactor: Sendable {
     let store: any Store
     let workers: any WorkerPool
     let retention: Retention
-    /// nil if only whole blocks are retired, as soon as the retention says so.
+    /// The support for retention rules and change delays; if nil, only whole blocks are retired, without a delay.
     let retentionSupport: RetentionSupport?
     private let filter: SampleFilter
     let deletions: DeletionSupport?
@@ -248,7 +248,7 @@ public final class Compactor: Sendable {
                     do {
                         try await merge(blocks, level: level, of: day, under: lease)
                     } catch let error as MergeTooLarge {
-                        // Another attempt would fail too, so the failure is reported once.
+                        // A retry would fail too, so promote the blocks unmerged and report the failure only once.
                         for block in blocks where block.level < CompactionPlan.dayLevel {
                             try await promote(block, under: lease)
                         }

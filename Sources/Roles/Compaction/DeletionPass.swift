@@ -28,7 +28,7 @@ struct DeletionPass {
         /// Blocks that were written again, or removed because nothing was left of them.
         var blocks = 0
         var samples = 0
-        /// Why blocks are left; the requests that do not overlap them are finished all the same.
+        /// Why some blocks were not processed; requests that do not overlap those blocks are still finished.
         var failure: String?
         var isBucketAway = false
     }
@@ -104,7 +104,8 @@ struct DeletionPass {
     }
 
     /// - Parameter unseen: The requests that concern the block.
-    /// - Returns: The number of samples that were removed from the block; nil if it would have to be read and may not.
+    /// - Returns: The number of samples that were removed from the block; nil if the block would have to be read but
+    ///   `mayRead` is false.
     private func apply(
         _ unseen: [SeriesDeletion],
         _ rules: DeletionRules,

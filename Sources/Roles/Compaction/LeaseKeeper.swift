@@ -19,7 +19,7 @@ struct LeaseKeeper {
                     do {
                         try await store.renewLease(lease, lasting: duration)
                     } catch StoreError.unavailable {
-                        // The store may answer again in time. If not, it refuses what the work publishes.
+                        // Keep working: the store may recover in time, and it refuses the results if the lease is lost.
                     }
                 }
             }

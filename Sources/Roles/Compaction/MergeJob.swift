@@ -13,7 +13,7 @@ struct MergeJob {
     let level: Int
     let lease: Lease
 
-    /// The bytes of a directory, and those that its label names take in the merged block while it is written.
+    /// The memory in bytes for a directory, plus that for its label names while the merged block is written.
     private static func size(of directory: BlockDirectory) -> Int {
         directory.memorySize + 256 * directory.labelNameCount
     }
@@ -52,7 +52,7 @@ struct MergeJob {
     func stageChildren(
         onProgress: @Sendable (Double) -> Void
     ) async throws -> (children: [BlockRecord], peakMemory: Int) {
-        // All jobs of a day have one name, because the next process may choose other blocks.
+        // All jobs of a day share one crash guard name, because the next process may choose other blocks.
         let day = CompactionDay(tenant: lease.tenant, containing: parents[0].range.start)
         return try await settings.crashGuard.run(
             "merge of day \(day.number) of tenant \(day.tenant)"
@@ -84,8 +84,7 @@ struct MergeJob {
         )
         var peakMemory = 0
         var children: [BlockRecord] = []
-        // The parents have no samples that a deletion which they have not seen would remove; see
-        // `Compactor.jobs(of:)`.
+        // The maximum is safe, because no parent overlaps a deletion that it has not seen; see `Compactor.jobs(of:)`.
         let seen = parents.map(\.deletionsSeen).max() ?? 0
         while true {
             try Task.checkCancellation()
@@ -101,7 +100,7 @@ struct MergeJob {
             charge(directorySize + peakMemory)
             if case .end = step { break }
             guard case .block(let encoded) = step else { continue }
-            // Merging the parts of a series again would never leave fewer blocks.
+            // A block that ends within a series gets the day level: merging it again would not leave fewer blocks.
             let isFinal = merge.state.withLock { $0.hasDividedSeries }
             let level = isFinal ? max(level, CompactionPlan.dayLevel) : level
             var child = NewBlock(encoded, of: lease.tenant, level: level)

@@ -31,15 +31,14 @@ struct RetentionPass {
     /// Whether the tenant still has the policy of the plan.
     let isCurrent: @Sendable () -> Bool
 
-    /// The maximum number of blocks of one tenant in a pass, so that merges and other tenants do not wait for years
-    /// of them.
+    /// The maximum number of blocks per tenant and pass, so that a backlog does not delay merges and other tenants.
     private static let maximumBlocks = 256
     /// The maximum total size in bytes of one tenant's blocks that a pass rewrites.
     private static let maximumSize = 2 << 30
-    /// Label pages that are open at the same time.
+    /// The maximum number of label pages that are decoded at the same time.
     private static let pagesPerStep = 32
 
-    /// The next blocks to check, oldest first, and one more if there are more than a pass takes.
+    /// The next blocks to check, oldest first; one block beyond `maximumBlocks` signals that more remain.
     static func jobs(
         of plan: RetentionPlan,
         for tenant: TenantID,
@@ -78,7 +77,7 @@ struct RetentionPass {
                 }
                 try await marks.mark(left.map(\.id), of: lease.tenant, with: step.digest)
             } catch StoreError.notLive {
-                // A merge or a deletion came first; the next pass finds what it has left.
+                // A merge or a deletion has replaced the block; the next pass checks the replacement.
                 report.isCut = true
             } catch let error where error.concernsOneBlock {
                 report.failures.append("\(error)")

@@ -2,7 +2,7 @@ public import MetricsModel
 
 /// Decides which samples a merge drops.
 public struct SampleFilter: Sendable {
-    /// Leaves nothing out.
+    /// A filter that drops no samples.
     public static let keepAll = SampleFilter { _, _ in [] }
 
     private let dropped: @Sendable (Labels, Fingerprint) -> [TimeRange]

@@ -28,7 +28,8 @@ package struct BlockMover: Sendable {
 
     /// Moves all blocks that are due, unless blocks were moved back.
     ///
-    /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere` or ``NotOwner`` if no other block would fare better.
+    /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere` or ``NotOwner`` if the failure is not specific to
+    ///   one block.
     package func moveDueBlocks(onEvent: (Event) -> Void) async throws -> Report {
         var report = Report()
         var failed: Set<BlockID> = []

@@ -15,7 +15,7 @@ package final class BlockUploader: Sendable {
 
     private struct State {
         var isProbed = false
-        /// The key of a probe that could not be deleted; the next one takes it, so that they do not pile up.
+        /// The key of a probe object that could not be deleted; the next probe reuses it, so that none pile up.
         var leftProbe: String?
         /// When an upload last failed, in milliseconds since the Unix epoch.
         var failedAt = Int64.min
@@ -90,7 +90,7 @@ package final class BlockUploader: Sendable {
         do {
             return try await upload(block, waits: false)
         } catch let error where !(error is StoreError || error is CancellationError) {
-            // The mover meets the same failure, and reports it.
+            // Store the block in the database instead; `BlockMover` will hit the same failure and report it.
             state.withLock { $0.failedAt = bucket.now() }
             return block
         }
@@ -113,14 +113,14 @@ package final class BlockUploader: Sendable {
             state.withLock { $0.isProbed = false }
             throw error
         }
-        // Last, so that an object with a description is known to be whole.
+        // The description is written last, so that an object with a description is known to be complete.
         try await BucketDescriber(bucket).describe(block, as: key)
     }
 
     /// - Parameter waits: Whether to throw while the database waits to become the owner of the bucket.
     private func upload(_ block: NewBlock, waits: Bool) async throws -> NewBlock {
         let state = try await bucket.catalog.state()
-        // The catalog keeps the bytes of a block that it has already.
+        // A block that is already in the catalog keeps its stored bytes, so it needs no upload.
         guard !state.isMovedBack,
             try await bucket.catalog.currentRecords(of: [block.record]).isEmpty
         else {

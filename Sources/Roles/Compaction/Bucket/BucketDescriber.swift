@@ -33,13 +33,13 @@ package struct BucketDescriber: Sendable {
         }
     }
 
-    /// Writes all that the bucket lacks, unless another process does.
+    /// Writes the missing deletion requests, descriptions and retirement marks, unless another process is doing so.
     ///
     /// - Throws: As ``describeDeletions()``.
     package func describeAll() async throws {
         try await describeDeletions()
         let catalog = bucket.catalog
-        // Most rounds find nothing, and in SQLite the lease would have to wait for other writes.
+        // Check before acquiring the lease: most rounds find nothing, and in SQLite the lease waits for other writes.
         var isDue = try await !catalog.undescribedBlocks(limit: 1).isEmpty
         if !isDue { isDue = try await !catalog.unmarkedObjects(limit: 1).isEmpty }
         guard isDue else { return }
@@ -67,7 +67,7 @@ package struct BucketDescriber: Sendable {
 
     func describeAsUnconfirmed(_ deletions: [SeriesDeletion], areUndone: Bool) async throws {
         let state = try await bucket.catalog.state()
-        // The same deletions come every few seconds during the wait.
+        // Skip requests that are already in the bucket, because this runs every few seconds during the wait.
         let listed = try await bucket.objects.list(prefix: state.keys.unconfirmedPrefix, from: nil)
         let known = Set(listed.objects.map { ByteString($0.key) })
         _ = try await deletions.mapTogether { deletion in

@@ -40,7 +40,7 @@ package struct ManagedBucket: Sendable {
         keeper = LeaseKeeper(store: leases, duration: compaction.leaseDuration, clock: clock)
     }
 
-    /// - Parameter tenant: Every lease has one, even if its work concerns all tenants.
+    /// - Parameter tenant: The tenant of the lease, which is required even if its work concerns all tenants.
     /// - Returns: nil if another process has the lease.
     func underLease<Value: Sendable>(
         _ name: String,
@@ -98,7 +98,7 @@ extension Error {
 }
 
 extension Collection where Element: Sendable {
-    /// Does requests to the bucket for all elements, several at a time.
+    /// Runs `work`, usually a bucket request, for all elements, up to eight at a time.
     ///
     /// - Returns: The results in the order of the elements.
     func mapTogether<Value: Sendable>(

@@ -4,7 +4,7 @@ package import ClusterInterface
 package struct MovingSettings: Sendable, Equatable {
     /// A merged block moves when its last sample is this old.
     package var age = Duration.seconds(3 * 86_400)
-    /// How long an object stays after the catalog has ceased to name it: the age of the oldest backup that can be restored.
+    /// How long an object is kept after the catalog releases it, and thus the maximum age of a restorable backup.
     package var keepingTime = Duration.seconds(35 * 86_400)
     /// Each object is read and compared with its hash about this often; never if it is zero.
     package var checkingTime = Duration.seconds(30 * 86_400)
@@ -24,10 +24,12 @@ package struct MovingSettings: Sendable, Equatable {
     /// The time between two sweeps, each of which lists the whole bucket.
     package var sweepInterval: Duration { min(.seconds(86_400), keepingTime / 4) }
 
-    /// The latest end of a block that is due at a time; both in milliseconds since the Unix epoch.
+    /// The latest end time of a block that is due to move at `now`; both are milliseconds since the Unix epoch.
     package func dueEnd(at now: Int64) -> Int64 { now - Int64(age / .milliseconds(1)) }
 
-    /// Whether to sweep now; an unfinished sweep is repeated sooner, and a new term may have lost commits.
+    /// Whether a sweep is due.
+    ///
+    /// An unfinished sweep is repeated sooner. A new term is swept at once, because commits may have been lost.
     package func isSweepDue(_ state: BucketState) -> Bool {
         guard let began = state.sweepBeganAge, state.isSweptInTerm else { return true }
         let hasFinished = state.sweepFinishedAge.map { $0 <= began } ?? false

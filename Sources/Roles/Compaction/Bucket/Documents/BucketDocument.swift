@@ -4,7 +4,7 @@ internal import MetricsModel
 
 /// A small JSON object in the bucket; `docs/reference/formats/bucket.md` describes them all.
 protocol BucketDocument {
-    /// nil if a member is missing or has another type.
+    /// Decodes the document; returns nil if a member is missing or has the wrong type.
     init?(_ json: JSON)
 
     var json: JSON { get }
@@ -31,7 +31,7 @@ extension BucketDocument {
     }
 }
 
-/// An object is not the document that its key promises.
+/// The error for an object that cannot be decoded as the document type that its key indicates.
 struct DamagedDocument: Error, CustomStringConvertible {
     let key: String
 

@@ -9,7 +9,7 @@ struct UnconfirmedRequest: BucketDocument, Sendable, CustomStringConvertible {
     let deletion: SeriesDeletion
     /// Whether a restore has brought the deleted series back.
     let isUndone: Bool
-    /// The term that owned the bucket meanwhile; if it still does, a copy has made the request.
+    /// The term that owned the bucket at the time of the request; if it still does, a database copy made the request.
     let ownerTerm: String
 
     init(_ deletion: SeriesDeletion, isUndone: Bool, in state: BucketState) {
@@ -30,7 +30,7 @@ struct UnconfirmedRequest: BucketDocument, Sendable, CustomStringConvertible {
     var json: JSON { deletion.json.appending(["isUndone": isUndone, "ownerTerm": ownerTerm]) }
 
     var description: String {
-        // As JSON, so that a selector cannot control the terminal.
+        // Selectors are escaped as JSON, so that they cannot send control characters to the terminal.
         let series =
             deletion.selectors.isEmpty ? "all series" : deletion.json["selectors"]?.text() ?? ""
         let range = deletion.range

@@ -4,7 +4,7 @@ package import ClusterInterface
 package struct BucketOwner: Sendable {
     private let bucket: ManagedBucket
 
-    /// The maximum number of attempts; one is repeated after a change by another process of the same database.
+    /// The maximum number of attempts to update the ownership while other processes change it concurrently.
     private static let maximumAttempts = 8
     private static let checkedTogether = 16
 
@@ -73,7 +73,7 @@ package struct BucketOwner: Sendable {
         }
     }
 
-    /// Makes the database the successor of the owner of some keys, which become its own.
+    /// Adopts another set of object keys, and makes the database the successor of their owner.
     func succeed(to keys: ObjectKeys) async throws {
         var state = try await bucket.catalog.state()
         var ownership = Ownership(keys.store == state.keys.store ? state.ownership : "")

@@ -15,7 +15,7 @@ package enum BucketRight: Sendable, Equatable {
     case copy(Reason)
 }
 
-/// A change of the bucket was asked of a database that may not make it.
+/// The error for an attempt to change the bucket from a database that does not own it.
 package struct NotOwner: Error, Equatable, CustomStringConvertible {
     package let right: BucketRight
 

@@ -43,6 +43,6 @@ struct OwnerMark: BucketDocument, Equatable, Sendable {
     /// The number of milliseconds without a renewal after which the mark's owner counts as gone.
     var silence: Int64 { max(30_000, 4 * interval) }
 
-    /// How many renewals a standby may lack: those of a quarter of an hour.
+    /// The maximum number of renewals that a standby may lag behind: 15 minutes' worth, and at least 3.
     var toleratedLag: Int64 { max(3, 900_000 / max(1, interval)) }
 }

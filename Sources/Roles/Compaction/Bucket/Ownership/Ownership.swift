@@ -3,9 +3,9 @@ internal import JSONCoding
 
 /// Decides whether a database may change its bucket; `docs/design/bucket.md` has the reasons.
 ///
-/// A dump or a copied file knows that it is a copy. A promoted standby looks like a snapshot that runs beside the original,
-/// so in each new term a database first watches the owner mark, and claims it only if nobody renews it. It need not
-/// watch if a process of the owner has come over to it, because a snapshot gets processes of its own.
+/// A dump or a copied file knows that it is a copy. A promoted standby looks like a snapshot that runs beside the
+/// original, so in each new term a database first watches the owner mark, and claims it only if nobody renews it. It
+/// need not watch if a process of the former owner has reconnected to it, because a snapshot gets processes of its own.
 struct Ownership: Equatable, Sendable {
     /// The mark that a database in a new term has found.
     struct Watch: Equatable, Sendable {
@@ -20,7 +20,7 @@ struct Ownership: Equatable, Sendable {
     /// The next step after reading the mark.
     enum Step: Equatable {
         case stay(BucketRight)
-        /// The database is the owner, also if the mark cannot be written.
+        /// The database is the owner, even if the mark cannot be written.
         case renew(OwnerMark)
         /// The database is the owner once the mark is written.
         case claim(OwnerMark)

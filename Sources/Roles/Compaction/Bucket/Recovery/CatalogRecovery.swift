@@ -1,10 +1,10 @@
 package import ClusterInterface
 internal import MetricsModel
 
-/// Enters the objects of a bucket into a catalog that lacks them; `docs/design/bucket.md` has the reasons.
+/// Adds the objects of a bucket to a catalog that lacks them; `docs/design/bucket.md` has the reasons.
 ///
-/// It can run beside servers, and can be stopped and repeated: no block becomes live with samples that the bucket or the
-/// database knows to be deleted, and none is retired before its successors are live.
+/// It can run beside servers, and can be stopped and repeated: no block becomes live with samples that the bucket or
+/// the database knows to be deleted, and none is retired before its successors are live.
 package struct CatalogRecovery: Sendable {
     /// Receives the progress: a fraction from 0 to 1, and a description.
     package typealias Progress = @Sendable (Double, String) -> Void
@@ -28,7 +28,8 @@ package struct CatalogRecovery: Sendable {
         self.store = store
         self.workers = workers
         var settings = settings
-        // An operator waits for the samples, and a restored database is seldom the owner at once.
+        // Do not wait for ownership: an operator needs the samples, and a restored database is seldom the owner at
+        // once.
         settings.uploader = BlockUploader(bucket, waitsForRight: false)
         self.settings = settings
         parse = deletions.parse

@@ -8,7 +8,7 @@ struct FoundBlock: Sendable {
     let description: ObjectDescription
     let isDescribed: Bool
 
-    /// Bytes of the first request, which has the whole directory of most blocks.
+    /// The size in bytes of the first read, which covers the whole directory of most blocks.
     private static let firstReadSize = 64 << 10
 
     /// - Parameter tenants: The tenants to try for an object without a description, besides the one in its key; nil

@@ -94,7 +94,7 @@ struct RecoveredDeletions: Sendable {
         }
     }
 
-    /// The requests to apply before a block is entered, and the number of the newest one that it has seen then.
+    /// The requests to apply before a block is added to the catalog, and the block's resulting `deletionsSeen`.
     ///
     /// - Parameter stored: All requests of the tenant in the database; those that are pending apply by themselves.
     func toApply(

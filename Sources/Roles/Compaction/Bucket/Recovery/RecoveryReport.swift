@@ -3,7 +3,7 @@ package import MetricsModel
 
 /// The operator's options for a recovery.
 package struct RecoveryOptions: Sendable {
-    /// How to treat unknown objects without a description, which only an earlier version leaves whole.
+    /// How to treat unknown objects without a description: unfinished uploads, or objects of an earlier version.
     package enum Undescribed: String, Sendable, CaseIterable {
         case leave, enter, discard
     }
@@ -16,7 +16,7 @@ package struct RecoveryOptions: Sendable {
     /// Selects the objects of other databases that are added to the catalog.
     package enum Source: Sendable, Equatable {
         case none
-        /// The objects of the only database that is gone, unless this one has lost blocks of its own.
+        /// The objects of the only database that is gone, unless this database has lost blocks of its own.
         case predecessor
         case store(String)
     }
@@ -38,7 +38,7 @@ package struct RecoveryOptions: Sendable {
 
 /// A report of what a recovery has done, or would do.
 package struct RecoveryReport: Sendable, Equatable {
-    /// The store of another database whose objects this one has taken.
+    /// The store (key prefix) of another database whose objects this database has adopted.
     package var adoptedStore: String?
     /// Stores of further databases that seem to be gone.
     package var otherStores: [String] = []
@@ -47,7 +47,7 @@ package struct RecoveryReport: Sendable, Equatable {
     package var entered = BlockTotal()
     /// The time range of the samples in the recovered blocks.
     package var times: TimeRange?
-    /// Blocks that deletions may concern; in a real run, those that have lost samples.
+    /// The number of blocks that lost samples to deletions; in a dry run, the number that might.
     package var rewrittenCount = 0
     /// The number of blocks in the catalog that recovered blocks had replaced.
     package var replacedCount = 0
@@ -57,7 +57,7 @@ package struct RecoveryReport: Sendable, Equatable {
     /// One line for each object that could not be entered, up to a hundred.
     package var failures: [String] = []
     package var failedCount = 0
-    /// nil if the bucket is only read.
+    /// The database's right to the bucket afterwards; nil if the bucket is only read or the claim failed.
     package var right: BucketRight?
 
     mutating func add(_ block: BlockRecord) {

@@ -27,14 +27,14 @@ struct RecoveryRun {
 
     // MARK: Blocks of the catalog
 
-    /// Applies the requests that a restored database lacks to its blocks, and records all that it lacks.
+    /// Applies the deletion requests that a restored database has lost to its blocks, and records all missing requests.
     mutating func repeatDeletions(_ onProgress: CatalogRecovery.Progress) async throws {
         let lacking = deletions.all.filter { !$0.isKnown }
         report.deletionCount = lacking.count
         let repeated = lacking.filter(\.isRepeated)
         for tenant in Set(repeated.map(\.deletion.tenant)).sorted() {
             var done: Set<BlockID> = []
-            // A compactor may replace a block meanwhile.
+            // Repeat until no new blocks appear, because a compactor may replace a block meanwhile.
             while true {
                 let blocks = try await recovery.store.blocks(of: tenant, overlapping: .all)
                     .filter { done.insert($0.id).inserted }
@@ -49,7 +49,7 @@ struct RecoveryRun {
                             where: \.isRepeated
                         )
                     else { continue }
-                    // If its successors are in the bucket, they take its place below.
+                    // Skip a block with a retirement mark; `enterObjects` replaces it with its successors.
                     if let key = block.objectKey,
                         try await bucket.objects.has(ObjectKeys.retirement(of: key), size: 1)
                     {
@@ -138,9 +138,9 @@ struct RecoveryRun {
 
     // MARK: Objects
 
-    /// Enters the live objects first, and then deals with those that they have replaced.
+    /// Adds the live objects to the catalog first, and then handles the retired objects that they replaced.
     ///
-    /// - Parameter count: About how many blocks the list has.
+    /// - Parameter count: The approximate number of blocks in the bucket listing, for progress reports.
     mutating func enterObjects(of count: Int, _ onProgress: CatalogRecovery.Progress) async throws {
         var marked: [BlockRecord] = []
         for isRetired in [false, true] {
@@ -183,7 +183,7 @@ struct RecoveryRun {
                 return .failure(error)
             }
         }
-        // An object without a description is read whole, so one at a time.
+        // Guessing the tenant reads an undescribed object in full, so read only one object at a time then.
         var results = guessed == nil ? try await listed.mapTogether(read)[...] : []
         for object in listed {
             do {
@@ -249,7 +249,7 @@ struct RecoveryRun {
             report.undescribedCount += 1
             return
         }
-        // A service that lists in another order gives the description apart from its object.
+        // A service with another listing order may list a description apart from its object, so check directly.
         guard try await !bucket.objects.has(object.key, size: 1) else { return }
         report.fail("the bucket has the description of \(object.key), but the object is lost")
     }
@@ -329,7 +329,7 @@ struct RecoveryRun {
         return value
     }
 
-    /// nil for a block in the database, and if the description is lost or damaged.
+    /// Reads a block's description; nil if the block is in the database, or the description is lost or damaged.
     private func description(of block: BlockRecord) async throws -> ObjectDescription? {
         guard let key = block.objectKey else { return nil }
         do {
@@ -342,7 +342,7 @@ struct RecoveryRun {
         }
     }
 
-    /// nil if the mark is lost or damaged.
+    /// Reads the successors from an object's retirement mark; nil if the mark is lost or damaged.
     private func successors(of key: String) async throws -> [String]? {
         do {
             return try await bucket.objects.document(

@@ -35,7 +35,7 @@ struct BucketListing {
     private var prefixes: ArraySlice<String> = [""]
     /// The pointers to folders that the listing has already covered.
     private var needlessPointers: Set<ByteString> = []
-    /// The last block of a page, of which the next page may have more.
+    /// The last block of the previous page, held back because the next page may have more of its keys.
     private var unfinished: Block?
 
     init(_ objects: any ObjectStore) { self.objects = objects }

@@ -1,7 +1,7 @@
 package import ClusterInterface
 internal import MetricsModel
 
-/// Counts what a bucket has that the catalog has never known, page by page, and changes nothing.
+/// Counts the bucket objects that the catalog has never known, page by page, and changes nothing.
 package struct BucketSurvey {
     /// The objects of another database.
     struct OtherStore: Sendable {
@@ -35,7 +35,7 @@ package struct BucketSurvey {
         self.state = state
     }
 
-    /// Looks at the first pages of the list.
+    /// Counts the unknown objects in the first `pages` pages of the bucket listing.
     package static func unknownObjects(
         in bucket: ManagedBucket,
         pages: Int
@@ -132,7 +132,7 @@ package struct BucketSurvey {
         others.first { $0.mark?.formerStores.contains(other.name) == true } ?? other
     }
 
-    /// Whether another database has been at work beside this one.
+    /// Whether the other store's database has written its owner mark since this database was created.
     func isNeighbour(_ other: OtherStore) -> Bool {
         heir(of: other).mark?.time ?? .min > state.createdAt
     }

@@ -3,9 +3,9 @@ internal import MetricsModel
 
 /// Compares the bucket with the catalog, and removes the objects that the catalog has released.
 ///
-/// An object is deleted only after the keeping time, so every backup of that age names only objects that exist. The times
-/// are in the database, and an old backup brings back old ones. So each sweep leaves its name in the bucket, and the times
-/// begin anew if the next one finds a name that its database does not know.
+/// An object is deleted only after the keeping time, so a backup up to that age references only objects that exist.
+/// Release times are in the database, and restoring a backup brings back outdated ones. So each sweep writes its name
+/// to the bucket, and the release times are reset if the next sweep finds a name that its database does not know.
 package struct BucketSweep: Sendable {
     /// The result of a sweep, in numbers of objects of blocks.
     package struct Report: Sendable, Equatable {
@@ -52,7 +52,7 @@ package struct BucketSweep: Sendable {
             } catch let error as ObjectStoreError
                 where state.awaitsFirstSweep && !bucket.settings.isReadOnly
             {
-                // Queries warn until the comparison is done, and it also works with a bucket that refuses writes.
+                // Queries warn until a sweep has finished, so retry read-only in case the bucket only refuses writes.
                 _ = try? await sweep(state, isReadOnly: true)
                 throw error
             }
@@ -63,7 +63,7 @@ package struct BucketSweep: Sendable {
         if state.awaitsFirstSweep || mayHaveMetNeighbour(state) { return true }
         guard !bucket.settings.isReadOnly else { return false }
         if bucket.settings.isSweepDue(state) { return true }
-        // Otherwise a database that restarts every day would never remove an object.
+        // Sweep again on becoming the owner, or a database that restarts every day would never remove an object.
         return try await state.isSweptByOwner
             ? false : BucketOwner(bucket).right(in: state) == .owner
     }
@@ -138,7 +138,7 @@ package struct BucketSweep: Sendable {
             in: sweep
         )
         guard !keys.isEmpty else { return 0 }
-        // A long sweep must not outlast a hand-over.
+        // Check ownership again, because the bucket may have been handed over during a long sweep.
         try await BucketOwner(bucket).require()
         let due = released.filter { keys.contains($0.key) }
         for step in 0..<3 {
@@ -157,7 +157,7 @@ package struct BucketSweep: Sendable {
         }
     }
 
-    /// Removes the unconfirmed requests that a copy has made, and those of which the bucket has the outcome.
+    /// Removes the unconfirmed requests that a database copy made, or whose outcome is recorded in the bucket.
     private func removeSettledRequests(_ survey: BucketSurvey, _ state: BucketState) async throws {
         let listed = survey.unconfirmed.filter { state.keys.owns(store: $0.store) }
         guard !listed.isEmpty else { return }
@@ -181,7 +181,7 @@ package struct BucketSweep: Sendable {
         }
     }
 
-    /// Removes stale marks, and has descriptions written again that are lost or were not copied into a new bucket.
+    /// Removes stale retirement marks, and restores descriptions that were lost or not copied to a new bucket.
     private func repair(_ repairs: Repairs, _ survey: BucketSurvey, _ keys: ObjectKeys) async throws
     {
         try await bucket.objects.delete(repairs.staleMarks)

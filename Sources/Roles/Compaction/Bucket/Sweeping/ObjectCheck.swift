@@ -42,7 +42,7 @@ package struct ObjectCheck: Sendable {
 
     private func check(_ blocks: ArraySlice<BlockRecord>) async throws -> [Damage] {
         guard !blocks.isEmpty else { return [] }
-        // In another bucket, all objects would seem to be lost.
+        // Verify the bucket first: in the wrong bucket, all objects would seem to be lost.
         try await bucket.catalog.state().check(bucket.objects)
         var found: [Damage] = []
         for block in blocks {
