@@ -14,15 +14,15 @@ public final class DistributionMetrics: Sendable {
         let samplesDiscarded: [String: Counter]
     }
 
-    /// Tenants with counters of their own.
+    /// The maximum number of tenants with counters of their own.
     ///
-    /// All others share one, so that invented tenant names cost no memory.
+    /// All further tenants share one set of counters, so that invented tenant names cost no memory.
     private static let maximumTenants = 20_000
     private static let samplesDiscarded = (
         label: "engram_distributor_samples_discarded_total",
         help: "Samples that were refused and that no retry can store, by reason."
     )
-    /// No tenant can have this name.
+    /// The `tenant` label of the shared counters; it is not a valid tenant name, so it cannot collide.
     static let otherTenants = "other tenants"
 
     private let factory: any MetricsFactory

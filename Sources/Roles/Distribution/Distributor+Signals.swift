@@ -5,7 +5,7 @@ package import RemoteWrite
 
 /// The operational signals of a distributor.
 extension Distributor {
-    /// How much of their ingestion rates the tenants use here, for those that have a limit.
+    /// The fraction of its ingestion rate limit that each limited tenant uses on this distributor.
     ///
     /// - Parameter now: Wall clock, in milliseconds since the Unix epoch.
     public func limitUsage(now: Int64) -> [LimitUsage] { rates.usage(now: now) }
@@ -15,7 +15,7 @@ extension Distributor {
     /// - Parameter uptime: Milliseconds of a clock that does not go back.
     public func refusedWrites(uptime: Int64) -> [RefusedWrites] { refusals.take(at: uptime) }
 
-    /// Counts how long a request took, from its first byte to its answer.
+    /// Records the duration of a request, from its first byte to its response.
     public func countRequest(lasting duration: Duration) { metrics.countRequest(lasting: duration) }
 
     /// Counts a request that was refused as a whole.
@@ -39,7 +39,9 @@ extension Distributor {
         return found.first.map { "\($0.series): \($0.fault)" }
     }
 
-    /// Looks for series whose senders reach different distributors; all of them ask the same ingester of a tenant.
+    /// Detects series with several senders that reach different distributors.
+    ///
+    /// All distributors exchange a tenant's senders through the same ingester.
     package func compareSenders(at now: Int64) async {
         for (tenant, keys) in sharedSeries.takeQueued() {
             let targets = ring.current(for: tenant)
@@ -91,11 +93,11 @@ public struct WriteObstacle: Sendable, Equatable {
         public var cause: String?
     }
 
-    /// Ingesters that have to acknowledge a write.
+    /// The number of ingesters that have to acknowledge a write.
     public var needed: Int
     /// Whether the acknowledging ingesters have to be in different zones.
     public var countsByZone: Bool
-    /// All ingesters on the ring.
+    /// The number of ingesters on the ring.
     public var ingesterCount: Int
     public var missing: [Missing]
 }

@@ -143,7 +143,7 @@ public final class Distributor: Sendable {
         metrics.record(inFlightRequests: total)
     }
 
-    /// Brings the gauge up to date; a request gives its bytes back only when its last replica has answered.
+    /// Updates the in-flight bytes gauge; a request releases its bytes only when its last replica has responded.
     package func recordInFlightBytes() { metrics.record(inFlightBytes: ledger.size(of: .writes)) }
 
     /// Stores decoded series.
@@ -279,7 +279,7 @@ public final class Distributor: Sendable {
         of whole: ReceivedRequest,
         from sender: TenantID
     ) -> ReceivedRequest {
-        // A refusal could come again at every retry, because the request itself may hold all that the limit allows.
+        // Charge without a limit check: the whole request may use up the limit, so every retry would be refused.
         let claim = ledger.claim(of: sender, for: .writes)
         claim.add(part.size)
         return ReceivedRequest(
@@ -300,7 +300,7 @@ public final class Distributor: Sendable {
         return claim
     }
 
-    /// The error for a write that memory does not allow now.
+    /// The error for a write that is refused for lack of memory.
     ///
     /// - Parameter what: The name of the limited quantity, for the message.
     package func overloaded(_ what: String, _ shortage: MemoryShortage) -> PushError {

@@ -8,29 +8,29 @@ public struct DistributorSettings: Sendable, Equatable {
     /// Largest body of a request as it arrives, bytes.
     public var maximumRequestSize = 32 << 20
     public var requestLimits = WriteRequestLimits()
-    /// Bytes of all requests in flight, compressed and decompressed, until their last replica has answered.
+    /// The limit on the compressed plus decompressed bytes of all requests, which count until their last replica has
+    /// answered.
     ///
-    /// A single larger request is accepted while there is no other. Tenants with less than their share may
-    /// exceed the limit by a quarter; the same holds for the limit on requests.
+    /// A single larger request is accepted while there is no other. Tenants with less than their share may exceed the
+    /// limit by a quarter; the same holds for the limit on requests.
     public var maximumInFlightBytes = 512 << 20
-    /// Requests that are received and processed at the same time.
+    /// The maximum number of requests that are received and processed at the same time.
     public var maximumInFlightRequests = 2000
-    /// For some tenants, the label whose value is the tenant of each series that they send.
+    /// For each sending tenant that uses routing, the label whose value names the destination tenant of a series.
     package var tenantLabels: [TenantID: String] = [:]
     /// The maximum number of tenants that the series of one tenant in ``tenantLabels`` are routed to.
     package var maximumLabelTenants = 1000
-    /// Replica writes that may continue after their request was answered.
+    /// The maximum number of replica writes that may continue after their request was answered.
     ///
     /// Beyond that, requests wait for all replicas.
     public var maximumBackgroundWrites = 1024
-    /// Series that are remembered as checked and sent, in two generations; 21 to 43 bytes for each that exists.
+    /// The maximum number of series cached as checked and sent, in both generations; an entry takes 21 to 43 bytes.
     ///
     /// If a tenant has more than half as many series, their labels are checked and sent again at each scrape.
     public var maximumKnownSeries = 32 << 20
-    /// Series of tenants with relabelling rules whose new labels are remembered, in two generations; 32 to 64 bytes
-    /// for each that exists.
+    /// The maximum number of cached relabelling results, in both generations; an entry takes 32 to 64 bytes.
     public var maximumRelabeledSeries = 16 << 20
-    /// When clients are told to try again after a temporary error.
+    /// The `Retry-After` delay that clients get with a temporary error.
     public var retryAfterSeconds = 5
 
     /// The minimum number of bytes that a series in a request counts towards ``maximumInFlightBytes``.

@@ -10,7 +10,7 @@ public struct PushOutcome: Sendable, Equatable {
     public internal(set) var metadataWritten = 0
     /// The data that was dropped on purpose, by the tenant's settings.
     public internal(set) var dropped = IntendedDrops()
-    /// Samples and native histograms that were refused for good, by reason.
+    /// Samples and native histograms that were refused permanently, by reason.
     public internal(set) var refused: [DiscardReason: Int] = [:]
     /// Exemplars that were refused or that the tenant does not keep, by reason; the samples of their series are stored.
     public internal(set) var exemplarsRefused: [DiscardReason: Int] = [:]
@@ -102,7 +102,7 @@ public enum PushError: Error, Equatable, CustomStringConvertible {
         return ShortText.prefix(of: text, bytes: 1000)
     }
 
-    /// When to try again; nil if that does not help.
+    /// The number of seconds to wait before a retry; nil if a retry cannot succeed.
     public var retryAfterSeconds: Int? {
         switch self {
         case .malformed, .tooLarge, .tooManyHAClusters, .invalidHALabel: nil

@@ -4,8 +4,8 @@ internal import Synchronization
 
 /// Memory for one decoded request, from a pool.
 ///
-/// Unchecked: only the task that prepares the request changes it. Afterwards it is only read, until the last reference
-/// to the request returns it to the pool.
+/// `@unchecked Sendable` is safe, because only the task that prepares the request changes it. Afterwards it is only
+/// read, until the last reference to the request returns it to the pool.
 final class WriteScratch: @unchecked Sendable {
     var series: DecodedSeries
 
@@ -42,9 +42,9 @@ struct ReceivedRequest: Sendable {
 
 /// A pool of decoding buffers that later requests reuse.
 final class WriteScratchPool: Sendable {
-    /// Enough for the requests of a few dozen connections.
+    /// The maximum number of idle buffers, enough for the requests of a few dozen connections.
     private static let maximumCount = 64
-    /// Memory of unusually large requests is freed.
+    /// The maximum size in bytes of a pooled buffer; larger buffers are freed.
     private static let maximumCapacity = 8 << 20
 
     private let maximumSize: Int

@@ -4,9 +4,9 @@ internal import RemoteWrite
 
 /// HA deduplication: elections that need the store, and the replay of the failover buffer after them.
 extension Distributor {
-    /// How often an action is tried if other elections take place at the same time.
+    /// The maximum number of attempts of an action that concurrent elections keep interrupting.
     private static let maximumSettlements = 4
-    /// Elections that are written to the store at the same time.
+    /// The maximum number of elections that are written to the store at the same time.
     private static let maximumConcurrentChanges = 8
 
     /// Stores or answers a request once the election of its HA cluster is decided.
@@ -59,13 +59,12 @@ extension Distributor {
         return rows
     }
 
-    /// Takes the elections that an earlier run has read.
+    /// Adopts the elections that an earlier run has read.
     package func restoreElections(_ rows: [HAElectionRow], at now: Int64) {
         tracker?.adopt(rows, areAll: false, at: now)
     }
 
-    /// Writes when elected replicas were last received from, if the store's record is too old; stops at the first
-    /// failure.
+    /// Refreshes the store's outdated records of when each elected replica last sent; stops at the first failure.
     public func writeElections(at now: Int64) async throws {
         guard let tracker else { return }
         metrics.record(haKeptBytes: tracker.pruneKept(at: now))
@@ -97,7 +96,7 @@ extension Distributor {
         _ = try await tracker.store.removeHAElections(silentFor: time)
     }
 
-    /// Elects a replica for an operator; it need not have sent anything.
+    /// Elects a replica at an operator's request; the replica need not have sent anything.
     ///
     /// - Returns: Whether the HA cluster is known.
     /// - Throws: The error of the store, or ``PushError`` if another election took place during each attempt.
@@ -136,7 +135,7 @@ extension Distributor {
             await tracker.waitUntilSettled(claim.cluster)
             return nil
         case .settle(let change):
-            // Not structured: a client that closes its connection must not stop an election halfway.
+            // Use an unstructured task: a client that closes its connection must not cancel an election halfway.
             return await Task(executorPreference: shortWorkExecutors(claim.cluster.tenant)) {
                 await self.carryOut(change, of: claim.cluster, tracker, at: now)
             }
@@ -191,8 +190,8 @@ extension Distributor {
             do throws(PushError) {
                 try await replay(request, of: cluster, after: time)
             } catch {
-                // A request that may be stored later stays in the buffer. One that never can be was counted with its
-                // reason.
+                // After a temporary error the request stays buffered. A permanent error is already counted, so the
+                // request is dropped.
                 if error.retryAfterSeconds != nil { return error }
             }
             tracker.removeKept(request.number, of: cluster)

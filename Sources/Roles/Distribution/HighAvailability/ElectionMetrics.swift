@@ -15,9 +15,9 @@ final class ElectionMetrics: Sendable {
         case manual
     }
 
-    /// HA clusters with a counter of their own.
+    /// The maximum number of HA clusters with a counter of their own.
     ///
-    /// All others share one, so that invented names cost no memory.
+    /// All further clusters share one counter, so that invented names cost no memory.
     private static let maximumClusters = 10_000
 
     private let factory: any MetricsFactory

@@ -8,7 +8,7 @@ internal import RemoteWrite
 struct FailoverBuffer: Sendable {
     /// One request in the buffer.
     struct Request: Sendable {
-        /// Ascends in the order of receipt.
+        /// A sequence number that increases in order of arrival.
         var number = 0
         var replica: String
         var series: BufferedSeries
@@ -18,7 +18,7 @@ struct FailoverBuffer: Sendable {
         /// The limits in force when the request was received; they apply when it is stored.
         var limits: WriteLimits
 
-        /// Bytes of memory, about.
+        /// The approximate size in memory, in bytes.
         var size: Int { series.size + FailoverBuffer.overhead }
     }
 
@@ -37,10 +37,10 @@ struct FailoverBuffer: Sendable {
     /// Bytes of requests that are kept as they were decoded.
     private var decodedSize = 0
 
-    /// - Parameter limit: Bytes of all HA clusters together.
+    /// - Parameter limit: The maximum size in bytes of the buffer, for all HA clusters together.
     init(limit: Int) { self.limit = limit }
 
-    /// Bytes that may stay decoded: a quarter of the buffer, because they take ten times the room.
+    /// The bytes left for decoded requests, which may fill only a quarter of the buffer as they are ten times larger.
     var roomForDecoded: Int { max(0, limit / 4 - decodedSize) }
 
     /// - Returns: How many requests were dropped to make room; the new one may be among them.
@@ -69,7 +69,7 @@ struct FailoverBuffer: Sendable {
         queues[cluster]?.requests.first { ByteString($0.replica) == ByteString(replica) }
     }
 
-    /// Removes the request of a number, if it is still there.
+    /// Removes the request with this sequence number, if it is still buffered.
     mutating func remove(_ number: Int, of cluster: HAClusterID) {
         filter(cluster) { $0.number != number }
     }
@@ -81,7 +81,7 @@ struct FailoverBuffer: Sendable {
         receivedBefore time: Int64,
         upTo newestSample: Int64
     ) {
-        // Usually only the first ones match, or none.
+        // Check before filtering: usually no request matches, or the oldest ones do and end the search early.
         guard let queue = queues[cluster],
             queue.requests.contains(where: {
                 $0.receivedAt < time || $0.newestSample <= newestSample
@@ -128,7 +128,7 @@ enum BufferedSeries: Sendable {
         self = staysDecoded ? .decoded(request, size: size) : .compact(request.compacted)
     }
 
-    /// Bytes of memory, about.
+    /// The approximate size in memory, in bytes.
     var size: Int {
         switch self {
         case .decoded(_, let size): size

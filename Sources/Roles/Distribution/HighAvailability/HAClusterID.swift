@@ -42,7 +42,7 @@ public struct HALabels: Sendable, Equatable {
     public var cluster: [UInt8]
     /// Name of the label that is different for each replica; it is not stored.
     public var replica: [UInt8]
-    /// HA clusters that the tenant may have; 0 for no limit.
+    /// The maximum number of HA clusters of the tenant; 0 for no limit.
     public var maximumClusters: Int
 
     public init(cluster: String, replica: String, maximumClusters: Int = 0) {

@@ -20,7 +20,7 @@ public struct HAClusterStatus: Sendable, Equatable {
     public var startTime: Int64?
     /// Version of the election in the store; 0 if it is not known.
     public var version: Int64
-    /// Replicas that have sent requests to this distributor, the last one first.
+    /// Replicas that have sent requests to this distributor, the most recent sender first.
     public var replicas: [Replica]
     /// Bytes of the cluster's requests in the failover buffer.
     public var keptSize: Int

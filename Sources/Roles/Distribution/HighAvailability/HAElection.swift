@@ -54,7 +54,7 @@ struct HAElection: Sendable, Equatable {
         var receivedAt: Int64
     }
 
-    /// Replicas that are remembered for status pages.
+    /// The maximum number of replicas that are remembered for status pages.
     static let maximumSeen = 16
 
     let tenantCluster: HAClusterID
@@ -206,7 +206,7 @@ struct HAElection: Sendable, Equatable {
         return !isSame
     }
 
-    /// The store has lost the row; it is written again when the elected replica sends.
+    /// Notes that the store has lost the row, which is written again when the elected replica sends.
     mutating func forgetRow() {
         elected?.version = 0
         elected?.storedReceivedAt = .min

@@ -16,7 +16,7 @@ struct UnsettledWrite: Sendable {
     var limits: WriteLimits
 }
 
-/// Why a request may be stored.
+/// How a request is admitted with respect to HA deduplication and the rate limit.
 enum Admission {
     /// The election of its HA cluster decides.
     case byElection

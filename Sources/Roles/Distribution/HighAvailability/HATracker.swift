@@ -4,8 +4,8 @@ internal import Synchronization
 
 /// The HA clusters that a distributor knows: which replica is elected, and the failover buffer.
 ///
-/// No method waits for the store; ``Distributor`` calls it and replays the buffer. Only one task at a time does so for
-/// an HA cluster, and others wait for it.
+/// No method waits for the store; ``Distributor`` calls the store and replays the buffer. Only one task at a time does
+/// so for an HA cluster, and others wait for it.
 public final class HATracker: Sendable {
     /// The decision on how to handle a request.
     enum Decision: Equatable {
@@ -109,7 +109,7 @@ public final class HATracker: Sendable {
 
     /// Puts a request into the failover buffer if its replica may still be elected.
     ///
-    /// - Returns: How many requests were dropped for want of room, and the size of the buffer.
+    /// - Returns: How many requests were dropped for lack of room, and the size of the buffer.
     func keep(
         _ request: FailoverBuffer.Request,
         of cluster: HAClusterID
@@ -167,8 +167,7 @@ public final class HATracker: Sendable {
         }
     }
 
-    /// HA clusters whose buffered requests have to be replayed, which no task does yet; the caller is now responsible
-    /// for them.
+    /// Claims the HA clusters that need a replay and that no task is working on; the caller must replay them.
     func beginReplays() -> [HAClusterID] {
         state.withLock { state in
             let waiting = state.clusters.filter { $0.value.awaitsReplay && !$0.value.isBusy }.keys
@@ -194,7 +193,7 @@ public final class HATracker: Sendable {
             let waiters = state.clusters[id]?.waiters ?? []
             state.clusters[id]?.waiters = []
             state.clusters[id]?.isBusy = false
-            // An HA cluster that the store does not know takes no memory.
+            // Drop a cluster whose first election was never stored, so that it takes no memory.
             if let cluster = state.clusters[id], cluster.election.elected == nil {
                 remove(id, from: &state)
             }
@@ -244,7 +243,7 @@ public final class HATracker: Sendable {
         }
     }
 
-    /// Updates for the store, whose record of the elected replicas is too old.
+    /// The changes that refresh outdated records of elected replicas in the store.
     func dueChanges(at now: Int64) -> [HAElectionChange] {
         state.withLock { state in
             state.clusters.values.compactMap { cluster in
@@ -342,7 +341,7 @@ public final class HATracker: Sendable {
         )
     }
 
-    /// Constant for an HA cluster in this process, and different in other processes.
+    /// The update jitter in milliseconds, which is constant for an HA cluster but differs between processes.
     private func jitter(of id: HAClusterID) -> Int64 {
         var hash = settings.jitterSeed ^ 0xcbf2_9ce4_8422_2325
         for byte in id.tenant.name.utf8 { hash = (hash ^ UInt64(byte)) &* 0x0000_0100_0000_01b3 }

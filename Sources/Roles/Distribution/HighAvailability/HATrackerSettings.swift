@@ -7,7 +7,7 @@ public struct HATrackerSettings: Sendable, Equatable {
     public var sampleFailoverTimeoutMilliseconds: Int64 = 30_000
     /// How old the store's record of the last request of an elected replica may become.
     public var updateTimeoutMilliseconds: Int64 = 15_000
-    /// A part of this time, different for each HA cluster, is added to the update timeout.
+    /// The maximum jitter that is added to the update timeout; the amount differs for each HA cluster.
     public var updateJitterMilliseconds: Int64 = 5_000
     /// How often the elections of other distributors are read from the store.
     public var pollMilliseconds: Int64 = 5_000
@@ -15,7 +15,7 @@ public struct HATrackerSettings: Sendable, Equatable {
     public var jitterSeed: UInt64 = 0
     /// Maximum size of the failover buffer in bytes; 0 for no buffer.
     public var maximumKeptBytes = 64 << 20
-    /// HA clusters of all tenants together; requests of others are refused.
+    /// The maximum number of HA clusters across all tenants; requests of further clusters are refused.
     public var maximumClusters = 100_000
     /// HA clusters that have been silent for this time are forgotten.
     public var forgetMilliseconds: Int64 = 1_800_000

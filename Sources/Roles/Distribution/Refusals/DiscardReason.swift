@@ -3,7 +3,7 @@ public import RemoteWrite
 
 /// Why samples, exemplars or metadata were not stored.
 ///
-/// The raw value is the `reason` label of metrics; reasons that Cortex has, too, have its names.
+/// The raw value is the `reason` label of metrics; reasons shared with Cortex use Cortex's names.
 public enum DiscardReason: String, Sendable, CaseIterable {
     case missingMetricName = "missing_metric_name"
     case metricNameInvalid = "metric_name_invalid"

@@ -14,12 +14,12 @@ public struct DiscardedSeries: Sendable, Equatable {
 
     public var kind: Kind
     public var reason: DiscardReason
-    /// The labels as Prometheus writes them, shortened if they are long; empty if the refusal is about no single
+    /// The labels as Prometheus writes them, shortened if they are long; empty if the refusal does not concern a single
     /// series.
     public var series: String
     /// A description of the error, with the offending values; truncated if it is long.
     public var fault: String
-    /// The limit that was reached; nil if the reason is about no limit.
+    /// The limit that was reached; nil if no limit caused the refusal.
     public var limit: MetLimit?
     /// How many were refused for this reason; the real number may be higher.
     public var count: Int
@@ -36,14 +36,14 @@ public struct DiscardedSeries: Sendable, Equatable {
         otherLabel ?? (isBlocked ? RateLimited.blockedLabel : reason.rawValue)
     }
 
-    /// Bytes of memory, about.
+    /// The approximate size in memory, in bytes.
     var size: Int { series.utf8.count + fault.utf8.count + Self.fixedSize }
 
     private static let fixedSize = 160
 }
 
 extension DiscardedSeries {
-    /// Bytes that are kept of a fault's text.
+    /// The maximum length of a fault's text, in bytes.
     private static let faultLength = 500
 
     init(_ shared: SharedSeries) {
@@ -149,7 +149,7 @@ extension DiscardLog.Tenant {
 }
 
 extension DiscardLog.State {
-    /// Forgets the tenants without recent refusals; the last tenant stays.
+    /// Evicts the least recently refused tenants until the size is within `limit`; the most recent one always stays.
     fileprivate mutating func makeRoom(below limit: Int) {
         let oldest = tenants.sorted { ($0.value.lastTime, $0.key) < ($1.value.lastTime, $1.key) }
         for (name, tenant) in oldest.dropLast() where size > limit {

@@ -16,16 +16,16 @@ struct RefusalTally: Sendable {
     private(set) var counts: [DiscardReason: Int] = [:]
     /// Some of the refused series, with at least one for each reason; each series is there once for a reason.
     private(set) var examples: [Example] = []
-    /// Refusals that were described.
+    /// The number of refusals whose description was built.
     private var describedCount = 0
 
-    /// Bytes of a series' labels in the message to the client.
+    /// The maximum length in bytes of a series' labels in the message to the client.
     static let quotedLength = 300
-    /// Bytes of a series' labels in an example.
+    /// The maximum length in bytes of a series' labels in an example.
     static let describedLength = 1000
     /// The maximum number of examples per request; the first one of each reason is kept beyond this number.
     private static let maximumExamples = 16
-    /// Refusals of one request that are described to find examples.
+    /// The maximum number of refusals per request that are described in search of distinct examples.
     private static let maximumDescribed = 64
 
     /// - Parameters:

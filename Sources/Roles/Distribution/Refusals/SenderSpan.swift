@@ -33,7 +33,7 @@ struct SenderSpan: Sendable {
             .map { String($0, radix: 16) }.joined(separator: " ")
     }
 
-    /// Whether another sender has written in the same time.
+    /// Whether `other` is from a different sender and overlaps this span in time.
     func overlaps(_ other: SenderSpan) -> Bool {
         sender != other.sender && max(first, other.first) <= min(last, other.last)
     }

@@ -13,7 +13,7 @@ public enum SeriesFault: Error, Equatable, CustomStringConvertible {
     /// `count` is nil if there were too many labels to count them.
     case tooManyLabelNames(count: Int?, limit: Int)
     case labelsSizeExceeded(size: Int, limit: Int)
-    /// The protocol allows only one of the two in a series.
+    /// The series has both floats and native histograms, which remote write 2.0 does not allow.
     case samplesAndHistograms
 
     public var reason: DiscardReason {

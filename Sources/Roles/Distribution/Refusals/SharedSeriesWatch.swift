@@ -14,7 +14,8 @@ package struct SharedSeries: Sendable {
     package let series: String
     /// An attribute in which the resources differ; nil if only the start timestamps do.
     package let attribute: String?
-    /// Whether each sender has sent only one total, so that the series shows no growth.
+    /// Whether the senders are short-lived jobs that each send one cumulative total, so that the series shows no
+    /// growth.
     package let isOfJobs: Bool
     let time: Int64
 
@@ -44,12 +45,13 @@ final class SharedSeriesWatch: Sendable {
         /// When the series was last queued for a comparison with other distributors.
         let queuedAt: Int64
 
-        /// Whether a sample comes from a process that has begun to count since the last one.
+        /// Whether `next` comes from a process that started counting since the last sample.
         func isRestarted(by next: SenderSample) -> Bool {
             guard next.start != last.start, last.time <= next.start, next.start <= next.time else {
                 return false
             }
-            // Some senders set every start to the time of its sample, or of the sample before.
+            // Some senders set each start timestamp to the time of its sample or the previous one, which is not a
+            // restart.
             let mayMoveStart = next.start == last.time || next.start == next.time
             return !mayMoveStart || next.attributes != last.attributes || span.first < span.last
         }
@@ -65,7 +67,7 @@ final class SharedSeriesWatch: Sendable {
     private static let shownTime: Int64 = 900_000
     /// The milliseconds between two comparisons of a series.
     private static let comparisonInterval: Int64 = 20_000
-    /// A series that finds the queue full tries again with its next sample.
+    /// The limits of the comparison queue; a series that finds it full tries again with its next sample.
     private static let maximumQueued = (tenants: 1000, series: 50)
 
     private let histories: ShardedCache<Fingerprint, History>
@@ -80,7 +82,7 @@ final class SharedSeriesWatch: Sendable {
         let seed = TenantSeed(tenant)
         let key = Fingerprint(seed: seed, labels: sample.labels)
         let known = histories[key]
-        // A retry may come from a sender that has been replaced.
+        // Ignore older samples, which may be retries from a sender that has been replaced.
         guard sample.time >= known?.last.time ?? .min else { return nil }
         var span = SenderSpan(sample, series: key, seed)
         var (restarts, queuedAt) = (0, known?.queuedAt ?? 0)

@@ -71,10 +71,9 @@ extension Distributor {
             await deliver(0, of: plan, write, to: destinations, progress: progress)
         } else {
             for target in plan.targets.indices {
-                // Not structured: the write to a slow replica may take longer than the request, up to the limit of
-                // background writes. And if a client closes its connection, the writes to the other replicas must
-                // continue. Each begins on this thread, because encoding a batch takes less time than waking
-                // another.
+                // The tasks are unstructured: the write to a slow replica may outlast the request, up to the limit of
+                // background writes, and all writes must continue if the client closes its connection. Each task begins
+                // on this thread, because encoding a batch takes less time than waking another thread.
                 Task.immediate(executorPreference: shortWorkExecutors(write.tenant)) {
                     await self.deliver(
                         target,
@@ -360,7 +359,7 @@ extension PreparedWrite {
                 "timestamp \(timestamp) is out of order and older than the out-of-order window of "
                 + "\(window) (limits.lateWindow)"
         case .newValueForTimestamp:
-            // Grafana knows by the first words that it may ignore the error.
+            // Keep the first words: Grafana matches them to recognise an error that it may ignore.
             return "duplicate sample for timestamp \(timestamp), which keeps its earlier value"
         case .perTenantSeriesLimit:
             return
@@ -391,7 +390,7 @@ extension PreparedWrite {
         }
     }
 
-    /// The row whose samples include this one.
+    /// The row that contains the sample with this number.
     func row(ofSample sample: Int) -> Int {
         let (kind, sample) = place(ofSample: sample)
         let ends =

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 
 extension Distributor {
-    /// Makes the replicas withdraw refused samples, and returns whether none can have kept one.
+    /// Makes the replicas withdraw refused samples, and returns whether all of them are certainly gone.
     func withdraw(
         _ refused: [QuorumWrite.RefusedSample],
         of write: PreparedWrite,
@@ -35,7 +35,7 @@ extension Distributor {
 }
 
 extension PreparedWrite {
-    /// The batch that takes back some floats and histograms, with one row for each series.
+    /// The batch that withdraws some floats and histograms, with one row for each series.
     fileprivate func withdrawal(of samples: [Int], with receipt: UInt64) -> WriteBatch {
         var batch = WriteBatch(tenant: tenant)
         batch.withdrawnReceipt = receipt

@@ -5,8 +5,8 @@ public import HashRing
 /// Rows with the same replicas form a group. The request succeeds once each group has acknowledgements from as many
 /// failure domains as its quorum needs. It fails as soon as one group cannot reach that number any more.
 ///
-/// Replicas may refuse a sample for good. It counts as written once a quorum has stored it, and as refused once no
-/// quorum can store it any more. The request waits until one of both is certain.
+/// Replicas may refuse a sample permanently. It counts as written once a quorum has stored it, and as refused once no
+/// quorum can store it any more. The request waits until one of the two outcomes is certain.
 ///
 /// Invariant: an outcome, once decided, never changes.
 public struct QuorumWrite: Sendable {
@@ -23,7 +23,7 @@ public struct QuorumWrite: Sendable {
         }
     }
 
-    /// A sample that one replica refused for good.
+    /// A sample that one replica refused permanently.
     public struct RefusedSample: Sendable, Equatable {
         /// The sample's number in the request.
         public var sample: Int
@@ -39,7 +39,7 @@ public struct QuorumWrite: Sendable {
     }
 
     public enum Answer: Sendable, Equatable {
-        /// Everything is durable there, except the named samples.
+        /// The replica has durably stored everything except the refused samples.
         case stored(refused: [RefusedSample])
         case failed
     }
@@ -123,7 +123,7 @@ public struct QuorumWrite: Sendable {
         decide()
     }
 
-    /// Failure domains that will have acknowledged if all outstanding answers are good.
+    /// The number of failure domains that will have acknowledged if all outstanding writes succeed.
     ///
     /// - Parameter refusals: Targets that do not count.
     private func mostPossible(
@@ -174,7 +174,7 @@ private struct TargetMask {
         return mask
     }
 
-    /// The number of failure domains that they are in.
+    /// The number of failure domains that the targets in this subset are in.
     func domains(of targets: ReplicaSet, _ domainOfTarget: [UInt32]) -> Int {
         var count = 0
         for place in targets.indices where bits >> UInt8(place) & 1 == 1 {

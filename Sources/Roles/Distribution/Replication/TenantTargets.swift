@@ -87,7 +87,7 @@ public final class TenantTargets: RingView {
             .writers(of: all.ring, replicationFactor: replicationFactor)
             .map { all.restricted(to: $0) }
         let targets = shard ?? all
-        // Tenants whose shard has all members share one.
+        // A shard with all members reuses `all`, so it costs only the fixed overhead.
         let tokens = Self.leastTokens + (shard?.ring.members.count ?? 0) * ShuffleShard.tokenCount
         state.withLock { state in
             guard state.version == version, state.shards[key] == nil else { return }

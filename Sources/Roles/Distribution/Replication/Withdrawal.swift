@@ -1,6 +1,6 @@
 internal import HashRing
 
-/// Decides which replicas take back samples that they have stored although the request refuses them.
+/// Decides which replicas must withdraw samples that they stored but that the quorum refused.
 ///
 /// A replica keeps a copy on which another request may rely; see `docs/design/merging.md`.
 struct Withdrawal {
@@ -11,9 +11,9 @@ struct Withdrawal {
         case unknown
     }
 
-    /// For each target, the samples that it has to take back, ascending.
+    /// For each target, the samples that it has to withdraw, in ascending order.
     private(set) var samples: [[Int]]
-    /// Whether a replica may have a second value that it cannot be asked to take back.
+    /// Whether a replica may hold a conflicting value that it cannot be asked to withdraw.
     private(set) var isIncomplete = false
 
     /// Whether a sample that is refused for this reason could take the place of an acknowledged one.

@@ -13,7 +13,7 @@ struct WritePlan {
         var rows: [UInt32]?
         /// For each metadata entry of the batch, its number in the request; nil if the batch has all in order.
         var metadataEntries: [UInt32]?
-        /// Rows of the batch that have their key.
+        /// The rows of the batch that are sent with their series key.
         var rowsWithKey: [UInt32]
 
         func requestRow(_ row: Int) -> Int { rows.map { Int($0[row]) } ?? row }
@@ -178,7 +178,7 @@ struct WritePlan {
 /// Too few ingesters are healthy for some series, or they are in too few zones.
 struct PlanError: Error, Equatable {
     var healthy: Int
-    /// The number of failure domains that they are in.
+    /// The number of failure domains that the healthy ingesters are in.
     var domains: Int
     var required: Int
 }

@@ -8,7 +8,7 @@ final class WriteProgress: Sendable {
         /// Targets that have not answered yet.
         var outstanding: Int
         var replies: [Withdrawal.Reply]
-        /// Whether the request was answered before all replicas had.
+        /// Whether the client got its response before all replicas had responded.
         var isInBackground = false
         /// Whether the outcome is certain and the request may be answered.
         var isReleased = false
@@ -80,7 +80,7 @@ final class WriteProgress: Sendable {
     private func release(_ state: inout State) {
         guard !state.isReleased, state.quorum.outcome != .waiting else { return }
         if state.outstanding > 0 {
-            // The remaining replicas may store what the others have refused.
+            // Wait for the remaining replicas: they may store refused samples, which must then be withdrawn.
             if case .acknowledged(let refused) = state.quorum.outcome,
                 refused.contains(where: Withdrawal.concerns)
             {

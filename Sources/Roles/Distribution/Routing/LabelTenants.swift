@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The tenants that the labels of one sender have named lately, up to a limit.
+/// The tenants that one sender's series were recently routed to by label, up to a limit.
 struct LabelTenants {
     /// How long a tenant without samples still counts towards the limit, in milliseconds.
     private static let memory: Int64 = 86_400_000

@@ -6,7 +6,7 @@ internal import Synchronization
 
 /// Stores the series of one request in the tenants that a label names; see `docs/guides/remote-write.md`.
 package final class TenantRouter: Sendable {
-    /// A request that is decoded and divided.
+    /// A decoded request, split by destination tenant.
     package struct Divided: Sendable {
         fileprivate let request: ReceivedRequest
         fileprivate let sender: TenantID
@@ -19,7 +19,7 @@ package final class TenantRouter: Sendable {
     /// The labels that the list of refusals shows instead of a reason.
     package static let tooManyTenants = "too_many_tenants"
     package static let noMemory = "ingester_memory"
-    /// The parts of one request that are written at the same time.
+    /// The maximum number of parts of one request that are written at the same time.
     private static let concurrentParts = 64
 
     private let distributor: Distributor
@@ -118,7 +118,7 @@ package final class TenantRouter: Sendable {
             return .success(try await distributor.send(try prepare(part, for: tenant, divided)))
         } catch {
             switch error {
-            // A sender that waits for one tenant would hold up all others.
+            // Drop this part instead of asking for a retry, which would hold up the sender's other tenants.
             case .unavailable(_, _, let cause, _) where cause.contains(IngesterError.shareOfMemory):
                 let fault = "ingesters may have stored those of known series: " + cause
                 return .success(refuse(part, of: tenant, as: Self.noMemory, fault, at: divided.now))

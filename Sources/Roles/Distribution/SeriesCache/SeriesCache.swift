@@ -21,7 +21,7 @@ struct SeriesCache<Value: RememberedValue> {
     /// Entries of both generations.
     var count: Int { young.count + old.count }
 
-    /// Replaces the values by what is known of each series.
+    /// Replaces the contents of `values` with the cached value of each series.
     ///
     /// - Parameter salt: Entries that were made with another salt are ignored.
     mutating func find(_ fingerprints: [Fingerprint], salt: UInt64, into values: inout [Value]) {
@@ -39,7 +39,7 @@ struct SeriesCache<Value: RememberedValue> {
         }
     }
 
-    /// Adds to what is known of a series.
+    /// Merges a value into the cached value of a series.
     mutating func note(_ fingerprint: Fingerprint, salt: UInt64, _ value: Value) {
         insert(fingerprint.low ^ salt, value)
     }

@@ -1,9 +1,9 @@
 internal import MetricsModel
 
-/// Values by 64 bits of a fingerprint: entries in the order in which they were added, and a hash index of them.
+/// A map keyed by 64 bits of a fingerprint, with its entries in insertion order and a hash index over them.
 ///
-/// Clients repeat their series in the same order. So most series are found in the entry after the last one, without a
-/// wait for memory.
+/// Clients repeat their series in the same order. So most series are found right after the previous match, without a
+/// CPU cache miss.
 struct SeriesTable<Value: RememberedValue> {
     private var entries: [(key: UInt64, value: Value)] = []
     /// Open addressing, at most three quarters full; 0 is a free slot.
@@ -55,7 +55,7 @@ struct SeriesTable<Value: RememberedValue> {
         candidate(for: key) { entries[$0].key == key }
     }
 
-    /// The number of the first entry that may have a key and passes a test.
+    /// The index of the first entry whose slot tag matches `key` and for which `passes` returns true.
     @inline(__always)
     private func candidate(for key: UInt64, where passes: (Int) -> Bool) -> Int? {
         var place = home(of: key)

@@ -53,9 +53,9 @@ final class IngestionRates: Sendable {
         )
     }
 
-    /// How much of its rate each tenant has used lately, as far as this distributor accepts it.
+    /// The fraction of its rate limit on this distributor that each tenant has recently used.
     ///
-    /// Tenants that use less than a hundredth are omitted: there may be any number of them.
+    /// Tenants below 1 % are omitted, because there may be any number of them.
     func usage(now: Int64) -> [LimitUsage] {
         stripes.flatMap { stripe in
             stripe.buckets.withLock { buckets in
@@ -85,8 +85,7 @@ final class IngestionRates: Sendable {
     }
 }
 
-/// A request that exceeds its tenant's rate, with the numbers that show it; or one of a tenant that may not write, as if
-/// its rate were 0.
+/// The refusal of a request that exceeds its tenant's rate limit, or whose tenant is blocked (a limit of 0).
 public struct RateLimited: Sendable, Equatable, CustomStringConvertible {
     /// Samples and native histograms of the request.
     public var sampleCount: Int
@@ -94,12 +93,12 @@ public struct RateLimited: Sendable, Equatable, CustomStringConvertible {
     public var limit: Int
     /// Distributors that share the limit; 1 if each has its own.
     public var distributorCount: Int
-    /// Samples that this distributor accepts at once.
+    /// The burst size of this distributor, in samples.
     public var burst: Int
-    /// When the same request would be accepted.
+    /// The number of seconds until the same request would be accepted.
     public var retryAfterSeconds: Int
 
-    /// Clients are told to wait this long at most, since the limits may be raised meanwhile.
+    /// The maximum retry delay in seconds; it is capped because the limits may be raised meanwhile.
     static let longestWait = 300.0
 
     /// The refusal of a request whose tenant may not write.

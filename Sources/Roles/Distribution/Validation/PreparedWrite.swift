@@ -24,7 +24,7 @@ public final class PreparedWrite: Sendable {
     let time: Int64
     /// The tenant's limits, for messages.
     let limits: WriteLimits
-    /// For each row, its number in the decoded request; empty if that is the same.
+    /// For each row, its index in the decoded request; empty if all rows kept their index.
     private let sourceRows: [UInt32]
     let fingerprints: [Fingerprint]
     /// For each row, its entry in ``KnownSeries``.
@@ -32,7 +32,7 @@ public final class PreparedWrite: Sendable {
     let sampleEnds: [UInt32]
     let timestamps: [Int64]
     let values: [Double]
-    /// When counting began, for each sample, ms; 0 is unknown.
+    /// The start timestamp of each sample in milliseconds; 0 is unknown.
     ///
     /// Empty if no sample has one.
     let startTimestamps: [Int64]
@@ -109,19 +109,19 @@ public final class PreparedWrite: Sendable {
         (row == 0 ? 0 : Int(sampleEnds[row - 1]))..<Int(sampleEnds[row])
     }
 
-    /// Numbers of the row's histograms in ``histograms``.
+    /// The indices of the row's histograms in ``histograms``.
     func histogramRange(ofRow row: Int) -> Range<Int> {
         guard !histogramEnds.isEmpty else { return 0..<0 }
         return (row == 0 ? 0 : Int(histogramEnds[row - 1]))..<Int(histogramEnds[row])
     }
 
-    /// Numbers of the row's exemplars in ``exemplars``.
+    /// The indices of the row's exemplars in ``exemplars``.
     func exemplarRange(ofRow row: Int) -> Range<Int> {
         guard !exemplarEnds.isEmpty else { return 0..<0 }
         return (row == 0 ? 0 : Int(exemplarEnds[row - 1]))..<Int(exemplarEnds[row])
     }
 
-    /// The kinds of data that have numbers in the request, in the order of the numbers.
+    /// The kinds of data in a request, in the order in which they are numbered in one common sequence.
     enum SampleKind {
         case float
         case histogram
@@ -141,12 +141,12 @@ public final class PreparedWrite: Sendable {
         return entry < 0 ? (.exemplar, exemplar) : (.metadata, entry)
     }
 
-    /// The number of a metadata entry.
+    /// The number of a metadata entry in the common sequence; see ``place(ofSample:)``.
     func number(ofMetadata entry: Int) -> Int {
         timestamps.count + histograms.timestamps.count + exemplars.count + entry
     }
 
-    /// Nil for metadata, which has no timestamp.
+    /// The timestamp of a sample or exemplar; nil for metadata.
     func timestamp(ofSample sample: Int) -> Int64? {
         let (kind, index) = place(ofSample: sample)
         return switch kind {

@@ -26,7 +26,7 @@ extension TenantLimits {
         }
     }
 
-    /// A number for the limits on labels: if it changes, known series are checked again.
+    /// A hash of the label limits; when it changes, known series are validated again.
     var validationSalt: UInt64 {
         var salt: UInt64 = 0x243f_6a88_85a3_08d3
         for limit in [

@@ -5,13 +5,13 @@
 /// A request larger than the burst size is accepted when the bucket is full. It leaves a debt that later requests wait
 /// for, so that the rate holds for any size of requests.
 struct TokenBucket {
-    /// Tokens in a second, more than 0.
+    /// The refill rate in tokens per second, greater than 0.
     private var rate: Double
     /// Maximum number of saved tokens, more than 0.
     private var burst: Double
     /// The available tokens; negative while there is a debt.
     private var tokens: Double
-    /// The time for which `tokens` is right, in milliseconds since the Unix epoch.
+    /// The time of the last refill, in milliseconds since the Unix epoch.
     private var time: Int64
     /// Tokens taken in a second, averaged over about ``averagingTime``.
     private var speed = 0.0
@@ -54,7 +54,7 @@ struct TokenBucket {
         return bucket.tokens >= burst
     }
 
-    /// The share of the rate that was taken lately; 1 if it was all of it.
+    /// The fraction of the rate that was recently used; 1 means all of it.
     func usage(now: Int64) -> Double {
         var bucket = self
         bucket.refill(now)

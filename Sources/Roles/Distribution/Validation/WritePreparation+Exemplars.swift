@@ -4,7 +4,7 @@ internal import RemoteWrite
 
 /// Exemplars and metadata; if they are refused, the samples are stored all the same.
 extension WritePreparation {
-    /// Counts the exemplars that are not taken: all if the tenant keeps none, else those beyond the limit.
+    /// Counts the exemplars that are not accepted: all if the tenant keeps none, else those beyond the limit.
     mutating func noteExemplars(of scratch: WriteScratch) {
         let limit = scratch.series.exemplars.count
         takesExemplars = limits.keepsExemplars && limit > 0
@@ -29,7 +29,7 @@ extension WritePreparation {
         nextExemplar += exemplars(ofRow: row, in: scratch).count
     }
 
-    /// Takes a row's exemplars, and counts the ones that cannot be stored.
+    /// Adds a row's exemplars to the columns, and counts the ones that cannot be stored.
     mutating func takeExemplars(ofRow row: Int, in scratch: WriteScratch) {
         for exemplar in exemplars(ofRow: row, in: scratch) {
             do throws(ExemplarFault) {
@@ -76,7 +76,7 @@ extension WritePreparation {
         return nil
     }
 
-    /// Takes the metadata of a request, and counts the entries that cannot be stored.
+    /// Adds the metadata of a request to the columns, and counts the entries that cannot be stored.
     mutating func takeMetadata(of scratch: WriteScratch) {
         for entry in scratch.series.metadata {
             do throws(MetadataFault) {

@@ -9,7 +9,7 @@ extension WritePreparation {
             && !scratch.series.sampleRange(ofRow: row).isEmpty
     }
 
-    /// Takes a row's histograms, counts the ones that cannot be stored, and sorts the others by time.
+    /// Adds a row's histograms to the columns in time order, and counts the ones that cannot be stored.
     mutating func takeHistograms(ofRow row: Int, in scratch: WriteScratch) {
         let count = Int(scratch.series.rows[row].histogramCount)
         guard count > 0 else { return }

@@ -41,8 +41,7 @@ extension WritePreparation {
                 guard
                     let (fate, isCanonical) = relabel(row, of: scratch, by: relabeling)
                 else { continue }
-                // Labels that are not canonical are sorted before the rules are applied, so that the result is not
-                // cached.
+                // Do not cache the result for non-canonical labels, which must be sorted before the rules are applied.
                 if isCanonical { learned.append((sent[row], fate)) }
                 try Self.checkSize(of: scratch, maximumSize)
             }

@@ -9,7 +9,7 @@ struct WritePreparation {
     /// Milliseconds since the Unix epoch.
     let time: Int64
     let seed: TenantSeed
-    /// Differs between limits that accept different series.
+    /// A hash of the label limits, which invalidates cached validation results when the limits change.
     let salt: UInt64
     let acceptedTimestamps: ClosedRange<Int64>
     let maximumLabels: Int
@@ -130,7 +130,7 @@ struct WritePreparation {
             }
             take(row, of: scratch, fingerprint: fingerprint, mask: mask)
         }
-        // All rows with starts may have been refused.
+        // All rows with start timestamps may have been refused.
         columns.startTimestamps.emptyIfUnknown()
     }
 

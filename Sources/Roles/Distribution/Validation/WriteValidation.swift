@@ -5,7 +5,7 @@ internal import MetricsModel
 public struct WriteValidation: Sendable {
     private let limits: WriteLimits
     private static let metricName = Array(Labels.metricName.utf8)
-    /// Characters of a label name that a message repeats.
+    /// The maximum number of bytes of a label name that a message quotes.
     private static let quotedLength = 100
 
     public init(limits: WriteLimits) { self.limits = limits }
