@@ -58,7 +58,7 @@ final class HeadTable: Sendable {
 
     /// The head of a tenant with samples in the log.
     ///
-    /// These were acknowledged, so that no limit applies.
+    /// These samples were already acknowledged, so the limit on tenants does not apply.
     func replayedHead(of tenant: TenantID) -> TenantHead? {
         head(of: tenant, limit: .max) { .min }
     }
@@ -110,7 +110,7 @@ final class HeadTable: Sendable {
 
     /// The timestamp of the newest sample of a tenant that has left memory, or a later time; in milliseconds.
     ///
-    /// All heads that were removed share one number.
+    /// The result may be later because all removed heads share one timestamp.
     func newestDropped(of tenant: TenantID) -> Int64 {
         let (head, forgotten) = state.withLock { ($0.heads[tenant], $0.newestForgotten) }
         return max(forgotten, head?.state.withReadLock { $0.head.newestDropped } ?? .min)

@@ -38,7 +38,7 @@ public final class Ingester: IngesterClient {
     private let compareStamp = Mutex<@Sendable (Int64) -> Int64>({ _ in 0 })
     private let onMissedWrites = Mutex<@Sendable (String) -> Void>({ _ in })
     let deletionSource = Mutex<DeletionSource?>(nil)
-    /// When flushing for lack of memory is tried again.
+    /// The backoff for early flushes that failed to free enough memory.
     let relief = Mutex(FlushBackoff())
     let repeated = Mutex(RepeatedSamples())
 
@@ -99,7 +99,7 @@ public final class Ingester: IngesterClient {
         journal.lifecycle.withLock { $0 = life }
     }
 
-    /// Sets what blocks say about deletions from now on; see ``NewBlock/deletionsSeen``.
+    /// Sets the deletion number that new blocks are marked with; see ``NewBlock/deletionsSeen``.
     public func setDeletionsSeen(_ number: Int64?) {
         flusher.publisher.deletionsSeen.withLock { $0 = number }
     }
@@ -169,7 +169,7 @@ public final class Ingester: IngesterClient {
         _ limits: TenantLimits
     ) async throws(IngesterError) -> BatchAppend {
         let first = try await replayer.gate.heads(heads).head(of: batch.tenant)
-        // During a replay, the heads do not know yet which series are new.
+        // Series limits do not apply during a replay, because temporary heads cannot tell which series are new.
         var append = BatchAppend(
             batch: batch,
             seed: first.seed,
@@ -214,7 +214,7 @@ public final class Ingester: IngesterClient {
             }
             let lookupSize = state.head.lookupSize
             append.runSlice(on: &state.head, segment: log.currentSegment)
-            // Only the head can tell which samples are late.
+            // Charge for out-of-order lookups here, because only the head can tell which samples are out of order.
             if case let growth = state.head.lookupSize - lookupSize, growth > 0 {
                 tenant.memory.add(growth)
             }
@@ -227,7 +227,7 @@ public final class Ingester: IngesterClient {
             if append.isFinished, !batch.exemplarEnds.isEmpty || !batch.metadata.isEmpty {
                 ticket = appendExemplars(of: &append, to: &state)
             }
-            // The first copy of a duplicate may not be durable yet, so that the answer has to wait for it.
+            // Log duplicates too: their first copy may not be durable yet, so the response has to wait for a sync.
             if append.stored.count + append.duplicates > 0 {
                 state.recent.note(
                     append.stored.count,
@@ -260,7 +260,7 @@ public final class Ingester: IngesterClient {
         }
     }
 
-    /// - Returns: The ticket of their last record.
+    /// - Returns: The ticket of the last exemplar or metadata record; nil if none was logged.
     private func appendExemplars(
         of append: inout BatchAppend,
         to state: inout TenantHead.State

@@ -49,8 +49,8 @@ final class IngesterLog: Sendable {
 
     /// Appends the record of a cut twice.
     ///
-    /// If one copy is damaged, the other still prevents that samples are stored again. Reading both copies has the same
-    /// effect as reading one.
+    /// If one copy is damaged, the other still prevents samples from being stored again. Reading both copies has the
+    /// same effect as reading one.
     ///
     /// - Returns: nil if the record cannot be appended. While the old log is being read, the record would be in the
     ///   wrong order, and a log that has failed accepts nothing. After a crash these samples are then read and stored

@@ -12,13 +12,14 @@ public struct IngestionSettings: Sendable {
     /// Delay between the flush of the ingester's own share of a window and the search for samples that no replica has
     /// stored.
     ///
-    /// Longer than a flush takes and clocks differ. Samples that are stored later are stored by several replicas.
+    /// It should exceed the duration of a flush plus the clock skew. Samples that are stored later are stored by
+    /// several replicas.
     public var replicaDelay: Int64 = 120_000
     /// Maximum number of series in a block; a larger window becomes several blocks.
     public var maximumSeriesPerBlock = 200_000
     /// About how many bytes of memory a block may take while it is written; a larger window becomes several blocks.
     package var maximumBlockMemory = Int.max
-    /// About how many bytes the decoded samples of a series may take in one block; more become several blocks.
+    /// The approximate limit in bytes on a series' decoded samples per block; a larger series spans several blocks.
     package var maximumSeriesSize = Int.max
     /// Maximum number of tenants; others are refused.
     public var maximumTenants = 100_000
@@ -31,7 +32,7 @@ public struct IngestionSettings: Sendable {
 
     /// Maximum memory of all heads in bytes; see ``Ingester/watchMemory()``.
     public var maximumMemory = 4 << 30
-    /// Bytes of samples that are logged at least before the next checkpoint; see ``Ingester/checkpointIfDue()``.
+    /// The minimum number of sample bytes logged between checkpoints; see ``Ingester/checkpointIfDue()``.
     public var minimumLogPerCheckpoint = 4 << 20
     /// Maximum number of threads that read one large selection.
     public var readConcurrency = 1

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import Synchronization
 
-/// The latest heartbeats of the processes that evaluate rules, by which these find each other without the store.
+/// The latest heartbeats of rule-evaluating processes, which let them find each other without the store.
 struct RuleHeartbeats {
     private var latest: [ByteString: (text: String, time: Int64)] = [:]
 

@@ -35,12 +35,11 @@ final class TenantHead: Sendable {
         var loggedTwice: Set<UInt64> = []
         /// Cuts whose blocks are not all stored yet, oldest first.
         var pendingCuts: [UInt64] = []
-        /// Cuts whose share of this ingester is stored, each with the time when this happened, in milliseconds since
-        /// the Unix epoch.
+        /// For each cut, when this ingester stored its own share of it, in milliseconds since the Unix epoch.
         var sharedCuts: [UInt64: Int64] = [:]
-        /// Blocks of the pending cuts that the store may have committed without an answer.
+        /// Blocks of the pending cuts that the store may have committed without confirming it.
         ///
-        /// Nobody keeps these for a failover, so their series do not count as stored.
+        /// They are not archived for a failover, so their series do not count as stored.
         var unconfirmedBlocks: Set<BlockID> = []
         /// Pending cuts of an earlier run, whose unconfirmed blocks are not known.
         var replayedCuts: Set<UInt64> = []
@@ -58,7 +57,7 @@ final class TenantHead: Sendable {
         /// The uptime at which flushed samples last left memory, in milliseconds.
         var flushedAt = Int64.min
 
-        /// Bytes of memory, about.
+        /// The approximate size in memory, in bytes.
         var approximateSize: Int {
             head.statistics.approximateBytes + exemplars.size + metadata.size + 12
                 * loggedTwice.capacity
@@ -113,7 +112,8 @@ final class TenantHead: Sendable {
     @discardableResult
     func measure() -> Int {
         let (size, overhead) = state.withReadLock { ($0.approximateSize, $0.head.flushOverhead) }
-        // Series with one sample grow by a third when they are cut; a flush to free memory must not cause more refusals.
+        // Exclude the flush overhead: series with one sample grow by a third when they are cut, and a flush that frees
+        // memory must not cause more refusals.
         memory.set(max(0, size - overhead))
         return size
     }

@@ -8,7 +8,7 @@ internal import WriteAheadLog
 public struct RestoredLog: Sendable, Equatable {
     /// All records before this position are included.
     public let start: LogPosition
-    /// No record from this position on is included; the ingester tracks which records since ``start`` are.
+    /// No record from this position on is included; between ``start`` and here, inclusion is tracked per series.
     public let end: LogPosition
 }
 
@@ -124,7 +124,7 @@ struct RestoredSeries {
         parts.append((end, position))
     }
 
-    /// Numbers of the series that include a record.
+    /// The numbers of the restored series that already include the log record at `position`.
     func series(including position: LogPosition) -> Range<UInt32> {
         guard let last = parts.last, position < last.position else { return 0..<0 }
         // Parts that were copied later include more.

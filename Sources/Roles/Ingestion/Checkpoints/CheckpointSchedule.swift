@@ -10,7 +10,7 @@ struct CheckpointSchedule {
 
     mutating func noteLogged(_ bytes: Int) { grown += bytes }
 
-    /// - Parameter least: Bytes of samples that are logged at least before the next checkpoint.
+    /// - Parameter least: The minimum number of sample bytes to log between two checkpoints.
     func isDue(least: Int) -> Bool { grown >= max(least, size / 8) }
 
     mutating func begin() { grown = 0 }

@@ -18,7 +18,7 @@ extension Ingester {
         guard life.takesReads, log.failureReason == nil,
             journal.checkpoints.withLock({ $0.isDue(least: settings.minimumLogPerCheckpoint) })
         else { return false }
-        // Read first, because all records of a head that appears later are after it.
+        // Read the position before listing the heads, so that all records of a head created later come after it.
         let start = log.end
         guard let writer = try log.beginCheckpoint(from: start) else { return false }
         journal.checkpoints.withLock { $0.begin() }
@@ -45,7 +45,7 @@ extension Ingester {
         return try writer.finish()
     }
 
-    /// How often a tenant is copied again because a flush has begun or ended meanwhile.
+    /// The maximum number of attempts to copy a tenant; a flush that begins or ends invalidates an attempt.
     private static let attempts = 3
 
     private func copy(_ tenant: TenantHead, to writer: any CheckpointWriter) async throws {
@@ -103,7 +103,7 @@ struct CheckpointCopy: Sendable {
     private let cutState: Head.CutState
     /// The bytes of samples that are copied at a time.
     private let sliceSize: Int
-    /// Holds the copy of a series that is larger than a slice.
+    /// The memory claim for copying a series that is larger than a slice.
     private let claim: MemoryClaim
     private var labels = CopiedLabels()
     /// The number of the next series.

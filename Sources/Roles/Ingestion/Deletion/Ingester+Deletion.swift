@@ -17,13 +17,14 @@ extension Ingester {
     }
 
     public func storeSamples(of tenant: TenantID) async throws {
-        // Samples that are still to be read from the log are in no head, so that the answer could be wrong.
+        // Refuse during the replay: samples that are still only in the log would be missed by the flush.
         let life = life
         guard life.takesReads else { throw IngesterError.notAcceptingReads(state: life.name) }
         if let head = heads.existing(tenant) {
             let rules = try await deletionSource.withLock { $0 }?.pending(of: tenant)
             let report = await flusher.flush([head], isUrgent: true) { _, _ in
-                // The head is locked, so that the older segments have no sample that this flush leaves in memory.
+                // Rotate while the head is locked, so that older segments have no sample that this flush leaves in
+                // memory.
                 log.rotate()
                 return .max
             }
@@ -32,7 +33,7 @@ extension Ingester {
             }
             if let rules { await removeDeleted(from: head, rules) }
         }
-        // Otherwise a replay could store the samples again, also those of earlier flushes.
+        // Trim the log, or a replay could store the samples of this and earlier flushes again.
         try await flusher.trimmer.trim(tenant)
     }
 
@@ -53,7 +54,7 @@ extension Ingester {
         if log.failureReason == nil { try await journal.wait(for: log.rotate()) }
     }
 
-    /// Entries of a log record with removed exemplars or metadata.
+    /// The maximum number of exemplar removals, and of metadata removals, in one log record.
     private static let removalsPerRecord = 16_384
 
     /// Removes series whose newest sample is deleted, deleted exemplars, and the metadata of metrics that are gone.

@@ -27,8 +27,8 @@ extension Ingester {
                     let series = state.head.emptySeries(in: slice)
                         .filter { isMeant($0, state.head) }.map { state.head.fingerprint(of: $0) }
                     guard !series.isEmpty else { return }
-                    // A new segment does not refer to these series, since no flush can take samples away meanwhile. And
-                    // a segment that is mostly definitions would not end by its size.
+                    // Start a new segment, which will not refer to these series because no flush can run meanwhile. A
+                    // segment that is mostly definitions would not be rotated for its size.
                     if isFirst { log.rotate() }
                     isFirst = false
                     remove(LoggedRemoval(series: series), of: tenant.tenant, from: &state)

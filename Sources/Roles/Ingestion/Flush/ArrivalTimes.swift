@@ -1,6 +1,7 @@
 /// Finds the time before which all samples that a head has received belong to cuts.
 ///
-/// Samples may be ahead of the clock, so the end of a cut does not tell. All times are milliseconds since the Unix epoch.
+/// Samples may be ahead of the clock, so this time cannot be derived from the end of a cut. All times are milliseconds
+/// since the Unix epoch.
 struct ArrivalTimes {
     /// All samples that were received before this time belong to cuts.
     private(set) var cutThrough = Int64.min

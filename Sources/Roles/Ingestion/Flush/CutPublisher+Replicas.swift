@@ -18,7 +18,7 @@ extension CutPublisher {
         let (end, isBeyond) = window.addingReportingOverflow(settings.blockDuration)
         let range = TimeRange(start: window, end: isBeyond ? .max : end)
         let unconfirmed = tenant.state.withLock { $0.unconfirmedBlocks }
-        // A flush must not wait for the bucket; at worst it stores a copy.
+        // Skip blocks in the bucket, because a flush must not wait for it; at worst, samples are stored twice.
         let blocks = try await store.blocks(of: tenant.tenant, overlapping: range).filter {
             range.start <= $0.range.start && $0.range.end <= range.end && $0.objectKey == nil
                 && !unconfirmed.contains($0.id)
@@ -40,7 +40,7 @@ extension CutPublisher {
     ///
     /// With 32 bytes each, they take about as much as a copy of the series' samples.
     private static let digestsPerSeries = 16
-    /// Digests that are read even if there are few series.
+    /// The number of digests that may be read in addition to the per-series allowance.
     private static let digestsPerFlush = 1 << 18
 
     private func digests(
@@ -64,7 +64,7 @@ extension CutPublisher {
             }
             while var one = series.next() {
                 one.takeSamples(upTo: settings.maximumSeriesSize, into: &samples)
-                // No block has the digest of a series that is too large for one.
+                // A series that is too large for one block is split, so no stored digest can match it.
                 guard one.chunks.isEmpty, !one.isPart else { continue }
                 digests[one.fingerprint] = SeriesDigest(
                     fingerprint: one.fingerprint,

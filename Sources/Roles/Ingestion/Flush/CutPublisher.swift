@@ -63,7 +63,7 @@ final class CutPublisher: Sendable {
         _ part: Part,
         report: inout FlushReport
     ) async throws {
-        // From the newest to the oldest, as ``Head/readCutSeries(_:window:slice:)`` wants it.
+        // Newest window first, as ``Head/readCutSeries(_:window:slice:)`` requires.
         for window in tenant.state.withLock({ $0.head.cutWindows(cut) }).reversed() {
             let isStored: @Sendable (Fingerprint) -> Bool
             switch part {

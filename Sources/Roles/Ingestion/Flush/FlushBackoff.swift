@@ -4,7 +4,7 @@ internal import ClusterInterface
 struct FlushBackoff: Equatable {
     /// Failures since the last success.
     private(set) var failures = 0
-    /// nil after a success.
+    /// The start and latest cause of the current run of failures; nil after a success.
     private(set) var failing: Failing?
     /// The earliest time of the next attempt, in milliseconds since the Unix epoch.
     private var notBefore: Int64 = .min

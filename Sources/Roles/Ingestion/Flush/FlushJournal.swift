@@ -22,7 +22,7 @@ struct FlushJournal {
     static let maximumBlocks = 1 << 20
     /// The maximum number of traces; neighbours are merged to stay below it.
     static let maximumTraces = 256
-    /// A trace of more tenants counts for all tenants.
+    /// The maximum number of tenants in a trace; beyond it, the trace applies to all tenants.
     static let maximumTenantsPerTrace = 64
     /// The maximum number of remembered deletion requests, and the maximum size in bytes of their selectors.
     static let maximumDeletions = 1000
@@ -83,7 +83,7 @@ struct FlushJournal {
     /// Notes that earlier flushes may be missing.
     mutating func doubtPast() { notes.completeSince = nil }
 
-    /// The notes for the disk, which are not complete while a block has neither its bytes nor its trace there.
+    /// The notes to save, marked as incomplete while some block has neither its bytes nor a trace on disk.
     var notesToSave: FlushNotes {
         var notes = notes
         if entries.contains(where: { !$0.isKept }) { notes.completeSince = nil }
@@ -125,7 +125,7 @@ struct FlushJournal {
         entries[firstWithoutReceipt...].filter { $0.term != term }
     }
 
-    /// Notes that the database of a term has these blocks, except those that are lost for good.
+    /// Notes that the database of a term has these blocks, except those that are permanently lost.
     mutating func noteFound(_ numbers: Set<UInt64>, lost: Set<UInt64>, in term: String) {
         for index in entries.indices where numbers.contains(entries[index].number) {
             if lost.contains(entries[index].number) { dropBytes(at: index) }

@@ -9,7 +9,7 @@ internal import Telemetry
 ///
 /// ``FlushJournal`` decides; see `docs/design/failover.md`.
 public final class FlushKeeper: BlockStore {
-    /// How much is kept.
+    /// The time and size limits for keeping flushed blocks.
     public struct Settings: Sendable {
         /// How long blocks and deletion requests are kept, in milliseconds.
         public var duration: Int64 = 900_000
@@ -73,9 +73,9 @@ public final class FlushKeeper: BlockStore {
     private static let pageSize = 1000
     /// After this many blocks, other processes are told that this ingester is still at work.
     private static let blocksPerNotice = 8
-    /// Deletion requests are read again for this time, because they may be committed late; in milliseconds.
+    /// The overlap in milliseconds between successive reads of deletion requests, which may be committed late.
     private static let deletionOverlap: Int64 = 60_000
-    /// If only the known mark has changed, it is saved once in this time, in milliseconds.
+    /// The minimum time in milliseconds between saves when only the known mark has changed.
     private static let saveInterval: Int64 = 10_000
 
     /// - Parameters:
@@ -154,13 +154,13 @@ public final class FlushKeeper: BlockStore {
 
     // MARK: Checking
 
-    /// Whether the database of a term has everything that this ingester can give it.
+    /// Whether this ingester has completed its check in `term`, and restored all lost data that it could.
     public func hasChecked(_ term: String) -> Bool { state.withLock { $0.checkedTerm == term } }
 
     /// Notes that the disk may lack flushes, as an older copy does; call it before the first check.
     public func doubtPast() { state.withLock { $0.journal.doubtPast() } }
 
-    /// Gives the database what it has lost, and drops what is old.
+    /// Restores the blocks and deletion requests that the database has lost, and drops expired ones from the archive.
     ///
     /// Call it about once a second and before the process ends, but not twice at the same time.
     ///
@@ -183,7 +183,7 @@ public final class FlushKeeper: BlockStore {
             requestedSince: (known ?? status.mark).progress - Self.deletionOverlap,
             limit: FlushJournal.maximumDeletions
         )
-        // Otherwise some of the answers may have come from another server.
+        // If the term has changed, some of the results above may have come from another server.
         guard history.currentTerm == term else {
             throw StoreError.unavailable("its server has changed")
         }

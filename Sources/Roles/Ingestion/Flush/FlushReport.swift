@@ -9,7 +9,7 @@ public struct FlushReport: Sendable, Equatable {
     ///
     /// Their samples stay in memory and in the log.
     public var failures: [(tenant: TenantID, cause: String)] = []
-    /// The last span, which is that of the largest tenant; the duration of the flush has it as its exemplar.
+    /// The trace span of the last (largest) tenant, used as the exemplar of the flush duration metric.
     var span: TraceSpan?
 
     /// Adds the result of another flush.

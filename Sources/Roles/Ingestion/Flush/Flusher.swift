@@ -9,7 +9,7 @@ internal import WriteAheadLog
 
 /// Cuts samples from the heads, has them stored as blocks, and then removes them from memory and from the log.
 struct Flusher: Sendable {
-    /// Lets one flush, checkpoint or removal run at a time.
+    /// Lets one flush, log trim or removal run at a time.
     let gate = FlushGate()
     let publisher: CutPublisher
     let trimmer: LogTrimmer
@@ -106,7 +106,7 @@ struct Flusher: Sendable {
         }
     }
 
-    /// Tenants by the number of their series, so that a large one does not hold up the windows of the others.
+    /// Sorts tenants by series count, so that a large tenant does not delay the flushes of the others.
     private static func smallestFirst(_ tenants: [TenantHead]) -> [TenantHead] {
         tenants.map { ($0, $0.state.withReadLock { $0.head.seriesCount }) }
             .sorted { $0.1 < $1.1 }.map(\.0)
@@ -116,7 +116,7 @@ struct Flusher: Sendable {
         _ tenant: TenantHead,
         before end: @Sendable (borrowing TenantHead.State, Int64) -> Int64?
     ) async -> Begun {
-        // Differs from all numbers in the log that is being read, whatever the clock says.
+        // During a replay, the top bit keeps the cut ID distinct from all IDs in the log, whatever the clock says.
         let id = journal.life.takesReads ? journal.nextCut() : journal.nextCut() | 1 << 63
         let now = now()
         let isReplayed = journal.life.takesReads
@@ -169,8 +169,8 @@ struct Flusher: Sendable {
         tenant.state.withLock { state in
             // The rest of the cut waits for other replicas.
             guard state.pendingCuts.isEmpty else { return }
-            // Samples before the last cut are stored, also those of earlier attempts, so that these exemplars have no
-            // more samples to be stored with.
+            // All samples before the last cut are stored now, including those of earlier attempts. Older pending
+            // exemplars have no samples left to be stored with, so they expire.
             let over = min(now, state.schedule.cutBefore)
             state.exemplars.expirePending(
                 before: BlockExemplars.times(around: over...over).lowerBound
@@ -256,6 +256,6 @@ struct Flusher: Sendable {
         }
     }
 
-    /// Series that are read while the head's lock is held.
+    /// The maximum number of series that are processed each time the head's lock is held.
     static let seriesPerSlice = 1024
 }

@@ -25,7 +25,7 @@ extension Ingester {
     /// known.
     public var unstoredAge: Int64? {
         guard life.takesReads else { return nil }
-        // Read first, because a head that appears later has no older samples.
+        // Read the time before listing the heads, so that a head created later has no older samples.
         let now = now()
         let oldest = heads.unordered.map { $0.state.withReadLock { $0.storedThrough } }.min() ?? now
         guard oldest > .min else { return nil }

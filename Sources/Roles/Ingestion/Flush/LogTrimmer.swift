@@ -32,7 +32,7 @@ final class LogTrimmer: Sendable {
 
     /// Deletes the segments whose samples and exemplars are all stored; metadata in them is written again first.
     func trim() async {
-        // Read first, because a head that appears later needs no older segment.
+        // Read the segment before listing the heads, so that a head created later needs no older segment.
         var needed = log.currentSegment
         let tenants = heads.all
         for tenant in tenants {
@@ -69,15 +69,15 @@ final class LogTrimmer: Sendable {
         forgotten.withLock { $0 = $0.filter { $0.value >= needed } }
     }
 
-    /// Keeps every later replay from reading what a tenant does not hold any more, although other tenants still need the
-    /// segments; see ``TenantTrim``.
+    /// Makes later replays skip a tenant's obsolete records in segments that other tenants still need; see
+    /// ``TenantTrim``.
     ///
     /// When it returns, all earlier records are on stable storage, in every sync mode.
     func trim(_ tenant: TenantID) async throws {
-        // No head is removed meanwhile.
+        // The gate keeps heads from being removed meanwhile.
         try await gate.exclusively {
             if heads.existing(tenant) == nil { log.rotate() }
-            // Read first, because a head that appears later needs no older segment.
+            // Read the segment before looking up the head, so that a head created later needs no older segment.
             let current = log.currentSegment
             let trim =
                 heads.existing(tenant).map(beginSegment(for:))

@@ -46,6 +46,6 @@ struct WindowSeries: Sendable {
         return copied.popLast()
     }
 
-    /// Makes the rest of a series the next one.
+    /// Puts back the remainder of a series, so that `next()` returns it next.
     mutating func putBack(_ series: CutSeries) { copied.append(series) }
 }

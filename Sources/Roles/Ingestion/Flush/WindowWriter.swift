@@ -13,11 +13,11 @@ struct WindowWriter {
     private let maximumSeriesSize: Int
     /// About how many bytes the current block takes until it is stored.
     private var memory = 0
-    /// Holds the bytes of the current block and series.
+    /// The memory claim for the current block and series.
     private let claim: MemoryClaim
     /// The hashes of the label names in the current block.
     private var names: Set<UInt64> = []
-    /// The hashes of the names of the last series; its neighbours mostly have the same.
+    /// The label name hashes of the previous series; neighbouring series mostly have the same names.
     private var lastNames: [UInt64] = []
     /// The bytes that a block takes for each distinct label name while it is written.
     private static let nameSize = 1500
@@ -59,7 +59,7 @@ struct WindowWriter {
             let size = memory + samples.memorySize
             if size > claim.size { claim.add(size - claim.size + 256 << 10) }
             guard series.isPart || !series.chunks.isEmpty else { continue }
-            // A block has a series only once.
+            // A series may appear only once in a block, so its remainder goes into the next block.
             if !series.chunks.isEmpty { source.putBack(series) }
             break
         }

@@ -6,7 +6,7 @@ internal import Synchronization
 /// The claim of one head in the ledger: its last measured size, and an estimate of what writes have added since.
 final class HeadMemory: Sendable {
     private let claim: MemoryClaim
-    /// The bytes of the estimate.
+    /// The estimated bytes that writes have added since the last measurement.
     private let growth = Atomic(0)
 
     init(of tenant: TenantID, in ledger: MemoryLedger) {
@@ -41,7 +41,7 @@ final class HeadMemory: Sendable {
 }
 
 extension IngesterError {
-    /// The error for a write or read that memory does not allow.
+    /// The error for a write or read that is refused for lack of memory.
     ///
     /// - Parameter suffix: Says what has to wait, if it is not the whole request.
     init(_ shortage: MemoryShortage, suffix: String = "") {

@@ -6,7 +6,7 @@ internal import Scheduling
 internal import Synchronization
 
 extension Ingester {
-    /// Bytes of memory of all heads, about.
+    /// The approximate memory size of all heads, in bytes.
     public var memorySize: Int {
         (heads.unordered + (replayer.gate.temporaryHeads?.unordered ?? [])).reduce(0) { sum, head in
             sum + head.state.withReadLock { $0.approximateSize }
@@ -81,7 +81,9 @@ extension Ingester {
         return marks.largest(of: sizes).map { all[$0] }
     }
 
-    /// Fractions of a window that stay in memory, largest first; 0 also stores samples with timestamps in the future.
+    /// The divisors of a window that successive early flushes keep in memory: a half, then an eighth.
+    ///
+    /// 0 keeps nothing, not even samples with timestamps in the future.
     private static let keptShares: [Int64] = [2, 8, 0]
 
     /// Stores the oldest samples of the largest tenants until memory is below the limit, or until flushing frees no

@@ -14,13 +14,13 @@ struct MemoryMarks: Equatable {
     /// The maximum size in bytes of a tenant's exemplars, and separately of its metadata; no flush frees either.
     var annotationSize: Int { max(limit / 8, 1 << 20) }
 
-    /// A head is measured again when writes have added about so much to it.
+    /// The estimated growth in bytes after which a head is measured again.
     var step: Int { limit / 100 }
 
     /// A flush ends at this size, so that the next samples do not start another one.
     var target: Int { limit / 5 * 3 }
 
-    /// The tenants to flush: the largest ones, until they have enough memory together.
+    /// The tenants to flush: the largest ones, until their total size covers the excess over ``target``.
     ///
     /// - Parameter sizes: Bytes of each tenant; the result has positions in this list.
     func largest(of sizes: [Int]) -> [Int] {

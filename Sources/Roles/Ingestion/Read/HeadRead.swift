@@ -15,7 +15,7 @@ struct HeadRead: Sendable {
     private let ledger: MemoryLedger
     private let concurrency: Int
 
-    /// Series that are checked while the lock is held.
+    /// The maximum number of series that are checked each time the lock is held.
     static let seriesPerSlice = 512
     /// The approximate number of bytes that a slice copies before they are charged.
     static let sliceSize = 1 << 20
@@ -60,7 +60,7 @@ struct HeadRead: Sendable {
         }
     }
 
-    /// Takes memory for a copy of very large series.
+    /// Reserves memory for a copy of very large series.
     func claim(_ size: Int) throws(IngesterError) -> MemoryClaim {
         let claim = ledger.claim(of: head.tenant, for: .queries)
         try claim.take(forAnswer: size)
@@ -113,7 +113,7 @@ struct HeadRead: Sendable {
             case .more: try checkMemory()
             }
             sliceCount += 1
-            // Most of these slices take less time than a yield.
+            // Yield only every 16 slices, because most slices take less time than a yield.
             if sliceCount.isMultiple(of: 16) { await Task.yield() }
         }
     }
@@ -178,7 +178,7 @@ struct HeadRead: Sendable {
         var found: [Found] = []
         let isLarge = search.leftCount > Self.seriesPerSlice
         while !search.isFinished {
-            // Other requests on this thread do not wait for more than a slice.
+            // Yield, so that other requests on this thread wait for at most one slice.
             if !found.isEmpty { await Task.yield() }
             try Task.checkCancellation()
             // Check before the first slice too: with long labels, the first slices of many reads could fill the memory.

@@ -21,7 +21,7 @@ extension Ingester {
         let (chunkCount, range) = (tally.chunkCount, tally.range)
         var pieces = tally.finish().map { CountedSeries($0) }
         guard !pieces.isEmpty else { return [] }
-        // Facts about the whole answer are in its first piece.
+        // The first piece carries the totals of the whole response.
         pieces[0].chunkCount = chunkCount
         pieces[0].range = range
         return pieces

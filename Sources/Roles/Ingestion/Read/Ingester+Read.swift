@@ -57,7 +57,7 @@ extension Ingester {
         let found = head.state.withReadLock { state in
             state.exemplars.select(request.range) { series, _ in wanted.contains(series) }
         }
-        // The answer shares the bytes of all labels with the head.
+        // Labels are not charged, because the response shares their storage with the head.
         let count = found.reduce(0) { $0 + 1 + $1.exemplars.count }
         try AnswerMemory.charge(2 * count * MemoryLayout<Exemplar>.stride)
         return found.map { SelectedExemplars(labels: $0.labels, exemplars: $0.exemplars) }
@@ -66,7 +66,7 @@ extension Ingester {
     public func metadata(_ request: MetadataRequest) async throws -> [SeenMetadata] {
         guard let head = try readable(request.tenant) else { return [] }
         let found = head.state.withReadLock { $0.metadata.select(request.metric) }
-        // The answer shares the bytes of all texts with the head.
+        // Strings are not charged, because the response shares their storage with the head.
         try AnswerMemory.charge(found.capacity * MemoryLayout<SeenMetadata>.stride)
         return found
     }
@@ -122,7 +122,7 @@ extension Ingester {
         )
     }
 
-    /// An account for the answer to another process; it gives its bytes back when it is gone.
+    /// A memory account for a response to another process; it releases its bytes when it is deallocated.
     package func answerAccount(of tenant: TenantID) -> AnswerMemory.Account {
         let claim = ledger.claim(of: tenant, for: .queries)
         return { try claim.take(forAnswer: $0) }

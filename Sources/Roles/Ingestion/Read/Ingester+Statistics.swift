@@ -3,7 +3,7 @@ internal import HeadStorage
 public import MetricsModel
 
 extension Ingester {
-    /// Series whose newest sample is looked at while the lock is held; about a millisecond.
+    /// The number of series that are checked each time the lock is held, which takes about a millisecond.
     private static let numbersPerSlice = 1 << 16
 
     public func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] {

@@ -12,14 +12,14 @@ struct PageSlices {
     /// The remaining series that were requested by fingerprint; nil if there is a search.
     private var wanted: ArraySlice<Fingerprint>?
     private var search: SeriesSearch?
-    /// Candidates of the next slice.
+    /// The maximum number of candidate series in the next slice.
     private var limit = 128
-    /// The candidates that the search began with.
+    /// The number of candidate series at the start of the search.
     private var total = 0
     private var sliceCount = 0
     /// The series that did not fit into the last slice, and the bytes of the first of them.
     private var leftOut: (series: [Fingerprint], size: Int) = ([], 0)
-    /// Holds the bytes of a slice that has a very large series.
+    /// The memory claim for a slice that has a very large series.
     private var claim: MemoryClaim?
 
     /// The progress of the search; nil if there is no search, or if the next report is not due yet.
@@ -63,7 +63,7 @@ struct PageSlices {
         if isLarge { try read.checkMemory() }
         sliceCount += 1
         claim = nil
-        // Chunks are copied before they are packed, and again when the page is divided.
+        // Claim three times the size: chunks are copied before they are packed, and again when the page is split.
         if leftOut.size > HeadRead.sliceSize { claim = try read.claim(3 * leftOut.size) }
         var room = PackRoom(HeadRead.sliceSize + leftOut.size)
         let pages = read.state.withReadLock { next(of: $0.head, in: &room) }

@@ -3,8 +3,8 @@ internal import MetricsModel
 
 /// When the samples of a tenant have changed, for each slot of ten minutes.
 ///
-/// So queriers know which of their results are still valid. Samples that leave memory are in blocks by then, which is no
-/// change.
+/// This tells queriers which of their cached results are still valid. Samples that leave memory are in blocks by then,
+/// which does not count as a change.
 struct SampleChanges {
     private static let slotDuration: Int64 = 600_000
     /// The maximum number of slots, enough for two weeks; beyond it, the older half is merged into one slot.
@@ -26,7 +26,7 @@ struct SampleChanges {
         return slot
     }
 
-    /// The changes in a time range, and in any case the latest of all, which is the last one.
+    /// The changes in a time range, oldest first, always ending with the latest change of any time range.
     func changes(in range: TimeRange) -> [SampleChange] {
         let latest = numbers.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
         return numbers.map { SampleChange(range: self.range(of: $0.key), number: $0.value) }

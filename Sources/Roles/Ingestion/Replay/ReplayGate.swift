@@ -27,7 +27,7 @@ final class ReplayGate: Sendable {
     /// Batches that were given temporary heads; some of them may have been closed already.
     private let arrivals = Atomic(0)
 
-    /// Batches that can be read so quickly that writes may wait meanwhile.
+    /// The maximum number of new batches for a last round; so few are read quickly enough for writes to wait.
     private static let fewBatches = 64
     /// After this number of rounds writes wait in any case: the log may grow as fast as it is read.
     private static let maximumRounds = 16
@@ -96,7 +96,7 @@ final class ReplayGate: Sendable {
             state.phase = .held
             return (true, heads)
         }
-        // A write that already has these heads will ask for others.
+        // Closing the temporary heads makes a write that already holds them ask the gate again.
         if isLast { temporaryHeads?.close() }
         let isEmpty = arrivals.load(ordering: .sequentiallyConsistent) == 0
         return Round(isLast: isLast, isEmpty: isEmpty)

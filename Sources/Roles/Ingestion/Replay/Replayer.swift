@@ -58,7 +58,7 @@ struct Replayer: Sendable {
     func endArrivals() async -> (end: UInt64?, isLast: Bool) {
         let round = gate.beginRound()
         guard !round.isEmpty else { return (nil, round.isLast) }
-        // Only durable records were acknowledged. If the log has failed, there are no others.
+        // The error can be ignored: only durable records were acknowledged, and a failed log accepts no more.
         try? await log.waitUntilDurable(log.rotate())
         return (log.currentSegment + (log.failureReason == nil ? 0 : 1), round.isLast)
     }

@@ -18,7 +18,7 @@ struct BatchAppend {
     private let limits: SeriesLimits
     /// Rows whose series may not be created, with the reason; their exemplars are refused, too.
     private(set) var limitedRows: [UInt32: RefusalReason] = [:]
-    /// Why memory allows no new series; nil if it does.
+    /// The error for new series while memory is short; nil if they may be created.
     var memoryRefusal: IngesterError?
     /// Set if rows were skipped for lack of memory; the client has to send the batch again.
     private(set) var failure: IngesterError?
@@ -68,8 +68,7 @@ struct BatchAppend {
             while !isFinished, budget > 0 { appendRow(to: nil, of: &head) }
             return
         }
-        // All rows together, so that the index and the records can be prefetched: six times faster than one row at a
-        // time.
+        // Look up all rows together, so that index and records can be prefetched: six times faster than row by row.
         var known: [SeriesReference?] = []
         head.lookUp(batch.fingerprints, into: &known)
         head.prefetchFullChunks(of: known)

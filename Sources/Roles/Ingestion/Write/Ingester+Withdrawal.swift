@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import Synchronization
 internal import WriteAheadLog
 
-/// Takes back samples that the other replicas have refused; see `docs/design/merging.md`.
+/// Withdraws samples that the other replicas have refused; see `docs/design/merging.md`.
 extension Ingester {
     /// The maximum number of floats, and of histograms, that are withdrawn while the head is locked.
     private static let withdrawnPerSlice = 256
@@ -68,12 +68,13 @@ extension Ingester {
             guard !withdrawn.samples.isEmpty else { return [] }
             let removed = state.head.withdraw(withdrawn)
             guard !removed.isEmpty else { return [] }
-            // A replay does not know which cuts were sealed.
+            // Log only the samples that were removed, because a replay does not know which cuts were sealed.
             withdrawn.samples.removeAll { !removed.contains($0) }
             let change = latestChange.add(1, ordering: .relaxed).newValue
             for time in removed.sorted() { _ = state.changes.note(time, number: change) }
             progress.ticket = journal.append(LogRecordEncoder.withdrawal(withdrawn, tenant: tenant))
-            // A replay that lacks memory may flush the samples before it reads this record.
+            // Confirm nothing during a replay, which may flush the samples for lack of memory before it reads this
+            // record.
             return head.isTemporary ? [] : removed
         }
     }

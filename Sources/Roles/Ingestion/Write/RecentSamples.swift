@@ -8,7 +8,7 @@ struct RecentSamples {
     private(set) var newest = Int64.min
     /// See ``Ingester/newestSent(by:)``.
     private(set) var newestSent: Int64?
-    /// When a sample was last stored or found, in milliseconds since the Unix epoch.
+    /// When a sample was last stored or found to be a duplicate, in milliseconds since the Unix epoch.
     private(set) var writtenAt: Int64 = 0
     /// When the current span began, in milliseconds since the Unix epoch.
     private var start: Int64 = 0

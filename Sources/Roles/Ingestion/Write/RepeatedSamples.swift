@@ -1,9 +1,9 @@
 internal import MetricsModel
 
-/// Counts the requests that rely on an ingester's copy of a sample, so that only the last one takes it back.
+/// Counts the requests that rely on an ingester's copy of a sample, so that only the last one withdraws it.
 ///
-/// These are the request that has made the copy, and each one that has found it since: all count it for their quorums.
-/// Whatever is forgotten here leaves a copy in place.
+/// These are the request that stored the copy, and each later one that found it as a duplicate: all count it towards
+/// their quorums. If an entry is forgotten, the copy stays in place.
 struct RepeatedSamples {
     /// The entries that one withdrawal has read so far, so that it reads each position once.
     struct Reading {
@@ -15,7 +15,7 @@ struct RepeatedSamples {
         init(receipt: UInt64) { (self.receipt, range) = (receipt, receipt..<receipt) }
     }
 
-    /// A ring with the keys of the samples that writes have found, which is allocated with the first one.
+    /// A ring buffer with the keys of the duplicates that writes have found, allocated on first use.
     private var keys: [UInt64] = []
     /// A counter that grows with each key and each receipt; it begins at random, so that no receipt of an earlier
     /// process is valid.
