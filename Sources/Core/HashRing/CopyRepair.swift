@@ -36,9 +36,9 @@ package struct CopyRepair: Sendable {
         let takesWrites: Bool
     }
 
-    /// A member that flaps causes each kind of flush only once in this time.
+    /// The cooldown between two flushes for the same cause, so that a flapping member does not cause constant flushes.
     package static let pause: Int64 = 15 * 60_000
-    /// Writes that fail for a shorter time are not worth a flush of the cluster.
+    /// The minimum time for which writes must fail before it is worth flushing the cluster.
     private static let shortestDisconnection: Int64 = 15_000
 
     private let instance: String
@@ -48,10 +48,10 @@ package struct CopyRepair: Sendable {
     private var sightings: [String: Sighting] = [:]
     /// Whether writes were fully replicated at the last read of the ring; nil until they first are.
     private var hadAllCopies: Bool?
-    /// For each cause, the first and the last time before which all samples have to be stored.
+    /// The pending flushes: for each cause, the earliest and the latest time at which a flush is due.
     private var needs: [Cause: ClosedRange<Int64>] = [:]
     private var lastFlushes: [Cause: Int64] = [:]
-    /// The first and the last report that writes have not reached a live member.
+    /// For each live member, the times of the first and the last report that writes did not reach it.
     private var disconnections: [String: ClosedRange<Int64>] = [:]
 
     package init(instance: String, replicationFactor: Int, pollInterval: Int64) {

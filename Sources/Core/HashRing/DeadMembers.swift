@@ -2,7 +2,7 @@
 ///
 /// Other members have a copy of everything that a dead member acknowledged. While these copies are only in memory and
 /// logs, the dead member stays on the ring and counts as missing, so that queries notice if another copy is lost. It
-/// can be removed once all others have stored what they took before its death.
+/// can be removed once all others have stored the samples that they accepted before its death.
 public struct DeadMembers: Sendable {
     /// When this process first saw that a member is dead.
     private struct Sighting {
@@ -49,7 +49,7 @@ public struct DeadMembers: Sendable {
 
     /// Why a member cannot be removed; nil if it can.
     ///
-    /// - Parameter deadFor: How long it is known to take no writes, in milliseconds.
+    /// - Parameter deadFor: How long the member is known to have accepted no writes, in milliseconds.
     public func reasonToKeep(
         _ member: RingMember,
         among members: [RingMember],

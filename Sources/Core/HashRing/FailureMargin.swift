@@ -1,4 +1,4 @@
-/// How many further failures a ring can take before writes or queries are refused.
+/// How many further failures a ring can tolerate before writes or queries are refused.
 package struct FailureMargin: Sendable, Equatable {
     /// The number of ingesters or zones that may fail; negative if requests are refused already.
     package let count: Int

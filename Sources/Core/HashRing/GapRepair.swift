@@ -1,4 +1,5 @@
-/// Decides for one ingester whether its log has a gap, when the gap is closed, and when it helps to close those of others.
+/// Decides for one ingester whether its log has a gap, when the gap is closed, and when it helps to close the gaps of
+/// other members.
 ///
 /// A member with a gap must not answer queries for earlier times, because they would count it as a complete
 /// replica. Other members have copies, so all of them flush, and the gap is closed once they report it. If a write
@@ -8,7 +9,7 @@
 public struct GapRepair: Sendable {
     /// An action to take after a read of the ring.
     public enum Effect: Sendable, Equatable {
-        /// Store all that is in memory.
+        /// Flush all samples that are in memory.
         case flushEverything
         /// Record that samples are lost, and then call ``GapRepair/noteLossRecorded(_:decidedAt:at:)``.
         case recordLoss(LogGap)
@@ -30,7 +31,7 @@ public struct GapRepair: Sendable {
     private var state: State
     /// Whether the replay has skipped parts of the log.
     private var isDamaged = false
-    /// Whether the row that the last process left has been read.
+    /// Whether the ring row left by this ingester's previous process has been read.
     public private(set) var knowsPredecessor = false
     /// The period in which earlier processes accepted samples that were not flushed; nil if the ring had no such member.
     private var unstored: ClosedRange<Int64>?
@@ -41,7 +42,7 @@ public struct GapRepair: Sendable {
     /// - Parameters:
     ///   - isLogComplete: Whether the disk records the log as complete; false for a new disk.
     ///   - logStamp: The stamp recorded on the disk; see ``RingMember/logStamp``.
-    ///   - writeMargin: How long after one replica another may still take the same write.
+    ///   - writeMargin: The maximum delay between two replicas accepting the same write.
     ///   - lossDelay: How long queriers may need to learn of a recorded loss.
     public init(
         instance: String,
@@ -61,7 +62,7 @@ public struct GapRepair: Sendable {
         state = isLogComplete ? .complete : .doubtful
     }
 
-    /// Whether the log has all samples that the member took and that are in no block.
+    /// Whether the log has all samples that the member accepted and that are in no block.
     public var isLogComplete: Bool { state == .complete }
 
     /// The gap for the member's row.
@@ -82,7 +83,7 @@ public struct GapRepair: Sendable {
         [own, storedThrough.map { now - $0 }].compactMap(\.self).min()
     }
 
-    /// Takes the member's row as it was before this process registered; only the first call counts.
+    /// Records the member's row as it was before this process registered; only the first call counts.
     ///
     /// - Parameter readTime: How long the read of the row took.
     public mutating func notePredecessor(_ row: RingMember?, readTime: Int64 = 0, at now: Int64) {
@@ -108,7 +109,7 @@ public struct GapRepair: Sendable {
         !row.logID.isEmpty && (row.logID != logID || row.logStamp > logStamp)
     }
 
-    /// Call it if the replay has skipped parts of the log, before the member answers reads.
+    /// Records that the replay has skipped parts of the log; call it before the member serves reads.
     public mutating func noteDamage() {
         isDamaged = true
         if !knowsPredecessor {
@@ -154,7 +155,7 @@ public struct GapRepair: Sendable {
         return effects
     }
 
-    /// - Parameter decidedAt: The time of the update that asked for it, to which the ages refer.
+    /// - Parameter decidedAt: The time of the update that reported the loss; the ages in `lost` are relative to it.
     public mutating func noteLossRecorded(_ lost: LogGap, decidedAt: Int64, at now: Int64) {
         recordedLoss = (decidedAt - lost.startAge...decidedAt - lost.endAge, now)
     }

@@ -20,7 +20,7 @@ extension HashRing {
 
     /// The share of series that can be written if only some members can be reached, from 0 to 1.
     ///
-    /// - Parameter isReachable: For each member.
+    /// - Parameter isReachable: For each member, whether it can be reached.
     public func writableShare(_ quorum: Quorum, isReachable: [Bool]) -> Double {
         let domains = members.indices.map {
             failureDomain(of: $0, replicationFactor: quorum.replicationFactor)

@@ -27,7 +27,7 @@ public struct HashRing: Sendable {
     /// Zones with a member that holds tokens, healthy or not.
     private let zoneCount: Int
 
-    /// Whether it was made from some members of another ring; see ``restricted(to:)``.
+    /// Whether this ring is a subset of another ring's members; see ``restricted(to:)``.
     public let isPart: Bool
     /// For each named zone, the members in it.
     ///
@@ -67,7 +67,7 @@ public struct HashRing: Sendable {
 
     /// - Parameters:
     ///   - members: Sorted by instance.
-    ///   - zoneCount: nil if the zones of these members are all zones.
+    ///   - zoneCount: The number of zones of the whole ring; nil if these members are the whole ring.
     ///   - tokens: The tokens of a member, ascending.
     private init(
         members: [RingMember],
@@ -76,7 +76,8 @@ public struct HashRing: Sendable {
         zoneCount: Int?,
         tokens: (Int) -> [UInt32]
     ) {
-        // Token and owner are one number. Each member's tokens are sorted already, which makes the sort fast.
+        // Each entry packs a token and its owner into one integer. Each member's tokens are sorted already, which makes
+        // the sort fast.
         var entries: [UInt64] = []
         for position in members.indices {
             for token in tokens(position) { entries.append(UInt64(token) << 32 | UInt64(position)) }
@@ -120,7 +121,7 @@ public struct HashRing: Sendable {
     ///
     /// Returns this ring if only ages have changed.
     ///
-    /// A new ring of half a million tokens takes 0.1 s, too long for each heartbeat.
+    /// Building a ring of half a million tokens takes 0.1 s, too long for each heartbeat.
     public func updated(
         _ members: [RingMember],
         isHealthy: (RingMember) -> Bool
@@ -134,9 +135,9 @@ public struct HashRing: Sendable {
 
     /// The replicas of a series: `replicationFactor` distinct healthy members, clockwise from the token.
     ///
-    /// No two replicas are in the same zone while another zone has a healthy member; after that each zone gets a
-    /// second one, and so on. If fewer members are healthy, fewer are returned. Allocates nothing. Takes a few steps
-    /// if neighbouring tokens belong to different zones, which ``TokenChoice`` sees to.
+    /// No two replicas are in the same zone while another zone has a healthy member; after that each zone gets a second
+    /// one, and so on. If fewer members are healthy, fewer are returned. Allocates nothing. Takes a few steps if
+    /// neighbouring tokens belong to different zones, which ``TokenChoice`` ensures.
     public func replicas(for token: UInt32, replicationFactor: Int) -> ReplicaSet {
         var replicas = ReplicaSet()
         let wanted = min(replicationFactor, healthyCount)
@@ -238,16 +239,14 @@ public struct HashRing: Sendable {
         }
     }
 
-    /// The first point at or after a token.
-    ///
-    /// After the last point the first one follows.
+    /// The index of the first point at or after a token, wrapping around at the end of the ring.
     private func index(ofOwner token: UInt32) -> Int {
         var index = Int(buckets[Int(token >> bucketShift)])
         while index < points.count, points[index].token < token { index += 1 }
         return index == points.count ? 0 : index
     }
 
-    /// About one bucket for each token, so that the search within a bucket is short.
+    /// Builds the lookup table, with about one bucket per token so that the search within a bucket is short.
     private static func makeBuckets(_ points: [RingPoint]) -> (buckets: [UInt32], shift: UInt32) {
         var bits: UInt32 = 1
         while bits < 24, 1 << bits < points.count { bits += 1 }
@@ -276,7 +275,7 @@ public struct HashRing: Sendable {
     }
 }
 
-/// One token on the ring, with everything that ``HashRing/replicas(for:replicationFactor:)`` reads side by side.
+/// One token on the ring, stored together with all fields that ``HashRing/replicas(for:replicationFactor:)`` reads.
 private struct RingPoint {
     /// The zone of unhealthy members, which are skipped.
     static let unhealthy = UInt32.max

@@ -1,6 +1,6 @@
 /// Why the ring cannot spare one of its members now.
 package enum LeaveObstacle: Sendable, Equatable, CustomStringConvertible {
-    /// A member of another failure domain leaves or starts.
+    /// A member of another failure domain is leaving or starting.
     case busy(instance: String, state: MemberState)
     /// Too few failure domains would accept writes.
     case noQuorum(left: Int, needed: Int)

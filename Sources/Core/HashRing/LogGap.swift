@@ -1,4 +1,5 @@
-/// The time in which an ingester took samples that its log no longer has, because its disk is new, damaged or an older copy.
+/// The period in which an ingester accepted samples that its log no longer has, because its disk is new, damaged or an
+/// older copy.
 ///
 /// Times are ages in milliseconds, as all times in the ring.
 public struct LogGap: Sendable, Equatable {
@@ -22,7 +23,7 @@ public struct LogGap: Sendable, Equatable {
         quorum: Quorum,
         byZone: Bool
     ) -> LogGap? {
-        // The number of gaps changes only at their ends.
+        // The number of overlapping gaps changes only where a gap starts or ends, so only these ages are checked.
         let lost = gaps.flatMap { [$0.gap.startAge, $0.gap.endAge] }.filter { age in
             guard contains(age) else { return false }
             let members = gaps.filter { $0.gap.contains(age) }
@@ -44,7 +45,7 @@ public struct LogGap: Sendable, Equatable {
 }
 
 extension RingMember {
-    /// About 100 years, for a member of which nothing is known.
+    /// The age assumed for a member whose registration time is unknown: about 100 years.
     private static let unknownAge: Int64 = 100 * 365 * 86_400_000
 
     /// Whether the copies of two members count as one; a member without a zone is a zone of its own.

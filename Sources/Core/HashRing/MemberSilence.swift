@@ -1,4 +1,4 @@
-/// How long members have been silent, without the times when the store took no heartbeats.
+/// Tracks how long each member has sent no heartbeat, not counting outages of the store.
 ///
 /// After an outage of the store, all heartbeats are old. A member that was alive before counts as alive until it had
 /// time for another heartbeat.
@@ -16,7 +16,7 @@ public struct MemberSilence: Sendable {
     /// - Parameter now: Milliseconds of any clock that does not go back.
     public mutating func update(_ members: [RingMember], at now: Int64) {
         let pause = readAt.map { min(now - $0, longestPause) }
-        // If even the newest heartbeat is old, nobody could store one since.
+        // If even the newest heartbeat is old, the store has been unavailable since then, so that time does not count.
         let newest = members.map(\.heartbeatAge).min() ?? 0
         var next: [String: Int64] = [:]
         for member in members {
@@ -32,7 +32,7 @@ public struct MemberSilence: Sendable {
         readAt = now
     }
 
-    /// The silence of a member of the last reading, in milliseconds.
+    /// How long a member of the last snapshot has sent no heartbeat, in milliseconds.
     public func silence(of member: RingMember) -> Int64 {
         silences[member.instance] ?? member.heartbeatAge
     }

@@ -56,11 +56,11 @@ public struct Quorum: Sendable, Equatable {
         self.replicationFactor = replicationFactor
     }
 
-    /// Failure domains that have to acknowledge a write.
+    /// The number of failure domains that have to acknowledge a write.
     ///
     /// With an odd replication factor, any two quorums of a series share a member.
     public var write: Int { replicationFactor / 2 + 1 }
 
-    /// Failure domains that may be missing in a read without losing an acknowledged sample.
+    /// The number of failure domains that may be missing in a read without losing an acknowledged sample.
     public var missingReadsTolerated: Int { write - 1 }
 }

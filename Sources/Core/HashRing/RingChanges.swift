@@ -6,9 +6,10 @@
 public struct RingChanges: Sendable, Equatable {
     /// Selects the members to read; times are milliseconds.
     public struct Request: Sendable, Equatable {
-        /// A member whose heartbeat is older is not steady.
+        /// The maximum heartbeat age of a steady member.
         public var heartbeatAge: Int64
-        /// A member that registered or joined shards more recently is not steady; must exceed the time since the last read.
+        /// The minimum time since a steady member registered or joined shards; must exceed the time since the last
+        /// read.
         public var registeredAge: Int64
         /// The members that were not steady at the last read; they are read in any case.
         public var instances: [String] = []
@@ -61,7 +62,7 @@ public struct RingChanges: Sendable, Equatable {
         }
     }
 
-    /// All members by instance; nil if the ring has to be read as a whole.
+    /// Applies the update and returns all members, sorted by instance; nil if the ring has to be read as a whole.
     ///
     /// The ages of members that were not read are upper bounds. The greatest ones are exact, and these decide when a
     /// dead member is removed or a gap is closed.

@@ -11,13 +11,13 @@ public struct RingDepartures: Sendable {
     private var present: Set<Name> = []
     /// When each member that has not come back was first missing, in milliseconds.
     private var departed: [Name: Int64] = [:]
-    /// The latest departure that is not remembered by name.
+    /// The time of the latest departure that is not in `departed`.
     ///
-    /// Includes all departures before the first reading.
+    /// It also covers all departures before the first read of the ring.
     private var unnamed = Int64.max
     private var isFirst = true
 
-    /// Number of departures that are remembered by name.
+    /// The maximum number of departures that are remembered by name.
     static let maximumRemembered = 1024
 
     public init() {}

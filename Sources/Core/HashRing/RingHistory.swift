@@ -1,13 +1,13 @@
 /// A process's record of the ring's past: which members may hold a tenant's samples that are in no block yet.
 ///
-/// Each member tells since when it has unstored samples. It got these as a member of tenants' shards, which this
-/// process knows if it has watched the ring for long enough. All times are milliseconds of a clock that does not go
-/// back.
+/// Each member reports since when it has unflushed samples. Their tenants follow from the shards that the member was
+/// in, which this process knows if it has watched the ring for long enough. All times are milliseconds of a clock that
+/// does not go back.
 public struct RingHistory: Sendable {
     private struct Sighting {
         /// The time since which the member has been eligible for shards without a break; nil if it is not eligible.
         var placedSince: Int64?
-        /// All samples that the member accepted before this time are in blocks; nil if it never reported one.
+        /// All samples that the member accepted before this time are in blocks; nil if it never reported such a time.
         var storedThrough: Int64?
     }
 
@@ -51,7 +51,7 @@ public struct RingHistory: Sendable {
         public var isUnknown: [Bool]
         /// For each member, whether it was eligible for shards the whole time since ``since``.
         public var isSettled: [Bool]
-        /// Shard sizes that were in force at this time or later count; nil if all members are unknown.
+        /// The start of the look-back: all shard sizes in force since then count; nil if all members are unknown.
         public var since: Int64?
     }
 
@@ -76,8 +76,8 @@ public struct RingHistory: Sendable {
 
     /// The look-back that covers every write of a process that follows the ring and the limits.
     ///
-    /// It spans three quarters of the lag. The rest is the time to tell queriers of other writes, before they stop
-    /// asking a former member of a shard.
+    /// It spans three quarters of the lag. The last quarter leaves time to tell queriers of writes outside this
+    /// look-back, before they stop asking a former member of a shard.
     ///
     /// - Returns: nil if this process has not watched the ring for that long.
     package func lookBackOfWrites(on ring: HashRing, at now: Int64) -> LookBack? {

@@ -2,13 +2,13 @@
 public enum MemberState: String, Sendable, CaseIterable, Codable {
     /// Registered, but has no tokens yet.
     case pending = "PENDING"
-    /// The member has tokens and replays its log; takes writes only.
+    /// The member has tokens and replays its log; accepts writes only.
     case joining = "JOINING"
-    /// Takes writes and reads.
+    /// Accepts writes and reads.
     case active = "ACTIVE"
-    /// Flushes everything before it leaves; takes reads only.
+    /// Flushes everything before it leaves; accepts reads only.
     case leaving = "LEAVING"
-    /// Takes reads only, and stays on the ring.
+    /// Accepts reads only, and stays on the ring.
     case readOnly = "READONLY"
 
     public var takesWrites: Bool { self == .active || self == .joining }
@@ -41,17 +41,17 @@ public struct RingMember: Sendable, Equatable {
     public var heartbeatAge: Int64
     /// The milliseconds between accepting the oldest possibly unflushed sample and reading the row; nil if unknown.
     public var unstoredAge: Int64?
-    /// The number of the last deletion that the member saw, if later ones were processed while it was unavailable.
+    /// The sequence number of the last deletion that the member saw; nil unless later ones were processed while it was
+    /// unavailable.
     ///
-    /// Nil if it missed none.
-    ///
-    /// The store tells the member, and the member repeats it until it has flushed the samples that it came back with.
+    /// The store reports it at registration, and the member repeats it in heartbeats until it has flushed the samples
+    /// that it held when it returned.
     public var deletionsSeen: Int64?
     /// The random name of the cluster, which the store fills in.
     public var cluster = ""
     /// The random name of the member's log; empty if an earlier version has registered.
     public var logID = ""
-    /// The stamp that the member's log has reached; a log with a smaller one is an older copy.
+    /// The stamp that the member's log has reached; a log with a smaller stamp is an older copy.
     public var logStamp: Int64 = 0
     /// The period of accepted samples that the member's log has lost; nil if other members have stored their copies.
     public var gap: LogGap?

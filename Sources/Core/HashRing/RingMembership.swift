@@ -10,9 +10,10 @@ public struct RingMembership: Sendable {
         public var heartbeatMilliseconds: Int64 = 5_000
         /// The wait before the next call after a failed one.
         public var retryMilliseconds: Int64 = 1_000
-        /// How long an ingester that leaves still takes writes, so that distributors learn of it before it refuses any.
+        /// How long a leaving ingester still accepts writes, so that distributors learn that it is leaving before it
+        /// refuses any.
         public var drainMilliseconds: Int64 = 0
-        /// How long an ingester that is new on the ring only takes reads, so that queriers ask it before it has samples.
+        /// How long a new ingester accepts only reads, so that queriers include it before it has samples.
         public var joinMilliseconds: Int64 = 0
 
         public init() {}
@@ -24,8 +25,8 @@ public struct RingMembership: Sendable {
         case idle
         /// Waits for its registration, its replay or both.
         case starting
-        /// Flushes the samples that it came back with, before queriers may ask it: some were deleted while it was
-        /// unavailable.
+        /// Flushes the samples that it held when it returned, before it may be queried, because it missed deletions
+        /// while it was unavailable.
         case restoring
         case serving
         /// Flushes everything before it leaves.
@@ -38,9 +39,9 @@ public struct RingMembership: Sendable {
     /// An input to the membership state machine.
     public enum Event: Sendable, Equatable {
         case started
-        /// The store has the row.
+        /// The member's row was stored.
         ///
-        /// `others` are all members, with or without this one.
+        /// `others` lists the members of the ring, and may include this member.
         case registered(RingMember, others: [RingMember])
         case logReplayed
         case heartbeatStored
@@ -48,13 +49,13 @@ public struct RingMembership: Sendable {
         case storeFailed
         /// Another process has registered under this name.
         case fenced
-        /// The row is gone: another process took this ingester for dead.
+        /// The row is gone: another process considered this ingester dead and removed it.
         case forgotten
         /// Time has passed.
         ///
         /// To be sent about once a second.
         case ticked
-        /// An operator or a full disk asks for no more writes, or for writes again.
+        /// Read-only mode was switched on or off, by an operator or because of disk space.
         case readOnlyRequested(Bool)
         case stopRequested
         /// Everything that was in memory at the time of ``Effect/flushEverything`` is in blocks.
@@ -71,7 +72,8 @@ public struct RingMembership: Sendable {
         /// Sets which requests are accepted from now on.
         case serve(reads: Bool, writes: Bool)
         case flushEverything
-        /// The number of the last deletion that blocks stored from now on reflect; nil if the store knows it.
+        /// Sets the sequence number of the last deletion that blocks stored from now on reflect; nil if the store knows
+        /// it.
         case setDeletionsSeen(Int64?)
         /// End the process.
         ///
@@ -89,7 +91,7 @@ public struct RingMembership: Sendable {
     public private(set) var phase = Phase.idle
     /// The row as it should be in the store.
     public private(set) var member: RingMember
-    /// Whether it is new on the ring and takes no writes yet; see ``Timing/joinMilliseconds``.
+    /// Whether the ingester is new on the ring and accepts no writes yet; see ``Timing/joinMilliseconds``.
     public private(set) var isNewcomer = false
     private let timing: Timing
     private let tokenCount: Int
@@ -312,7 +314,7 @@ public struct RingMembership: Sendable {
         return [.unregister(member)]
     }
 
-    /// Stores the state at once.
+    /// Sends a heartbeat immediately to store the member's state.
     ///
     /// If there is no row, the next registration stores the state; a concurrent heartbeat would carry the old epoch.
     private mutating func beat() -> [Effect] {

@@ -8,9 +8,9 @@ public struct ShardSizes: Sendable {
         var until: Int64
     }
 
-    /// Former sizes that are remembered for one tenant.
+    /// The maximum number of former sizes per tenant.
     ///
-    /// Older ones are combined.
+    /// Beyond it, the two oldest entries are merged and keep the larger size.
     static let maximumCount = 16
 
     /// The former sizes, oldest first.

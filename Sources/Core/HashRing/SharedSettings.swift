@@ -1,9 +1,9 @@
 /// The settings of an ingester on which other processes depend, as stored in its row.
 ///
-/// A row lasts as long as its ingester may have samples that are in no block, and so does the factor with which these were
-/// written. An empty ring therefore allows any settings.
+/// A row exists as long as its ingester may have unflushed samples, and the replication factor of these samples matters
+/// only that long. An empty ring therefore allows any settings.
 package struct SharedSettings: Sendable, Equatable, Codable {
-    /// A setting of this process does not fit those of the ring.
+    /// The error for a setting of this process that conflicts with the settings of the ring's members.
     package struct Conflict: Error, Equatable, CustomStringConvertible {
         fileprivate let cause: String
 
@@ -23,9 +23,9 @@ package struct SharedSettings: Sendable, Equatable, Codable {
         self.heartbeatInterval = heartbeatInterval
     }
 
-    /// The replication factor of a ring; nil if no member tells it.
+    /// The replication factor of a ring; nil if no member reports one.
     ///
-    /// Members that have joined an empty ring at the same moment may differ. Then the majority is right, or in a tie the
+    /// Members that have joined an empty ring at the same moment may differ. Then the majority wins, or in a tie the
     /// larger factor.
     package static func replicationFactor(of members: [RingMember]) -> Int? {
         var counts: [Int: Int] = [:]
@@ -46,7 +46,7 @@ package struct SharedSettings: Sendable, Equatable, Codable {
         )
     }
 
-    /// Throws if a process that calls ingesters would learn of changes too late, or would take live members for dead.
+    /// Throws if a process that calls ingesters would learn of changes too late, or would consider live members dead.
     package func checkTiming(
         heartbeatTimeout: Int64,
         against members: [RingMember]

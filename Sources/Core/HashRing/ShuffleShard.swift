@@ -28,10 +28,10 @@ public struct ShuffleShard: Sendable, Hashable {
         return writers.count < eligible.count(where: \.self) ? writers : nil
     }
 
-    /// The members that may have got series of the tenant in the past; nil if all members may have.
+    /// The members that may have received series of the tenant in the past; nil if all members may have.
     ///
-    /// - Parameter settled: For each member, whether it was eligible for shards the whole time. One that was not is
-    ///   picked together with the next member in the order, which had its place before.
+    /// - Parameter settled: For each member, whether it was eligible for shards the whole time. A member that was not
+    ///   is picked together with the next member in the order, which had its place before.
     /// - Returns: Indexes in the ring's list of members, ascending.
     public func readers(
         of ring: HashRing,
@@ -68,7 +68,7 @@ public struct ShuffleShard: Sendable, Hashable {
         (max(size, replicationFactor) - 1) / zoneCount + 1
     }
 
-    /// Takes members of each zone in the tenant's order until enough of them are counted.
+    /// Picks members of each zone in the tenant's order, until the zone's quota of `counted` members is reached.
     private func pick(
         of ring: HashRing,
         _ replicationFactor: Int,
@@ -83,7 +83,7 @@ public struct ShuffleShard: Sendable, Hashable {
             replicationFactor: replicationFactor,
             zoneCount: zoneCount
         )
-        // If a zone has too few members, the others give more, so that there is a member for each copy.
+        // If a zone has too few members, the other zones contribute more, so that there is a member for each copy.
         let most = ring.membersByZone.map(\.count).max() ?? 0
         while quota < most, counts.reduce(0, { $0 + min($1, quota) }) < replicationFactor {
             quota += 1
@@ -129,7 +129,7 @@ public struct ShuffleShard: Sendable, Hashable {
 }
 
 extension RingMember {
-    /// Whether shards may contain it: it is expected to take writes for a while.
+    /// Whether shards may contain the member, which means that it is expected to accept writes for a while.
     ///
     /// A restarted member is pending at first, and keeps its place.
     var holdsPlaceInShards: Bool {

@@ -12,9 +12,10 @@ public enum TokenChoice {
     /// Unused tokens for a new member, ascending.
     ///
     /// The first member of a zone gets one token at a random place in each of `count` equal arcs. Later members take
-    /// their share in pieces, each from the largest arc of the member that owns most. Two that do so at the same time
-    /// would get the same tokens, and one of them no series. So a member that sees another one of its zone without tokens
-    /// chooses at random, too; of two that register and then read the ring, at least one sees the other.
+    /// their share in pieces, each from the largest arc of the member that owns most. Two members that do so at the
+    /// same time would get the same tokens, and one of them would get no series. So a member that sees another member
+    /// of its zone without tokens chooses at random, too; of two members that register and then read the ring, at least
+    /// one sees the other.
     /// - Parameter members: The other members on the ring.
     public static func tokens(
         joining zone: String,
@@ -100,7 +101,7 @@ private struct Donors {
             let arc = arcs[donor].last
         else { return nil }
         var size = min(wanted, arc.size - 1)
-        // The arc contains tokens of other zones. Takes the nearest unused one.
+        // The arc may contain tokens of other zones, so step back to the nearest unused token.
         while size > 0, used.contains(arc.start &+ UInt32(size)) { size -= 1 }
         guard size > 0 else { return nil }
         let token = arc.start &+ UInt32(size)

@@ -7,13 +7,13 @@
 /// The time before the first reading is unknown: a ring that has enough zones then is treated as if it always had
 /// them. The first seconds of a cluster, in which its members join one by one, do not count either.
 public struct ZoneHistory: Sendable {
-    /// The time since which the ring has had enough zones, in milliseconds; nil if it has not.
+    /// The time since which the ring has had enough zones, in milliseconds; nil if it has too few.
     private var since: Int64?
     private var isFirst = true
     /// Whether missing answers are counted by zone now.
     public private(set) var countsByZone = false
 
-    /// Other processes may use an older reading of the ring for this long, in milliseconds.
+    /// How long other processes may still use an older snapshot of the ring, in milliseconds.
     static let margin: Int64 = 60_000
     /// If no member has unstored samples older than this, in milliseconds, the cluster has just started.
     static let beginning: Int64 = 30_000
