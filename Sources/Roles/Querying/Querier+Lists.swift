@@ -1,7 +1,7 @@
 public import ClusterInterface
 public import MetricsModel
 
-/// The reads without a query; each is answered by a reader of its own, which also returns warnings.
+/// Reads that need no PromQL evaluation; each delegates to a reader type, which can also return warnings.
 extension Querier {
     package var lists: ListReader { ListReader(gate: gate) }
 

@@ -113,7 +113,7 @@ public final class Querier: Sendable {
         }.value
     }
 
-    /// Runs one PromQL query and writes its response, whose memory counts as that of the query.
+    /// Runs one PromQL query and writes its response, whose memory is charged to the query.
     ///
     /// - Parameters:
     ///   - size: About how many bytes the result and its response take.
@@ -143,7 +143,7 @@ public final class Querier: Sendable {
         }.value
     }
 
-    /// The largest response that is written without switching threads, in bytes; it takes about a millisecond.
+    /// The largest response that is written without switching threads, in bytes; writing it takes about a millisecond.
     private static let smallResponseSize = 512 << 10
 
     private func run(_ request: QueryRequest, _ read: TenantRead) async throws -> QueryResult {
@@ -181,7 +181,7 @@ public final class Querier: Sendable {
     /// The requests of all tenants that run or wait, the oldest first.
     public var activeQueries: [ActiveQuery] { gate.register.active }
 
-    /// Ends a request, if the caller may.
+    /// Cancels a request if `isAllowed` accepts its tenants.
     ///
     /// - Returns: Whether there was such a request.
     public func cancel(_ id: Int, if isAllowed: (TenantSet) -> Bool) -> Bool {
@@ -193,10 +193,10 @@ public final class Querier: Sendable {
         gate.register.costs(where: isShown)
     }
 
-    /// Runs long work on an answer, such as writing it, in the time slices of the tenant.
+    /// Runs long work on a response, such as encoding it, in the time slices of the tenant.
     ///
-    /// - Parameter work: Calls its argument often, which lets others go first, and throws when the work has to end: after
-    ///   the time of a query, or because the caller was cancelled.
+    /// - Parameter work: Must call `check` often. `check` yields to other queries, and throws after the query timeout
+    ///   or if the caller was cancelled.
     public func compute<Value: Sendable>(
         for tenant: TenantID,
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
@@ -206,7 +206,7 @@ public final class Querier: Sendable {
 
     /// When queries and remote reads last asked this querier for metrics of the tenants.
     ///
-    /// - Parameter names: Metrics that may also have been used by regular expressions.
+    /// - Parameter names: The metric names to test against the recorded regular expressions.
     package func metricUses(of tenants: TenantSet, _ names: [String]) async throws -> MetricUses {
         try await compute(for: tenants.tenants[0]) { [admission] check in
             try admission.metricUse.uses(of: tenants.tenants, names, check: check)
@@ -225,7 +225,7 @@ public final class Querier: Sendable {
         try await gate.repeatingIfCrowded(respond)
     }
 
-    /// How long the samples of all of the tenants can be queried, in milliseconds; nil for ever.
+    /// The shortest retention of the tenants, in milliseconds; nil if all keep their samples forever.
     package func retention(of tenants: TenantSet) -> Int64? {
         tenants.tenants.compactMap(settings.retention.duration).min()
     }

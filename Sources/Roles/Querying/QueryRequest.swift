@@ -19,7 +19,7 @@ public struct QueryRequest: Sendable {
     public var isTraced: Bool
     /// Whether the answer may lack samples of ingesters that do not answer; it then has a warning.
     public var allowsPartial: Bool
-    /// Whether a rule needs the answer: rules and clients of a tenant share a querier equally.
+    /// Whether a rule sent the query; rules and clients of a tenant share a querier equally.
     public var isForRule = false
     /// Whether the results cache may be used; the answer is the same either way.
     public var usesKeptResults = true

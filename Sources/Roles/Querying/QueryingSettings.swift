@@ -10,7 +10,7 @@ public struct QueryingSettings: Sendable {
     public var lookbackDelta: Int64 = 300_000
     /// The step of a subquery that has none.
     public var defaultSubqueryStep: Int64 = 60_000
-    /// The longest time of a query, including its wait.
+    /// The maximum duration of a query, including its time in the queue.
     public var timeout: Int64 = 120_000
     /// The maximum number of samples that one query may hold in memory.
     public var maximumSamples = 50_000_000
@@ -24,14 +24,15 @@ public struct QueryingSettings: Sendable {
     ///
     /// Directories of blocks get a quarter of that in addition, and so do results of range queries.
     public var cacheSize = 256 << 20
-    /// Bytes of samples that a read of all samples has in memory, about.
+    /// The approximate number of bytes of samples that a streaming read, such as remote read, holds in memory at a
+    /// time.
     ///
-    /// There may be a few copies of them, and a single series may have more.
+    /// There may be a few copies of these samples, and a single series may exceed the size.
     package var readPartSize = 4 << 20
     /// The maximum number of queries that run at the same time; others wait.
     public var maximumConcurrent = 20
-    /// The maximum number of queries of one tenant that wait, if its own limit in ``limits`` is not smaller;
-    /// further ones are refused.
+    /// The maximum number of queued queries per tenant, unless ``limits`` sets a smaller one; further queries are
+    /// refused.
     public var maximumWaiting = Int.max
     /// The maximum number of threads of the worker pool that wait in the middle of a query while another
     /// tenant's is computed.
@@ -46,7 +47,7 @@ public struct QueryingSettings: Sendable {
     package var ledger: MemoryLedger?
     /// The limits of tenants on their queries.
     public var limits = LimitsTable()
-    /// Older samples are left out of answers, even if their blocks still exist.
+    /// The retention of tenants; expired samples are omitted from results even if their blocks still exist.
     public var retention = Retention.forever
     /// The store of pending retention changes and of the sizes of all tenants; nil if there is none.
     package var retentionStore: (any RetentionStore)?
@@ -65,7 +66,7 @@ public struct QueryingSettings: Sendable {
     package var largeQuerySize = 20_000_000
     /// The minimum number of candidate series in blocks for the counting fast path; fewer are read as usual.
     package var fewestCounted = 10_000
-    /// Samples of this age may be in a bucket, where each read takes tens of milliseconds; nil without a bucket.
+    /// The age from which samples may be in a bucket, where each read takes tens of milliseconds; nil without a bucket.
     package var bucketAge: Int64?
     /// Returns a warning if the catalog may lack blocks or deletions without knowing it.
     package var bucketDoubt: @Sendable () async -> String? = { nil }

@@ -3,7 +3,7 @@ public import MetricsModel
 package import PromQL
 package import Traffic
 
-/// Evaluates expressions of rules with a querier, by the features of their tenant.
+/// Evaluates expressions of rules with a querier, using the PromQL features of their tenant.
 public struct TenantQuerier: ExpressionEvaluator {
     private let querier: Querier
     private let limits: LimitsTable
@@ -113,7 +113,7 @@ extension TenantQuerier: TrafficReader {
 }
 
 extension QueryResult {
-    /// The elements of an instant vector; a scalar is one without labels.
+    /// The elements of an instant vector; a scalar becomes one element without labels.
     ///
     /// - Throws: ``QueryError`` for any other result.
     package func elements() throws -> [SampledSeries] {

@@ -8,12 +8,13 @@ public struct TenantSet: Sendable, Equatable {
     public let visible: [LabelMatcher]
     /// The tenant of a rule that names its source tenants; nil for any other query.
     package internal(set) var ruleTenant: TenantID?
-    /// Whether a pattern has named the tenants; the labels of its results do not depend on how many it matches.
+    /// Whether the tenants were selected by a pattern; results then have the tenant label even if only one tenant
+    /// matches.
     package var isFromPattern = false
 
     /// The label that holds the tenant of a series in answers for several tenants.
     public static let label = "__tenant_id__"
-    /// The name under which a series' own label of that name is shown.
+    /// The name under which a series' own `__tenant_id__` label is shown.
     static let originalLabel = "original___tenant_id__"
     /// The maximum number of tenants of one query; each of them is read separately.
     public static let maximumCount = 64
@@ -23,7 +24,7 @@ public struct TenantSet: Sendable, Equatable {
         visible = []
     }
 
-    /// A set of any tenants.
+    /// Creates a set of 1 to ``maximumCount`` distinct tenants.
     public init(
         _ tenants: [TenantID],
         visible: [LabelMatcher] = []
@@ -37,7 +38,7 @@ public struct TenantSet: Sendable, Equatable {
         self.visible = visible
     }
 
-    /// A set for rules, whose results must not depend on the number of tenants.
+    /// Creates the set of a rule's source tenants; results have the tenant label even if there is only one.
     init(labelling tenants: [TenantID], forRuleOf tenant: TenantID) throws(TenantError) {
         try self.init(tenants)
         ruleTenant = tenant

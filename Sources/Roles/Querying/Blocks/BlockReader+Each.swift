@@ -2,7 +2,7 @@ internal import BlockFormat
 internal import ClusterInterface
 internal import PromQL
 
-/// Reads one block after the other, for answers that need a lot of memory or little of each block.
+/// Reads blocks one at a time, for requests that need a lot of memory or only a small part of each block.
 extension BlockReader {
     /// Calls the body for each block of the range, oldest first.
     ///

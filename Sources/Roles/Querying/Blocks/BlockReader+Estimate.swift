@@ -3,7 +3,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// What blocks hold for some matchers, found without reading samples.
+/// An estimate of the data in blocks that matches a selector, made without reading samples.
 struct StoredEstimate: Sendable {
     /// The series that match.
     var series: Set<Fingerprint> = []
@@ -64,9 +64,9 @@ extension BlockReader {
         return estimate
     }
 
-    /// The blocks with metrics that a request names, and their numbers of samples of these metrics.
+    /// The time range of each block that has the request's metrics, and its number of samples of these metrics.
     ///
-    /// Only directories are read, so matchers of other labels are ignored.
+    /// Only directories are read, so matchers on other labels are ignored.
     func metricSampleCounts(
         _ request: SelectRequest
     ) async throws -> [(range: TimeRange, sampleCount: Int)] {

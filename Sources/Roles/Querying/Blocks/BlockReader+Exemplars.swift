@@ -60,7 +60,7 @@ extension BlockReader {
 
     /// Metadata of metrics from blocks with samples in the range.
     ///
-    /// For each metric the newest block counts.
+    /// For each metric the entry of the newest block wins.
     func metadata(
         _ request: MetadataRequest,
         in range: TimeRange,

@@ -55,7 +55,7 @@ extension BlockReader {
 
     /// The label pages of a block that have to be read.
     ///
-    /// - Parameter needed: ``BlockSelection/neededPages(_:)``, or the same of a ``BlockLabelQuery``.
+    /// - Parameter needed: ``BlockSelection/neededPages(_:)``, or the equivalent method of ``BlockLabelQuery``.
     func demand(
         in block: LocatedBlock,
         _ needed: ((NeededPage) -> LabelPageFilter?) -> [NeededPage]
@@ -71,7 +71,7 @@ extension BlockReader {
         )
     }
 
-    /// The series of all blocks that overlap the range, counted for each block; nil if there is no block.
+    /// The sum of the series counts of all blocks that overlap the range; nil if there is no such block.
     func seriesCount(_ request: SelectRequest) async throws -> Int? {
         let records = try await store.blocks(of: request.tenant, overlapping: request.range)
         return records.isEmpty ? nil : records.reduce(0) { $0 + $1.seriesCount }
@@ -113,7 +113,7 @@ extension BlockReader {
 
     /// Opens pages of several blocks.
     ///
-    /// Those that are not in the cache are fetched together and opened on all threads.
+    /// Pages that are not in the cache are fetched together and opened on all threads.
     func open(_ demands: [PageDemand], _ memory: MemoryAccount) async throws -> [[OpenPage]] {
         var found = demands.map { demand in demand.pages.map { pages[key(demand.block, $0)] } }
         var missing: [(demand: Int, page: Int, bytes: [UInt8])] = []
@@ -127,7 +127,7 @@ extension BlockReader {
             missing += lacking.map { (demand: index, page: $0, bytes: [UInt8]()) }
         }
         if !missing.isEmpty {
-            // Counted before they are read; the exact size is known only afterwards.
+            // Charge an estimate before reading the pages; their exact size is known only afterwards.
             let expected = missing.reduce(0) {
                 let page = demands[$1.demand].pages[$1.page]
                 return $0 + page.range.count + page.size

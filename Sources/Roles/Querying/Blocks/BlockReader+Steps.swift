@@ -3,21 +3,21 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Reads label pages in steps, because those of one block may be larger than the memory of a query.
+/// Reads label pages in steps, because the label pages of one block may exceed the memory limit of a query.
 extension BlockReader {
     /// The pages of one block in one step.
     struct PageStep {
-        /// The index of the block's demand.
+        /// The index of the block in `demands`.
         let index: Int
         let pages: [OpenPage]
         /// Whether no more pages of the block follow.
         let isLast: Bool
     }
 
-    /// The bytes of a step for callers that build the labels of all its series.
+    /// The maximum step size in bytes for callers that build the labels of all series of a step.
     private static var seriesStepSize: Int { 4 << 20 }
 
-    /// Passes on the pages of all demands in order; a demand without pages is passed on too.
+    /// Calls `body` with the pages of each demand in order, even if a demand has no pages.
     ///
     /// - Parameter memory: Accounts for the pages during their step; the body charges for what it keeps.
     func forEachStep(
@@ -39,9 +39,9 @@ extension BlockReader {
         }
     }
 
-    /// Passes on the matching series of a block, those of a few label pages at a time.
+    /// Calls `body` with the matching series of a block, a few label pages at a time.
     ///
-    /// - Parameter pages: nil for all label pages that may have such series.
+    /// - Parameter pages: The label pages to read; nil for all that may have matching series.
     func forEachSeries(
         of block: LocatedBlock,
         matching matchers: [LabelMatcher],

@@ -45,7 +45,7 @@ struct BlockReader: Sendable {
     ///   - use: If the query can use the summaries of a block, no samples are loaded; see
     ///     ``FetchedSeries/summarizing(_:from:memory:check:)``.
     ///   - memory: Accounts for the bytes of open pages.
-    ///   - probe: Learns the size before samples are read.
+    ///   - probe: Receives the size of the selection before samples are read.
     func select(
         _ request: SelectRequest,
         use: SummaryUse? = nil,
@@ -54,7 +54,8 @@ struct BlockReader: Sendable {
         check: @Sendable () throws -> Void
     ) async throws -> [StoredSelection] {
         var found = try await find(request, use: use, memory: memory, check: check)
-        // A range that ends at midnight includes the first millisecond of the next block, in which few series have a sample.
+        // A range that ends at midnight includes the first millisecond of the next block, in which few series have a
+        // sample. So timestamps are read first, to drop the other series.
         for (index, selection) in found.enumerated()
         where selection.block.range.start &+ 1 == request.range.end && selection.summarySlot == nil
         {
@@ -273,7 +274,7 @@ struct BlockReader: Sendable {
             try await forEachStep(of: demands, memory: memory) { step in
                 var query = current.take() ?? queries[step.index]
                 query.supply(step.pages)
-                // A small answer stays whole, so that it can be cached.
+                // A small result is not truncated, so that it can be cached.
                 if let limit = request.limit, query.size > stepSize { query.keepFirst(limit) }
                 try copies.charge(max(0, query.size - copies.current))
                 guard step.isLast else {

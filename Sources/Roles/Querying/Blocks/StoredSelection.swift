@@ -33,7 +33,7 @@ final class StoredSelection: Sendable {
         let directory = block.directory
         if let use, directory.hasSummaries,
             use.needs.isEmpty || !selection.tables.hasLabels(in: .temporality),
-            // A summary keeps a pair only of series with frequent samples.
+            // Summaries keep pairs of samples only for series with frequent samples.
             !use.needs.contains(.pairs)
                 || selection.series.contains(where: { $0.floatCount >= Self.fewestForPairs })
         {
@@ -87,7 +87,7 @@ final class StoredSelection: Sendable {
             ? series : series.indices.filter { summarized[$0] == nil }.map { series[$0] }
     }
 
-    /// About how many samples are decoded of all series.
+    /// The approximate number of samples that will be decoded, over all series.
     var sampleCount: Int {
         let count = series.reduce(0) { $0 + $1.sampleCount }
         return summarySlot == nil ? count : count / Self.samplesPerKept
@@ -96,10 +96,12 @@ final class StoredSelection: Sendable {
     private static let samplesPerKept = 32
     /// The minimum number of samples for using a summary's pairs: most of a day at intervals of 30 s.
     private static let fewestForPairs = 2000
-    /// Omitting samples saves time only if a series has this many floats for each edge; a histogram counts as two.
+    /// The minimum number of floats per series and edge at which omitting samples saves time; a histogram counts as
+    /// two.
     private static let samplesPerEdge = 16
 
-    /// The edges of a query in the block, if it pays to read only the samples around them.
+    /// The boundaries of the query's windows in the block; nil unless it is faster to read only the samples around
+    /// them.
     func edges(of use: SummaryUse) -> [Int64]? {
         let count =
             series.reduce(0) { $0 + $1.floatCount + 2 * $1.histogramCount } / max(1, series.count)
@@ -146,7 +148,8 @@ final class StoredSelection: Sendable {
 
     /// Summarizes a series from its samples, for the edges of one query.
     ///
-    /// - Parameter windows: If they are short, it is quicker to decode all samples in them.
+    /// - Parameter windows: The query's windows; if they are short, decoding all their samples is faster than
+    ///   summarizing.
     func summarize(
         _ index: Int,
         keeping kept: KeptTimes,
@@ -176,7 +179,9 @@ final class StoredSelection: Sendable {
         return true
     }
 
-    /// A series with more floats may be divided among many blocks, which a short read cannot hold whole.
+    /// The number of floats above which a series is trimmed to the requested range, and is not summarized.
+    ///
+    /// Such a series may be spread over many blocks, and a read of a short range cannot hold all of it in memory.
     private static let manyFloats = 1 << 16
 
     /// Appends the samples of a series.
@@ -184,7 +189,7 @@ final class StoredSelection: Sendable {
     /// - Parameters:
     ///   - windows: If there are any, floats outside of them may be left out.
     ///   - range: Samples outside of it may be left out; nil keeps all.
-    ///   - mayGrow: Is told the bytes that the columns grow by, and can cancel the call.
+    ///   - mayGrow: Called with the number of bytes that the columns grow by; returns false to cancel.
     ///   - kept: The times around which histograms are needed; nil for all.
     /// - Returns: The histograms that were omitted between these times.
     /// - Throws: ``QueryError/damaged(_:)``, ``QueryError/cancelled``.

@@ -59,7 +59,8 @@ final class CatalogCache: Sendable {
         }.deletions.filter { $0.phase == .done || $0.range.overlaps(request.range) }
     }
 
-    /// The blocks for a query whose ingesters have just answered that they have not flushed lately.
+    /// A store that reads the catalog through this cache, for a query whose ingesters have just reported no recent
+    /// flush.
     func catalog(of store: any BlockStore, after ingesters: [String]) -> any BlockStore {
         CachedCatalog(store: store) { tenant, range in
             let key = Key(tenant: tenant, range: Self.widened(range), ingesters: ingesters)
@@ -91,7 +92,7 @@ final class CatalogCache: Sendable {
     }
 }
 
-/// A store with another source for its catalog.
+/// A block store that lists blocks through a closure, and forwards all other calls.
 struct CachedCatalog: BlockStore {
     let store: any BlockStore
     let catalog: @Sendable (TenantID, TimeRange) async throws -> [BlockRecord]

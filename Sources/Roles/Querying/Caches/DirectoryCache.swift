@@ -17,7 +17,7 @@ struct DirectoryCache: Sendable {
 
     /// - Parameters:
     ///   - limit: The maximum number of bytes of all directories together.
-    ///   - shardCount: Each shard may hold an equal part.
+    ///   - shardCount: The number of cache shards, which share `limit` equally.
     init(limit: Int, shardCount: Int = 4, in ledger: MemoryLedger? = nil) {
         cache = ShardedCache(
             limit: limit,

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import Scheduling
 internal import Telemetry
 
-/// Caches the bytes of each metric of a block; see ``MetricSizes``.
+/// Caches the size in bytes of each metric of a block; see ``MetricSizes``.
 ///
 /// Blocks never change, so an entry is never outdated.
 struct MetricSizeCache: Sendable {

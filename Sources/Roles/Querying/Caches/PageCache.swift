@@ -22,8 +22,8 @@ struct PageCache: Sendable {
     /// - Parameters:
     ///   - limit: The maximum number of bytes of all pages together; 0 disables the cache. Filters get an
     ///     eighth of that in addition.
-    ///   - shardCount: Each shard may hold an equal part. By default there are as many shards as leave room for some
-    ///     pages in each.
+    ///   - shardCount: The number of cache shards, which share `limit` equally. The default leaves room for several
+    ///     pages in each shard.
     init(limit: Int, shardCount: Int? = nil, in ledger: MemoryLedger? = nil) {
         let shardCount = shardCount ?? max(1, min(16, limit / (4 << 20)))
         cache = ShardedCache(

@@ -4,8 +4,8 @@ internal import MetricsModel
 internal import PromQL
 
 extension BlockReader {
-    /// Passes on the series of all blocks that have samples in the range, block by block and in pieces, so that only
-    /// a few pages are in memory.
+    /// Calls `body` with the series of all blocks that have samples in the range, block by block and in pieces, so that
+    /// only a few pages are in memory.
     ///
     /// Series of a block within the range are counted by their labels alone. If a block extends beyond the range,
     /// timestamps are read too: a series counts only if it has a sample in the range.
@@ -35,7 +35,7 @@ extension BlockReader {
         }
     }
 
-    /// A reader that finds only these blocks, whatever it is asked.
+    /// A reader that finds only these blocks, regardless of the requested tenant and range.
     func only(_ records: [BlockRecord]) -> BlockReader {
         var reader = self
         reader.store = CachedCatalog(store: store) { _, _ in records }

@@ -163,16 +163,17 @@ struct SeriesCount: Sendable {
         var found: [Labels] = []
         try tally.add(piece.columns, tenant: tenant) { [memory] series in
             let labels = try Self.labels(series, of: piece.columns)
-            // A piece has each value only once, so all of its label sets can be far larger.
+            // A piece stores each label value only once, so its label sets can be far larger and are charged
+            // separately.
             try memory.charge(labels.sizeInList)
             found.append(tenant.map { TenantSet.labels(labels, of: $0) } ?? labels)
         }
         labels += found
     }
 
-    /// Columns come from other processes.
+    /// Builds and validates the labels of a series.
     ///
-    /// Invalid labels must end the query, not the process.
+    /// Columns come from other processes, so invalid labels must fail the query instead of crashing the process.
     static func labels(_ series: Int, of columns: LabelColumns) throws -> Labels {
         do throws(LabelsError) {
             return try Labels(validating: columns.key(of: series))

@@ -11,7 +11,7 @@ struct CardinalityTally {
     private var nameNumbers: [[UInt8]: Int] = [:]
     /// Label names with the counts of their values, in the order in which they were found.
     private(set) var names: [CountedName] = []
-    /// Bytes in use that the memory account does not know yet.
+    /// Bytes in use that are not charged to the memory account yet.
     private var uncharged = 0
 
     /// Average bytes per entry of the set, including its free space.

@@ -32,12 +32,12 @@ struct RankingSelection {
 
     private let limit: Int
     private var candidates: [Candidate] = []
-    /// The last entry to keep; later ones are ignored.
+    /// The lowest-ranked entry that is kept; entries that rank below it are ignored.
     private var last: Candidate?
 
     init(limit: Int) { self.limit = limit }
 
-    /// - Parameter name: Called only if the count may be among the first.
+    /// - Parameter name: Called only if the count is high enough to enter the ranking.
     mutating func add(_ count: Int, name: () -> [UInt8]) {
         guard limit > 0, count >= last?.count ?? 0 else { return }
         let candidate = Candidate(name: name(), count: count)

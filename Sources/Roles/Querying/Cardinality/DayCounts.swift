@@ -15,8 +15,8 @@ public struct DayCounts: Sendable, Equatable {
 
         /// Counts a block with this number of series.
         ///
-        /// - Parameter isInside: Whether the block lies within the day. Otherwise none of its series may have samples
-        ///   in it.
+        /// - Parameter isInside: Whether the block lies within the day. Otherwise it is possible that none of its
+        ///   series has samples on that day.
         fileprivate mutating func add(_ count: Int, isInside: Bool) {
             atMost += count
             if isInside { atLeast = max(atLeast, count) }

@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import PromQL
 
 extension Fetcher {
-    /// Passes on the series of ingesters and blocks that have samples in the range.
+    /// Calls `body` with the series of ingesters and blocks that have samples in the range.
     ///
     /// A series comes once from each ingester and block that has it.
     ///
@@ -43,7 +43,7 @@ extension Fetcher {
         try await reader.countedSeries(request, hiding: rules, memory: memory, check: check, body)
     }
 
-    /// The series of ingesters that have other than deleted samples in the range; nil if no deletion concerns them.
+    /// The series of ingesters that have undeleted samples in the range; nil if no deletion concerns them.
     private func undeleted(
         _ pieces: some Sequence<CountedSeries>,
         _ request: SelectRequest,

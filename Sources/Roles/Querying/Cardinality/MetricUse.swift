@@ -4,7 +4,8 @@ internal import Synchronization
 
 /// When metrics were last used.
 package struct MetricUses: Sendable, Equatable {
-    /// A metric without a time was not used since then, in milliseconds since the Unix epoch.
+    /// The start of tracking, in milliseconds since the Unix epoch; a metric that is not in `times` was not used since
+    /// then.
     package let since: Int64
     /// The time of the last use, by metric name.
     package let times: [ByteString: Int64]
@@ -24,7 +25,7 @@ final class MetricUse: Sendable {
         var size: Int {
             switch self {
             case .name(let name): 128 + name.string.utf8.count
-            // Each pattern is compiled again for an answer, so there must not be many.
+            // Each pattern is compiled again when uses are reported, so a large nominal size keeps their number low.
             case .pattern(let matchers): matchers.reduce(8 << 10) { $0 + $1.size }
             }
         }
@@ -50,7 +51,8 @@ final class MetricUse: Sendable {
 
     /// - Parameters:
     ///   - start: When counting begins, in milliseconds since the Unix epoch.
-    ///   - maximumSize: The bytes of all tenants; beyond it, the tenant with the most forgets its oldest uses.
+    ///   - maximumSize: The maximum number of bytes over all tenants; beyond it, the oldest uses of the largest tenant
+    ///     are dropped.
     init(since start: Int64, maximumSize: Int = 16 << 20, in ledger: MemoryLedger? = nil) {
         state = Mutex(State(since: start))
         self.maximumSize = maximumSize
@@ -76,7 +78,7 @@ final class MetricUse: Sendable {
     }
 
     /// - Parameters:
-    ///   - names: Metrics that may also have been used by regular expressions.
+    ///   - names: The metric names to test against the recorded regular expressions.
     ///   - check: Called often; throws if the work has to end.
     func uses(
         of tenants: [TenantID],
@@ -91,7 +93,7 @@ final class MetricUse: Sendable {
             switch use {
             case .name(let name): times[name] = max(times[name] ?? time, time)
             case .pattern(let texts) where !names.isEmpty:
-                // They were compiled before, so none fails.
+                // The matchers have compiled before, so this cannot fail.
                 let matchers = texts.compactMap { try? $0.compiled() }
                 for name in names where times[bytesOf: name] ?? .min < time {
                     try check()
@@ -134,7 +136,7 @@ final class MetricUse: Sendable {
         state.tenants[tenant] = Uses(since: max(uses.since, border), times: kept, size: uses.size)
         grow(tenant, by: kept.keys.reduce(0) { $0 + $1.size } - uses.size, &state)
         guard kept.isEmpty, state.tenants.count > maximumSize / 1024 else { return }
-        // Entries without uses take room too.
+        // A tenant's entry takes memory even without uses, so it is removed.
         state.tenants[tenant] = nil
         state.since = max(state.since, uses.since, border)
     }

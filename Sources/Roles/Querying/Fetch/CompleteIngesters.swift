@@ -22,7 +22,7 @@ final class CompleteIngesters: IngesterDirectory {
 
     /// Whether an ingester has seen a change of the ring that this querier has missed.
     ///
-    /// The database may be away for this querier alone. No answer is complete then.
+    /// The database may be unreachable for this querier alone. No answer is complete then.
     var isRingOutdated: Bool { hasMissedChange.load(ordering: .relaxed) }
 
     func readers() -> ReadSet {
@@ -104,7 +104,7 @@ final class CompleteIngesters: IngesterDirectory {
         }
     }
 
-    /// How long an error message may wait for this information.
+    /// The maximum time to wait for the ingesters' times, which are needed only for an error message.
     private static let patience = Duration.milliseconds(500)
 }
 

@@ -4,7 +4,8 @@ internal import PromQL
 ///
 /// It holds no reference to the account, because all threads of a query would change its reference count.
 struct DecodedSize {
-    /// Smaller series are not charged, because a thread decodes only one at a time.
+    /// The number of bytes that may stay uncharged; small series need no charge, because a thread decodes only one at a
+    /// time.
     private static let step = 256 << 10
 
     private var size = 0
@@ -21,7 +22,7 @@ struct DecodedSize {
         charged = size
     }
 
-    /// Gives the bytes back; whoever keeps the samples charges for them from now on.
+    /// Releases the charged bytes; a caller that keeps the samples charges for them from now on.
     @inline(__always)
     func release(from memory: @autoclosure () -> MemoryAccount) {
         if charged > 0 { memory().release(charged) }

@@ -6,7 +6,7 @@ internal import PromQL
 /// Leaves out the series that have only deleted samples in the range of a label query.
 ///
 /// A deletion ends at the time of its request, and most label queries reach beyond that. So the ranges alone do not
-/// decide: the series has to be looked for in the times that the deletions leave.
+/// decide: the series has to be looked for in the time ranges that are not deleted.
 extension Fetcher {
     /// The rules for the series that a label query has to omit from some blocks.
     func listRules(
@@ -78,7 +78,7 @@ extension Fetcher {
         var part = request
         while true {
             let (asked, limit) = (try await recentSeries(part), part.limit ?? .max)
-            // Beyond the limit, the union lacks series of some ingesters.
+            // Beyond the limit, the union lacks series of some ingesters, so it is truncated.
             let found = Array(asked.answer.prefix(limit))
             if let chosen = try await choose(found, part, found.count < limit) {
                 return asked.map { _ in chosen }

@@ -14,7 +14,7 @@ public final class DeletionCopy: Sendable {
         var readAt: Int64
     }
 
-    /// The copy as the next run of the process finds it.
+    /// The form in which the copy is saved for the next run of the process.
     package struct Saved: Codable {
         fileprivate let deletions: [SeriesDeletion]
         /// Milliseconds since the Unix epoch.
@@ -66,7 +66,7 @@ public final class DeletionCopy: Sendable {
         state.withLock { $0 = State(deletions: deletions, readAt: readAt) }
     }
 
-    /// nil if there is no copy, or if it is too large to be written often.
+    /// The copy to save; nil if there is none, or if it is too large to be written often.
     package var saved: Saved? {
         guard let state = state.withLock({ $0 }) else { return nil }
         let all = state.deletions.values.flatMap(\.self)

@@ -17,7 +17,8 @@ struct FetchSummary: Sendable {
     }
 }
 
-/// Which series of a plan are fetched; selectors are named by their index, and the others get no series.
+/// Which series of a plan are fetched; selectors are identified by index, and selectors outside the scope get no
+/// series.
 enum FetchScope: Sendable {
     case all
     /// All series, unless these selectors turn out to be large.
@@ -25,7 +26,7 @@ enum FetchScope: Sendable {
     case shards(SeriesShards, of: Set<Int>)
     case allBut(Set<Int>)
 
-    /// nil if the selector gets no series.
+    /// The shards to fetch for a selector; nil if it gets no series.
     func shards(of selector: Int) -> SeriesShards? {
         switch self {
         case .all, .probing: .all

@@ -68,7 +68,8 @@ extension FetchedSeries {
         merge.add { $0.append(samples) }
     }
 
-    /// After so many chunks with late samples, the rest of a series is merged in a balanced way.
+    /// The number of overlapping (out-of-order) chunks that are merged one by one; the rest of the series uses
+    /// `BalancedMerge`.
     private static let fewOverlaps = 4
 
     /// The maximum number of samples in a chunk, far more than Engram writes.

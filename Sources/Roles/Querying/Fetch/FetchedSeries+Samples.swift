@@ -17,7 +17,7 @@ extension FetchedSeries {
     func read(_ index: Int, in windows: SampleWindows, into columns: inout SampleColumns) throws {
         var omitted: [OmittedSamples] = []
         try read(index, Need(windows: windows), into: &columns, &omitted)
-        // Samples in blocks were left out when they were decoded.
+        // Only samples from ingesters need filtering; samples from blocks were filtered during decoding.
         if hasRecent(index) { columns.removeFloats(outside: windows) }
     }
 
@@ -111,7 +111,7 @@ extension FetchedSeries {
                 &omitted
             )
         {
-            // This is at most a megabyte.
+            // The samples take at most a megabyte, so they can be charged after decoding.
             return try size.grow(
                 by: SampleColumns.floatSize * (columns.timestamps.count - before),
                 in: memory
@@ -142,13 +142,13 @@ extension FetchedSeries {
 
     /// Whether ingesters have samples of a series.
     private func hasRecent(_ index: Int) -> Bool {
-        // Blocks come first.
+        // Parts from blocks come first, so checking the last part is enough.
         Int(parts[range(of: index).upperBound - 1].place) >= stored.count
     }
 
-    /// The labels of a series, unless no deletion or retention rule hides any of its samples.
+    /// The labels of a series if a deletion or retention rule hides any of its samples; otherwise nil.
     private func labelsIfHidden(_ index: Int) throws -> Labels? {
-        // Selectors can take milliseconds for one series.
+        // Check for cancellation first, because matching the rules' selectors can take milliseconds per series.
         if isCancelled() { throw QueryError.cancelled }
         let labels = storedLabels(at: index)
         // Every rule applies to a block that has seen no deletion.
@@ -196,7 +196,7 @@ extension FetchedSeries {
 }
 
 extension SampleColumns {
-    /// Whether the floats are whole numbers from 0 on whose sum is exact, so that the order of additions does not matter.
+    /// Whether the floats are non-negative integers whose sum is exact, so that the order of additions does not matter.
     fileprivate var hasExactSums: Bool {
         var total = 0.0
         for value in values where !StaleMarker.isMarker(value) {

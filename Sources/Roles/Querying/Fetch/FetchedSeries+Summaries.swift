@@ -6,8 +6,7 @@ internal import PromQL
 
 /// Decides for which series a summary stands for the samples in a block; see `docs/design/summaries.md`.
 extension FetchedSeries {
-    /// The same series with their samples or summaries, if ``BlockReader/select(_:use:memory:probe:check:)`` has left
-    /// that open.
+    /// Loads the samples or summaries that ``BlockReader/select(_:use:memory:probe:check:)`` has not loaded yet.
     func summarizing(
         _ use: SummaryUse?,
         from blocks: BlockReader,
@@ -89,7 +88,7 @@ extension FetchedSeries {
         return needed
     }
 
-    /// Forbids the summaries of a series that has histograms, and those for whose time it has other samples as well.
+    /// Disables a series' summaries if it has histograms, and in blocks that overlap its samples from another source.
     private func forbidMixed(_ parts: ArraySlice<Part>, _ needed: inout [NeededSamples]) throws {
         let inBlocks = parts.prefix { Int($0.place) < stored.count }
         func forbid(overlapping range: TimeRange, except other: Int32 = -1) {

@@ -30,15 +30,16 @@ struct FetchedSeries: SizedSource {
 
     /// In each block, the matching series.
     var stored: [StoredSelection]
-    /// For each block the times around which samples are read, or nil for all; empty if that holds for every block.
+    /// For each block, the times around which samples are read, or nil to read all; empty if all samples of all blocks
+    /// are read.
     var kept: [KeptTimes?] = []
     /// Whether samples may be omitted only from series with exact sums.
     var needsSums = false
     private let recent: SeriesPages
     /// Pointers to the items of the pages in `recent`.
     ///
-    /// Threads that read series through the arrays would all the time change the same reference counts, and wait for
-    /// each other. The arrays do not move, because `recent` keeps them and never changes.
+    /// Threads that read series through the arrays would constantly contend for the same reference counts. The arrays
+    /// do not move, because `recent` keeps them and never changes.
     let recentItems: [PackedItems]
     let range: TimeRange
     let oldest: Int64?
@@ -170,7 +171,7 @@ struct FetchedSeries: SizedSource {
 
     var count: Int { ends.count }
 
-    /// Labels of series that only blocks have are built on each call.
+    /// The labels of a series; they are built on each call if the series is only in blocks.
     func labels(at index: Int) -> Labels {
         let labels = storedLabels(at: index)
         return rename?(labels) ?? labels

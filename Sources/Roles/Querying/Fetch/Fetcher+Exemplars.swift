@@ -32,7 +32,7 @@ extension Fetcher {
 
     /// Metadata of one metric, or of all, by name.
     ///
-    /// Metadata that clients send now comes first, the latest of it at the top, followed by that of blocks.
+    /// Entries from ingesters are listed newest first. Blocks supply metadata only for metrics that no ingester has.
     func metadata(
         _ request: MetadataRequest,
         in range: TimeRange

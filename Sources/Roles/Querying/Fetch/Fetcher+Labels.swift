@@ -58,7 +58,8 @@ extension Fetcher {
                 found.append(try await recentLabels(name, part).answer)
                 continue
             }
-            // Hidden series can only be recognized by whole label sets, and the last series may have the first value.
+            // Hidden series can only be recognized by whole label sets, and the last series may have the first value,
+            // so the limit is dropped.
             (part.limit, fetcher.lists) = (nil, lists.part())
             var texts = LabelTexts(of: name, limit: request.limit, in: lists)
             for labels in try await fetcher.visibleRecentSeries(part, deleted).answer
@@ -70,7 +71,8 @@ extension Fetcher {
         return found
     }
 
-    /// The answers of blocks; only those with hidden series, or at an end of the range, cost more than usual.
+    /// Adds the label lists of blocks to `recent`; only blocks with hidden series or at an end of the range need extra
+    /// work.
     private func storedLabels(
         _ name: String?,
         _ request: SelectRequest,
@@ -80,7 +82,8 @@ extension Fetcher {
     ) async throws -> [[String]] {
         var found = recent
         var whole: [BlockRecord] = []
-        /// Blocks with a cutoff or an end of the range inside, and their answers if the times of samples are ignored.
+        /// Blocks that contain a retention cutoff or an end of the range, each with its result if timestamps are
+        /// ignored.
         var cut: [(block: LocatedBlock, atMost: [String])] = []
         let rules = try await listRules(request, known, located.map(\.record))
         func visibleTexts(of block: LocatedBlock) async throws -> [String] {
@@ -121,7 +124,8 @@ extension Fetcher {
             let known = SortedUnion.strings(found)
             return SortedUnion.strings([known, texts]).count > known.count
         }
-        // Timestamps are read only if they can change the answer. Ranges move, so only rounded ones are cached.
+        // Timestamps are read only if they can change the answer. Query ranges move, so results are cached only for
+        // rounded ranges.
         for (block, atMost) in cut where addsTo(found, atMost) {
             if !rules.concern(.block(seen: block.record.deletionsSeen), within: block.record.range)
             {

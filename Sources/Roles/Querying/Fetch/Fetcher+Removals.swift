@@ -4,7 +4,7 @@ internal import PromQL
 internal import Traffic
 
 extension Fetcher {
-    /// Adds the times from which deletions or the retention may have removed samples of a request.
+    /// Adds the time ranges in which deletions or the retention may have removed samples of a request.
     func addRemovals(of request: SelectRequest, to removals: inout Removals) async throws {
         let (tenant, range) = (request.tenant, request.range)
         removals.cutoffs +=
@@ -31,7 +31,7 @@ extension Fetcher {
 }
 
 extension SeriesDeletion {
-    /// Returns false only if the values that a selector fixes rule out all series of the deletion.
+    /// Returns false only if the selector's equality matchers rule out all series of the deletion.
     package func mayConcern(_ selector: [LabelMatcher]) -> Bool {
         let fixed = selector.filter { $0.operation == .equal }
         return selectors.isEmpty

@@ -13,7 +13,7 @@ struct Fetcher: Sendable {
     let directory: any IngesterDirectory
     let blocks: BlockReader
     var senders = SenderChoice(zone: "", clock: ContinuousClock())
-    /// nil if each query reads the store.
+    /// The cache of catalog reads; nil if each query reads the store.
     var catalogCache: CatalogCache?
     /// The series shards that this querier reads.
     var shards = SeriesShards.all
@@ -45,9 +45,9 @@ struct Fetcher: Sendable {
     var storeRevision: @Sendable () -> Int = { 0 }
     /// See `StoreFollower.awaitCheck(sleep:)`.
     var awaitStoreCheck: @Sendable () async throws -> Void = {}
-    /// Called with the ingesters that were not waited for any longer.
+    /// Called with the names of slow ingesters that the query stopped waiting for.
     var onGivenUp: @Sendable ([String]) -> Void = { _ in }
-    /// Called with a number of series that are fetched after digests were compared.
+    /// Called with the number of series that need another fetch because the replicas' digests differ.
     var onFetchedAgain: @Sendable (Int) -> Void = { _ in }
     /// Called for each answer that was given without the store.
     var onWithoutStore: @Sendable () -> Void = {}
@@ -105,7 +105,8 @@ struct Fetcher: Sendable {
             return stored
         }
         var rules = try await rules(request, known, stored.map(\.block))
-        // Old days that compaction has dealt with are read as quickly as without retention rules.
+        // Skip retention rules if compaction has already removed the expired series, so that old days are read at full
+        // speed.
         if recent.answer.pages.allSatisfy({ $0.count == 0 }), cutoffs(request) != nil,
             try await mayHaveExpiredSeries(stored.map(\.block), request).isEmpty
         {
@@ -126,7 +127,7 @@ struct Fetcher: Sendable {
         ).summarizing(summaryUse, from: blocks, memory: memory, check: check)
     }
 
-    /// The blocks for a query that has asked the ingesters.
+    /// The block reader to use after asking the ingesters; it uses the catalog cache if none of them flushed recently.
     func blocks<Answer>(after asked: Asked<Answer>) -> BlockReader {
         var blocks = blocks
         if let catalogCache, let ingesters = asked.unflushed {
@@ -149,7 +150,7 @@ struct Fetcher: Sendable {
         return SortedUnion.labels([asked.answer, stored])
     }
 
-    /// The deletions that may affect the request, by number.
+    /// The deletions that may affect the request, sorted by sequence number.
     ///
     /// They are read before ingesters and blocks. A deletion that is processed later has either removed its samples
     /// from the blocks by then, or still hides them.
@@ -168,8 +169,8 @@ struct Fetcher: Sendable {
 
     /// Decides which samples of blocks are deleted or expired.
     ///
-    /// Usually no block has samples of a processed deletion. The exception is a block of an ingester that was away.
-    /// So if a block has not seen the newest processed deletion, all of them are read; see
+    /// Usually no block has samples of a processed deletion. The exception is a block of an ingester that was
+    /// unavailable. So if a block has not seen the newest processed deletion, all processed deletions are read; see
     /// `docs/design/deletions.md`.
     ///
     /// - Parameters:

@@ -1,9 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// The series of another source, in which the deltas of all senders of a series are one series.
+/// Wraps a source and merges delta series that differ only in their sender label into one series.
 ///
-/// `docs/design/deltas.md` says why they are stored apart.
+/// `docs/design/deltas.md` explains why they are stored separately.
 struct JoinedSenders: SizedSource, SenderSource {
     private struct Group {
         let fingerprint: Fingerprint
@@ -20,12 +20,12 @@ struct JoinedSenders: SizedSource, SenderSource {
     private let groups: [Group]
     private let memory: MemoryAccount
 
-    /// Whether a selector has found senders, and does not ask for them by their label.
+    /// Whether some selected series have the sender label, and the selector has no matcher on that label.
     static func areNeeded(for source: any SizedSource, _ matchers: [LabelMatcher]) -> Bool {
         source.hasLabels(in: label) && !matchers.contains { $0.name == Labels.sender }
     }
 
-    /// - Parameter source: Has no summaries.
+    /// - Parameter source: Must have no summaries.
     init(
         _ source: any SizedSource,
         of tenant: TenantID,

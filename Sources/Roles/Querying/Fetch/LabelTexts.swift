@@ -8,7 +8,7 @@ struct LabelTexts {
     private var texts: Set<ByteString> = []
     private var previous = Labels.empty
     private let limit: Int
-    /// Whether texts beyond the limit were dropped.
+    /// Whether names or values beyond the limit were dropped.
     private(set) var isCutOff = false
 
     init(of name: String?, limit: Int?, in memory: MemoryAccount) {
@@ -29,7 +29,7 @@ struct LabelTexts {
 
     private mutating func add(text: String) throws {
         if texts.insert(ByteString(text)).inserted { try memory.charge(text.utf8.count + 64) }
-        // A short answer stays whole, so that it can be cached.
+        // A short result is not truncated, so that it can be cached.
         guard texts.count / 2 > max(limit, 256) else { return }
         for dropped in texts.sorted().dropFirst(limit) {
             texts.remove(dropped)

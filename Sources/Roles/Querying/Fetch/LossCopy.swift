@@ -20,7 +20,7 @@ public final class LossCopy: Sendable {
     private let uptime: @Sendable () -> Int64
     private let state = Mutex(State())
 
-    /// The number of losses that one answer names.
+    /// The maximum number of losses that the warnings of one response list individually.
     static let maximumWarnings = 10
 
     /// - Parameters:
@@ -66,9 +66,9 @@ public final class LossCopy: Sendable {
         var losses = try await store.unacknowledgedLosses()
         let gone = Set(self.losses).subtracting(losses)
         if !gone.isEmpty {
-            // The database may have gone back and lost these records. Recording an acknowledged loss again
-            // changes nothing. A recovery removes the loss of unknown objects, and a sweep finds it again if
-            // it is still true.
+            // The database may have reverted to an earlier state and lost these records. Recording an acknowledged loss
+            // again changes nothing. A recovery removes the loss of unknown objects, and a sweep finds it again if it
+            // is still true.
             for loss in self.losses where gone.contains(loss) && loss.cause != .objectsUnknown {
                 try await store.record(loss)
             }
@@ -90,7 +90,8 @@ public final class LossCopy: Sendable {
         if known.readAt.map({ uptime() - $0 > maximumAge }) ?? true || known.revision != revision()
         {
             do { try await refresh() } catch {
-                // While the store is away, no loss can be recorded either. But a role may lack the right to read them.
+                // An outage needs no warning, because no loss can be recorded during it. A missing permission to read
+                // losses does.
                 let cause = known.readAt == nil ? (error as? StoreError)?.refusal : nil
                 failure = cause.map { ["cannot read whether samples are lost: \($0)"] } ?? []
             }

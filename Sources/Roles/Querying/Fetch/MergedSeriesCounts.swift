@@ -6,8 +6,8 @@ internal import Synchronization
 
 /// Counts the series of blocks and ingesters, each by the newest sample that any of them has.
 ///
-/// Series are divided by the first bits of their fingerprints, so that the table which finds those that occur twice fits
-/// into the processor's cache.
+/// Series are divided by the first bits of their fingerprints, so that the table which finds duplicate series fits into
+/// the processor's cache.
 struct MergedSeriesCounts: Sendable {
     /// Some series of one block or ingester.
     struct Part: Sendable {
@@ -43,7 +43,7 @@ struct MergedSeriesCounts: Sendable {
             self.init(rows, groups: newest.labels)
         }
 
-        /// Bytes in memory, about.
+        /// The approximate number of bytes in memory.
         var size: Int {
             groups.reduce(MemoryLayout<CountedRow>.stride * rows.count + 8 * starts.count) {
                 $0 + $1.key.count + 64
@@ -56,7 +56,7 @@ struct MergedSeriesCounts: Sendable {
         let fingerprint: Fingerprint
         var group = CountedRow.stale
         var markerAge = Int32.max
-        /// The bounds of the age of the newest sample that is no marker.
+        /// The bounds of the age of the newest sample that is not a staleness marker.
         var lowestAge = Int32.max
         var highestAge = Int32.max
 

@@ -23,7 +23,7 @@ extension DeletionPreview {
         self = try await gate.run(subject) { read in
             var preview = DeletionPreview()
             var seen: Set<Fingerprint> = []
-            // A deletion also removes what retention only hides so far.
+            // Include samples that retention hides but has not removed yet, because a deletion removes them too.
             for selection in selectors.flatMap({ read.storedSelections($0, in: range) }) {
                 let series = try await selection.samples(memory: read.memory)
                 try read.memory.charge(4 * MemoryLayout<Fingerprint>.stride * series.count)

@@ -38,7 +38,7 @@ struct LabelPages {
             return series.prefix(max(1, fitting.count))
         }
 
-        /// - Parameter size: The bytes of labels to take if there is no end.
+        /// - Parameter size: The bytes of labels to take if `end` is nil.
         mutating func take(through end: Labels?, size: Int) -> StoredSelection? {
             var range = series.indices
             if let end {
@@ -104,7 +104,7 @@ struct LabelPages {
     /// Whether all blocks have their series in the order of labels.
     var isSorted: Bool { sources.allSatisfy(\.selection.isSortedByLabels) }
 
-    /// The same pages, one block after the other.
+    /// One reader for each block.
     var separate: [LabelPages] {
         sources.map { source in
             var pages = self
@@ -140,7 +140,7 @@ struct LabelPages {
     /// The bytes of the labels of one block that are taken together.
     private var blockShare: Int { size / max(1, sources.count) }
 
-    /// The labels up to which series can be taken from all blocks together; nil for the last ones.
+    /// The labels up to which series can be taken from all blocks together; nil if all remaining series fit.
     ///
     /// - Precondition: ``isSorted``.
     var end: Labels? {
@@ -151,9 +151,9 @@ struct LabelPages {
         }.min()
     }
 
-    /// Removes series from the beginning.
+    /// Removes and returns the first series of each block.
     ///
-    /// - Parameter end: The labels of the last one; nil for the next ones in the order of each block.
+    /// - Parameter end: The labels of the last series to take; nil to take each block's share of bytes.
     mutating func take(through end: Labels?) -> [StoredSelection] {
         let share = blockShare
         return sources.indices.compactMap { sources[$0].take(through: end, size: share) }

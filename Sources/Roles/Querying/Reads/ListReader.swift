@@ -2,13 +2,13 @@ package import ClusterInterface
 package import MetricsModel
 internal import PromQL
 
-/// A request for a list about the series that match any of some selectors.
+/// A request to list the series, labels or exemplars that match any of the selectors.
 package struct ListRequest: Sendable {
     let tenants: TenantSet
-    /// Without any, all series match.
+    /// The selectors; if empty, all series match.
     let selectors: [[LabelMatcher]]
     let range: TimeRange
-    /// The number of first entries that the list needs, or nil for all; the answer may have more.
+    /// The number of entries needed from the start of the list, or nil for all; the result may have more.
     let limit: Int?
     /// If given, the answer may lack samples of ingesters that do not answer.
     let partial: PartialAnswer?
@@ -43,14 +43,15 @@ package struct ListReader: Sendable {
 
     /// The label names, sorted.
     package func labelNames(_ list: ListRequest) async throws -> ReadAnswer<[String]> {
-        // Whether series have a stored label with the name of the tenant's label is known only from all names.
+        // A federated request ignores the limit, because only the full list shows whether a series has a stored
+        // `__tenant_id__` label.
         let isFederated = list.tenants.isFederated
         return try await collect(.labels, .labels, list) {
             try await (isFederated ? $0.limited(to: nil) : $0).labelNames()
         } unite: {
             let names = try Self.united($0, $1)
             guard isFederated, !names.isEmpty else { return names }
-            // Series that have a stored label of this name show it under another name.
+            // A stored `__tenant_id__` label is shown as `original___tenant_id__`.
             let isTaken = names.contains(TenantSet.label)
             let added = [TenantSet.label] + (isTaken ? [TenantSet.originalLabel] : [])
             return SortedUnion.strings([names, added])
@@ -110,7 +111,7 @@ package struct ListReader: Sendable {
         return all
     }
 
-    /// Asks for one list of each tenant and selector, and unites them.
+    /// Fetches a list for each tenant and selector, and merges the lists.
     private func collect<Element: Sendable>(
         _ kind: QueryingMetrics.Kind,
         _ ruleKind: QueryRule.Kind?,

@@ -44,7 +44,7 @@ struct ScrapeInterval {
         }.value
     }
 
-    /// The median without the milliseconds by which scrapes are early or late.
+    /// The median gap; from one second up it is rounded to whole seconds, to remove scrape jitter.
     private static func rounded(_ gaps: [Int64]) -> Int64? {
         guard !gaps.isEmpty else { return nil }
         let median = gaps.sorted()[gaps.count / 2]

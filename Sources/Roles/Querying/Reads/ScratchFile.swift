@@ -1,4 +1,4 @@
-/// Keeps bytes of a long answer outside of memory until they are read again.
+/// A temporary file that keeps parts of a large response out of memory until they are read again.
 package protocol ScratchFile: Sendable {
     /// Appends bytes; several threads may do so at the same time.
     ///

@@ -24,7 +24,7 @@ struct SeriesPass {
     /// The next series, without the samples that blocks have of them; nil at the end.
     ///
     /// - Parameters:
-    ///   - size: Bytes of samples from ingesters.
+    ///   - size: The approximate number of bytes of samples to take from ingesters.
     ///   - memory: Accounts for these samples.
     mutating func next(
         size: Int,
@@ -67,7 +67,7 @@ extension Fetcher {
     /// Begins to read all samples of the series that match.
     ///
     /// - Parameters:
-    ///   - size: Bytes of labels from blocks that are in memory, about.
+    ///   - size: The approximate number of bytes of labels from blocks to hold in memory.
     ///   - newSorter: Creates sorters for the series of ingesters.
     func pass(
         _ request: SelectRequest,

@@ -19,8 +19,8 @@ package struct NewestSample: Sendable {
 extension SeriesReader {
     /// Reads the newest sample of each series that matches any of the selectors, sorted by name, kind and labels.
     ///
-    /// Series are omitted if they have no recent sample, have ended, or have no name. Only a part of the
-    /// others is in memory at a time.
+    /// Series are omitted if they have no recent sample, have ended, or have no name. Only a part of the result is in
+    /// memory at a time.
     ///
     /// - Parameters:
     ///   - now: Milliseconds since the Unix epoch.

@@ -68,7 +68,7 @@ package struct SeriesReader: Sendable {
         _ matchers: [LabelMatcher],
         _ take: @escaping TakeSamples
     ) async throws {
-        // Takes series that do not come in the order of labels.
+        // Sorts the series if they do not arrive in label order.
         let sorter = sorter(read)
         for selection in read.running.selections(matchers, in: read.range) {
             let pass = try await limiter.run(for: read.running.scheduled.tenant) {
@@ -97,7 +97,7 @@ package struct SeriesReader: Sendable {
     enum SeriesContent {
         /// Each series once, with all of its samples.
         case whole
-        /// Samples of series that are sorted and read again; others may have the same series.
+        /// Partial series that will be sorted and read again; other passes may have samples of the same series.
         case sources
         /// Each series once, with samples that were counted before.
         case sorted
@@ -136,7 +136,8 @@ package struct SeriesReader: Sendable {
         _ memory: MemoryAccount,
         _ take: @escaping TakeSamples
     ) async throws {
-        // Series that share long values take far more as label sets than in their pages.
+        // Series that share long values take far more memory as label sets than in their pages, so the label sets are
+        // charged.
         var entries = try (0..<series.count).map { index in
             let labels = series.labels(at: index)
             try memory.charge(labels.key.count + 64)
@@ -178,7 +179,7 @@ package struct SeriesReader: Sendable {
     ) -> ArraySlice<(labels: Labels, index: Int)> {
         var size = 0
         let end = entries.firstIndex { entry in
-            // A sample has at most 16 bytes, mostly far less.
+            // Assume 4 bytes per sample: the maximum is 16, but most samples take far less.
             size += 4 * series.storedSize(at: entry.index)
             return size > settings.readPartSize
         }

@@ -23,7 +23,7 @@ struct SeriesRun: Sendable {
         /// - Parameter file: nil to keep the run in memory.
         init(to file: (any ScratchFile)?) { self.file = file }
 
-        /// Adds a series whose labels are not before those of the last one.
+        /// Adds a series, which must not sort before the previous series.
         mutating func add(_ series: SelectedSeries) throws {
             for piece in packer.add(.none, series) { try add(piece) }
         }
@@ -92,7 +92,7 @@ extension PackedSeries {
         return found
     }
 
-    /// The number of items and their ends, in the byte order of this machine, and the items.
+    /// The file form of a piece: the item count and the end offsets in native byte order, followed by the items.
     fileprivate var stored: [UInt8] {
         var stored: [UInt8] = []
         stored.reserveCapacity(4 * (1 + ends.count) + bytes.count)

@@ -11,7 +11,7 @@ final class SeriesSorter: Sendable {
     private struct State {
         var pages: [PackedSeries] = []
         var size = 0
-        /// Series that came one by one and fill no page yet.
+        /// Packs individually added series until they fill a page.
         var packer: SeriesPacker
         var runs: [SeriesRun] = []
         var file: (any ScratchFile)?
@@ -19,7 +19,8 @@ final class SeriesSorter: Sendable {
 
     /// The maximum number of runs that are merged at the same time.
     static let maximumRuns = 256
-    /// Copies of a series in memory while it is sorted: in its page, in the run, and once more its labels.
+    /// The number of copies of a series in memory during sorting: in its page, in the run, and its labels as the sort
+    /// key.
     private static let copyCount = 3
 
     private let runSize: Int
@@ -68,7 +69,7 @@ final class SeriesSorter: Sendable {
     func finish() throws -> SortedSeries {
         if let page = state.withLock({ $0.packer.finish() }) { try add(page) }
         let (pages, stored) = state.withLock { (Self.takePages(&$0), $0.runs) }
-        // Nothing is written for a short answer.
+        // A result that fits into one run stays in memory.
         let last = try Self.sorted(pages, to: stored.isEmpty ? nil : try file())
         var runs = stored + [last]
         while runs.count > Self.maximumRuns {

@@ -3,12 +3,12 @@ package import MetricsModel
 internal import PromQL
 package import Traffic
 
-/// Gives the counting of traffic the series of one request, within all its limits.
+/// Supplies series to the `Traffic` module, within the limits of one request.
 struct TrafficRead: TrafficStorage {
     let read: TenantRead
     let admission: AdmissionStage
     let memory: MemoryAccount
-    /// nil for those of the read.
+    /// The fetch options; nil to use `read.fetchOptions`.
     var options: TenantSelection.Options?
 
     var isWholeTenant: Bool { read.tenants.tenants.count == 1 && read.tenants.visible.isEmpty }

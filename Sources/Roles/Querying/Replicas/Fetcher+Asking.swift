@@ -36,7 +36,7 @@ extension Fetcher {
         }
     }
 
-    /// How often ingesters are asked again because others have joined.
+    /// The maximum number of rounds of requests; a round is repeated if an ingester is missing and others have joined.
     private static let maximumRounds = 4
 
     /// Asks the ingesters of a tenant, and asks again if some did not answer and others have joined.
@@ -62,7 +62,8 @@ extension Fetcher {
         )
     }
 
-    /// The ingesters of a tenant, by a copy of the ring that is not outdated and has not gone back with the database.
+    /// The ingesters of a tenant, from a copy of the ring that is neither outdated nor read from a database that
+    /// reverted to an earlier state.
     ///
     /// - Throws: ``QueryError`` if there is no such copy.
     func currentReaders(of tenant: TenantID) async throws -> ReadSet {
@@ -72,7 +73,7 @@ extension Fetcher {
                 let revision = storeRevision()
                 let readers = directory.readers(of: tenant)
                 try await awaitStoreCheck()
-                // The revision changes at most once in each look at the database, so this loop ends.
+                // The revision changes at most once per check of the database, so this loop ends.
                 if storeRevision() == revision { return readers }
             }
         }

@@ -3,9 +3,10 @@ internal import MetricsModel
 internal import PromQL
 
 extension Fetcher {
-    /// Counts the series that match by some labels; nil if their samples have to be read for that.
+    /// Counts the matching series, grouped by `labels`; nil if their samples have to be read for that.
     ///
-    /// - Parameter fewest: The result is also nil if there are blocks, but with fewer series that may match.
+    /// - Parameter fewest: The minimum number of candidate series in blocks; if blocks exist but have fewer, the result
+    ///   is nil.
     func groupCounts(
         _ request: SelectRequest,
         by labels: [String],

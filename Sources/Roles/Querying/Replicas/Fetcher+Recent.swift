@@ -76,7 +76,7 @@ extension Fetcher {
         }
     }
 
-    /// The same series sorted by labels, with a part of them in memory at a time.
+    /// The merged series of all ingesters, sorted by labels, with a part of them in memory at a time.
     ///
     /// - Parameter newSorter: Called again if the ingesters have to be asked again.
     func sortedRecent(
@@ -93,7 +93,7 @@ extension Fetcher {
 
     /// Merges the series of all ingesters while they arrive.
     ///
-    /// - Parameter sorter: Takes the series; the answer then has none.
+    /// - Parameter sorter: If given, it receives the series, and the returned pages are empty.
     private func merge(
         _ request: SelectRequest,
         _ memory: MemoryAccount,

@@ -6,10 +6,10 @@ internal import PromQL
 extension Fetcher {
     private typealias Answers = [Int: ReplicaReads.Answer]
 
-    /// The maximum number of series that one call names.
+    /// The maximum number of series that one call requests by fingerprint.
     private static let maximumNamed = 1 << 16
 
-    /// The series of some ingesters, and what the digests of the others add to them.
+    /// Fetches series from some ingesters and digests from the others, then fetches the series whose digests differ.
     ///
     /// - Parameter memory: Accounts for the result.
     /// - Returns: nil if all ingesters have to send all their series.
@@ -42,7 +42,7 @@ extension Fetcher {
                 try reads.check()
                 return asked.map { $0.first ?? SeriesPages() }
             } catch {
-                // The reason why the read was ended comes before the failure of the ingester that follows from it.
+                // If the read was aborted, report that cause instead of the ingester error that resulted from it.
                 try reads.check()
                 throw error
             }
@@ -58,7 +58,8 @@ extension Fetcher {
         _ memory: MemoryAccount
     ) async throws -> Asked<[[ReplicaPiece]]>? {
         try await withReads(of: read.request.tenant, memory) { reads in
-            // An ingester in this process makes its whole answer before it passes on the first piece.
+            // An ingester in this process builds its whole response before it delivers the first piece, so that memory
+            // is charged too.
             let (answers, failures) = try await AnswerMemory.charging(memory.part().charge) {
                 await askAll(readers) { try await reads.read(read, from: $1) }
             }

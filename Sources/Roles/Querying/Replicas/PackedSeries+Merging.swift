@@ -52,7 +52,8 @@ extension PackedSeries {
 
     /// The chunks of several items of one series, without duplicates.
     ///
-    /// Their order decides between two values for one timestamp, so it does not depend on that of the items.
+    /// Their order decides between two values for one timestamp, so the chunks are sorted independently of the order of
+    /// the items.
     private static func distinctChunks(
         _ items: [Item]
     ) -> [(series: PackedSeries, chunk: PackedSeries.Chunk)] {

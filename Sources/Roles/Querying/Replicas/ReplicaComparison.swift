@@ -13,11 +13,12 @@ struct ReplicaComparison {
     private var open: [(member: Int, digests: [Digest])] = []
     private var round = 0
 
-    /// Up to this many series are fetched from all their replicas at once, which saves a round if samples are arriving.
+    /// The maximum number of series that are fetched from all their replicas at once, which saves a round while samples
+    /// are arriving.
     private static let fewSeries = 64
 
     /// - Parameters:
-    ///   - sent: The digests of the series that have come.
+    ///   - sent: The digests of the series that were received.
     ///   - told: The digests of the other members, with the failure domain of each.
     init(sent: [SeriesDigests], told: [(member: Int, domain: UInt32, digests: [SeriesDigests])]) {
         // Usually each domain has exactly what was sent, and no table is needed.
@@ -34,14 +35,14 @@ struct ReplicaComparison {
         }
     }
 
-    /// Takes the digests of series that have been fetched.
+    /// Records the digests of series that have been fetched.
     mutating func note(_ fetched: [SeriesDigests]) {
         for digests in fetched { held.formUnion(digests.checksums) }
     }
 
     /// The series to fetch next, by member; empty when the answer is complete, which it is after two rounds.
     ///
-    /// The first round fetches each form of a series from one member. If it has changed there meanwhile, the second
+    /// The first round fetches each version of a series from one member. If it has changed there meanwhile, the second
     /// round fetches it from the others.
     ///
     /// - Parameter isNear: Whether a member is in the zone of the querier.
@@ -64,7 +65,7 @@ struct ReplicaComparison {
         return wanted
     }
 
-    /// For each checksum one member that has it: a near one if there is one, and otherwise each about equally often.
+    /// Picks a member for each checksum, preferring the querier's zone and otherwise spreading the load evenly.
     private func holders(_ isNear: (Int) -> Bool) -> [UInt64: (member: Int, rank: UInt64)] {
         var holders: [UInt64: (member: Int, rank: UInt64)] = [:]
         for (member, digests) in open {

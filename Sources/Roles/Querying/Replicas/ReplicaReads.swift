@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Why all ingesters stop answering a read, although none has failed.
+/// Why a read is aborted on all ingesters, although none has failed.
 enum ReadAbort: Error {
     /// An ingester supports only the older calls.
     case unsupported
@@ -30,9 +30,9 @@ final class ReplicaReads: Sendable {
     private struct State {
         /// Why the whole read has ended.
         var failure: (any Error)?
-        /// When a sender was last heard of, as time since the start.
+        /// When a sender last sent series or progress, as time since the start.
         var heardAt = Duration.zero
-        /// After this time, no sender is waited for that is not needed.
+        /// The time after which the read stops waiting for senders that the quorum does not need.
         var deadline: Duration?
     }
 
@@ -73,7 +73,7 @@ final class ReplicaReads: Sendable {
         }
     }
 
-    /// - Throws: What has ended the whole read.
+    /// - Throws: The error that aborted the whole read.
     func check() throws {
         if let failure = state.withLock({ $0.failure }) { throw failure }
     }
@@ -81,8 +81,9 @@ final class ReplicaReads: Sendable {
     /// Restarts the silence timer; call it before requesting more series.
     func beginRound() { state.withLock { $0.heardAt = elapsed() } }
 
-    /// How much longer senders are waited for although others have answered: while they send, and at most ten times
-    /// as long as the others took.
+    /// How much longer to wait for senders after the other ingesters have answered.
+    ///
+    /// The wait lasts while they keep sending, up to ten times the duration of the other responses plus one second.
     func patience() -> Duration {
         let now = elapsed()
         return state.withLock { state in

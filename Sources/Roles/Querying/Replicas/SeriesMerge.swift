@@ -29,7 +29,7 @@ struct SeriesMerge {
         }
     }
 
-    /// The maximum number of pieces of an ingester that wait for the others.
+    /// The maximum number of pieces that are buffered for one ingester while the others catch up.
     static let maximumPieces = 4
     /// Bytes of a page of merged series.
     private static let pageSize = 1 << 20
@@ -41,7 +41,7 @@ struct SeriesMerge {
     private var pages: [PackedSeries] = []
     private var pageBytes = 0
     private var pieceBytes = 0
-    /// Items that were merged, counted for each ingester; only grows.
+    /// The number of merge steps so far, which is used to detect progress; it only grows.
     private(set) var mergedCount = 0
     /// Samples in the merged series; histograms are counted separately.
     private(set) var floatCount = 0
@@ -76,7 +76,7 @@ struct SeriesMerge {
     /// Whether an ingester is so far ahead that it should wait for others.
     func isFull(_ stream: Int) -> Bool { streams[stream].pieces.count >= Self.maximumPieces }
 
-    /// Takes the next piece of an ingester.
+    /// Adds the next piece of an ingester.
     ///
     /// - Throws: An error if the piece does not continue the order of the stream; the piece is then ignored.
     mutating func add(_ piece: PackedSeries, from stream: Int) throws(PackedSeriesError) {
@@ -107,7 +107,7 @@ struct SeriesMerge {
         }
     }
 
-    /// Merges all series before which no stream can still send another.
+    /// Merges series in fingerprint order, until a stream could still send a smaller fingerprint.
     mutating func advance() {
         while let next = next() {
             same.removeAll(keepingCapacity: true)
@@ -135,7 +135,7 @@ struct SeriesMerge {
         return smallest
     }
 
-    /// Keeps what ingesters have of one series.
+    /// Merges the copies of one series from the given streams into the current page.
     private mutating func keep(_ holders: [Int]) {
         var leader: Int?
         var differing: [Int] = []

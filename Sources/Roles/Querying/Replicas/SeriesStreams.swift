@@ -10,13 +10,13 @@ internal import Synchronization
 final class SeriesStreams: Sendable {
     private struct State {
         var merge: SeriesMerge
-        /// Bytes that the memory account knows of.
+        /// The bytes charged to the memory account.
         var charged = 0
         /// Whether merged series are being given to the sorter, which may write a file meanwhile.
         var isForwarding = false
         /// Ingesters that are ahead and wait, by index.
         var waiting: [Int: CheckedContinuation<Void, Never>] = [:]
-        /// Since when ingesters wait while nothing is merged, as time since the start.
+        /// When the current wait without merge progress began, as time since the start.
         var waitingSince: Duration?
         /// The total of earlier waits.
         var waited = Duration.zero
@@ -28,7 +28,7 @@ final class SeriesStreams: Sendable {
             failure == nil && (merge.isFull(number) || isForwarding && merge.hasFullPages)
         }
 
-        /// Ends the wait of ingesters that have room again.
+        /// Removes and returns the continuations of the ingesters that no longer have to wait.
         mutating func takeResumed() -> [CheckedContinuation<Void, Never>] {
             let numbers = waiting.keys.filter { !mustWait($0) }
             return numbers.compactMap { waiting.removeValue(forKey: $0) }
@@ -114,7 +114,7 @@ final class SeriesStreams: Sendable {
 
     /// Gives merged series to the sorter, unless another stream is doing that already.
     ///
-    /// - Parameter all: Whether to include the last ones, which do not fill a page.
+    /// - Parameter all: Whether to include the last series, which do not fill a page.
     private func passOn(all: Bool) throws {
         guard let sorter else { return }
         while true {
@@ -236,8 +236,7 @@ final class SeriesStreams: Sendable {
         return Self.allowance(after: now - waited) - waited
     }
 
-    /// The longest total of all waits: as long as for an answer that is not needed, or half of the time without
-    /// waits.
+    /// The maximum total wait: the larger of `Fetcher.lastWait(after:)` and half of the time spent without waiting.
     static func allowance(after duration: Duration) -> Duration {
         max(Fetcher.lastWait(after: duration), duration / 2)
     }

@@ -8,11 +8,11 @@ struct JoinedResult {
     private var indexByLabels: [Labels: Int]?
     private var warnings: [ByteString] = []
     private var infos: [ByteString] = []
-    /// The latest info of each subject that contains numbers; these numbers cover only some of the steps.
+    /// For each subject, the latest info annotation that contains numbers; these numbers cover only some of the steps.
     private var infosWithNumbers: [ByteString: String] = [:]
     /// Whether parts have different infos.
     private var infosDiffer = false
-    /// Whether a part has infos that surely belong to its steps.
+    /// Whether some part has info annotations that are known to come from steps of this query.
     private var hasOwnInfos = false
     private var statistics = QueryStatistics()
     /// Floats and histograms of all series.
@@ -64,7 +64,7 @@ struct JoinedResult {
         for text in infos where !self.infos.contains(text) { self.infos.append(text) }
     }
 
-    /// Whether a single evaluation of all parts has the same infos, apart from numbers.
+    /// Whether a single evaluation of all parts would give the same info annotations, apart from their numbers.
     ///
     /// A cached result has the infos of all steps that were evaluated with it.
     var hasCertainInfos: Bool { !infosDiffer && (infos.isEmpty || hasOwnInfos) }

@@ -21,7 +21,8 @@ struct ResultsCache: Sendable {
         let samples: TimeRange
         /// The version of these samples.
         let version: SampleVersion.Part
-        /// Changes when the database may have gone back, because an earlier version may then return with fewer samples.
+        /// Changes when the database may have reverted to an earlier state, because an earlier version may then return
+        /// with fewer samples.
         var storeRevision = 0
         /// For each selector, the digest of the series that retention rules hide; empty if they hide none.
         var expired: [Int64] = []
@@ -44,7 +45,7 @@ struct ResultsCache: Sendable {
         )
     }
 
-    /// The result for the steps of a piece that a query has.
+    /// The cached result for the query's steps in a piece; nil on a cache miss.
     func result(for key: Key, _ piece: StepPieces.Piece) -> PartialResult? {
         if let result = cache[key] { return piece.isWhole ? result : result.part(piece.steps) }
         guard !piece.isWhole else { return nil }
@@ -54,7 +55,7 @@ struct ResultsCache: Sendable {
         return result.part(piece.steps)
     }
 
-    /// Keeps the parts of a result, one for each piece that has a key.
+    /// Splits a result by piece, and caches each piece that has a key.
     func insert(
         _ result: PartialResult,
         _ pieces: some Collection<StepPieces.Piece>,

@@ -11,7 +11,7 @@ struct RetentionView {
     private static let margin: Int64 = 60_000
 
     private let oldest: Int64
-    /// The cutoffs of each selector; nil for a selector of which rules hide nothing.
+    /// The cutoffs of each selector; nil if retention rules hide none of its samples.
     private let cutoffs: [RetentionCutoffs?]
 
     init(_ retention: Retention, of tenant: TenantID, selectors: [[LabelMatcher]]) {

@@ -27,7 +27,7 @@ struct SampleVersion {
 
     /// The version of a range; nil if it will probably change soon, or if samples may disappear without changing it.
     func part(_ range: TimeRange) -> Part? {
-        // Where the latest samples were stored, more are likely to follow.
+        // The range that received the latest samples will probably receive more, so it is not cached.
         let isGrowing = changes.contains { $0.count > 1 && $0.last?.range.overlaps(range) == true }
         guard !isGrowing,
             deletions.allSatisfy({ $0.phase == .done || !$0.range.overlaps(range) })
@@ -47,7 +47,7 @@ extension Fetcher {
     func version(of tenant: TenantID, _ range: TimeRange) async -> SampleVersion? {
         do {
             let readers = try await currentReaders(of: tenant)
-            // Ingesters before blocks, so that a sample that is flushed meanwhile is found at least once.
+            // Ingesters are read before blocks, so that a sample that is flushed meanwhile is found at least once.
             let changes = try await ask(readers, within: nil) {
                 try await $1.changes(of: tenant, in: range)
             }

@@ -3,7 +3,7 @@
 /// A step needs samples before it. So the step at midnight belongs to the day that ends there, whose blocks have them.
 struct StepPieces: Sendable, Equatable {
     struct Piece: Sendable, Equatable {
-        /// The first and the last step of the query, in milliseconds.
+        /// The first and the last step of the query in this piece, in milliseconds.
         var steps: ClosedRange<Int64>
         /// The first and the last step of a query that covers the whole piece.
         var whole: ClosedRange<Int64>
@@ -27,13 +27,13 @@ struct StepPieces: Sendable, Equatable {
 
     /// The pieces whose results are cached; nil if caching is not worthwhile.
     ///
-    /// Their duration depends only on the length of the range, so a query whose range has moved has the same ones.
+    /// Their duration depends only on the length of the range, so a query whose range has moved has the same pieces.
     static func cached(start: Int64, end: Int64, step: Int64) -> StepPieces? {
-        // If a client asks for other steps each time, no result is used again. Grafana aligns the steps to the local day,
-        // and time zones differ by quarters of an hour.
+        // Unaligned steps differ in each request, so their results would never be reused. Grafana aligns the steps to
+        // the local day, and time zones differ by quarters of an hour.
         guard start % step % (15 * minute) == 0 else { return nil }
         let durations = [5, 15, 30, 60, 120, 240, 480, 720].map { $0 * minute }
-        // The difference is wrong only for times that are refused below.
+        // The subtraction overflows only for times that the initializer rejects.
         let duration = durations.first { duration in
             step <= duration / 2 && end &- start <= mostShort * duration
         }
@@ -46,21 +46,21 @@ struct StepPieces: Sendable, Equatable {
         )
     }
 
-    /// The days of the query in UTC; nil if none is whole.
+    /// Splits the query at UTC day boundaries; nil if it covers no whole piece.
     ///
     /// Reading one day after the other takes less memory than reading all at once.
     ///
-    /// - Parameter length: The days of each piece.
+    /// - Parameter length: The number of days per piece.
     static func days(start: Int64, end: Int64, step: Int64, length: Int64 = 1) -> StepPieces? {
         StepPieces(start: start, end: end, step: step, duration: length * day, shortest: day / 2)
     }
 
     /// The minimum length of a piece in days; nil if the times are too large.
     ///
-    /// A piece has at least two steps. If these need more than the usual two hours before them, it is four times as long
-    /// as that, so that few samples are read twice.
+    /// A piece has at least two steps. If `reach` exceeds the usual two hours, a piece is at least four times as long
+    /// as `reach`, so that few samples are read twice.
     ///
-    /// - Parameter reach: The milliseconds of samples that one step needs.
+    /// - Parameter reach: The time span of the samples that one step needs, in milliseconds.
     static func shortestLength(start: Int64, end: Int64, step: Int64, reach: Int64) -> Int64? {
         guard [start, end, step, reach].allSatisfy({ $0.magnitude < 1 << 50 }) else { return nil }
         let duration = max(

@@ -4,7 +4,7 @@ internal import PromQL
 
 /// Finds what retention rules hide.
 extension Fetcher {
-    /// What retention rules hide of a request; nil if nothing.
+    /// The cutoffs of the retention rules that affect a request; nil if the rules hide nothing.
     func cutoffs(_ request: SelectRequest) -> RetentionCutoffs? {
         guard !request.range.isEmpty else { return nil }
         return retention.cutoffs(
@@ -14,7 +14,7 @@ extension Fetcher {
         )
     }
 
-    /// The cutoffs that a list has to heed in the blocks of a request, that of the longest period included.
+    /// The cutoffs that series and label queries apply to blocks, including the cutoff of the longest retention period.
     func listCutoffs(_ request: SelectRequest) -> RetentionCutoffs? {
         let cutoffs = retention.policy(request.tenant)?.cutoffs(at: retention.now()).narrowed(
             to: request.matchers

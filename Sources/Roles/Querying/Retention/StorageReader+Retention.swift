@@ -18,7 +18,7 @@ package struct RetentionPreview: Sendable {
     package var losses: [Loss]
     /// Whether there were too many series to count them all.
     package var hasMoreSeries = false
-    /// Bytes of all blocks that were asked about.
+    /// The total size in bytes of the blocks that start in the requested range.
     package var storedSize = 0
 }
 
@@ -26,7 +26,8 @@ package struct RetentionPreview: Sendable {
 package struct PendingRetention: Sendable {
     /// The earlier policies that still keep the samples; never empty.
     package let earlier: [RetentionHistory.Earlier]
-    /// Whether a compactor has seen the change; otherwise its delay has not begun, and the times are the earliest.
+    /// Whether a compactor has seen the change; otherwise its delay has not begun, and the times are the earliest
+    /// possible.
     package let isRecorded: Bool
 }
 
@@ -132,7 +133,7 @@ extension StorageReader {
         try read.memory.charge(40 * (tally.seriesCount - known))
     }
 
-    /// The number of samples that each series has before its time.
+    /// The number of samples that each series has before its entry in `times`.
     private func counts(
         of series: [BlockSeries],
         before times: [Int64],

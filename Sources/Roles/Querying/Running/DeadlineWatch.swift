@@ -63,9 +63,9 @@ final class DeadlineWatch: Sendable {
         return true
     }
 
-    /// The task is detached because it outlives the query that started it.
+    /// Starts a task that ends overdue queries at the given time.
     ///
-    /// It does nothing once the querier is gone.
+    /// The task is detached because it outlives the query that started it. It does nothing once the querier is gone.
     private func sleep(until time: Duration) {
         Task.detached(executorPreference: executor) { [weak self, waitUntil] in
             guard (try? await waitUntil(time)) != nil else { return }

@@ -1,6 +1,6 @@
 internal import Scheduling
 
-/// A query cannot have more memory now, because other requests need some.
+/// The error for a query that is refused more memory because other requests need it.
 public struct MemoryShareExceeded: Error, Sendable, Equatable, CustomStringConvertible {
     /// The tenant's share while others run queries, in bytes.
     public let share: Int

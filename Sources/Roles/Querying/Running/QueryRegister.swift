@@ -31,7 +31,7 @@ public struct FinishedQuery: Sendable {
     public let memory: Int
 }
 
-/// What the last requests with the same text cost together.
+/// The total cost of recent requests with the same query text.
 public struct QueryCost: Sendable {
     public let subject: QuerySubject
     public internal(set) var count = 0
@@ -61,9 +61,9 @@ final class QueryRegister: Sendable {
         let text: ByteString
     }
 
-    /// Finished requests that are remembered.
+    /// The maximum number of finished requests that are remembered.
     private static let capacity = 2000
-    /// Requests whose text and origin have more bytes are not remembered.
+    /// The maximum size in bytes of a request's text and origin; larger requests are not remembered.
     private static let maximumTextSize = 4096
 
     private let state = Mutex(State())
@@ -108,7 +108,7 @@ final class QueryRegister: Sendable {
             .map { $0.value.query.snapshot(id: $0.key) }
     }
 
-    /// Ends a request, if the caller may.
+    /// Cancels a request if `isAllowed` accepts its tenants.
     ///
     /// - Returns: Whether there was such a request.
     func cancel(_ id: Int, if isAllowed: (TenantSet) -> Bool) -> Bool {
@@ -145,7 +145,7 @@ final class QueryRegister: Sendable {
 }
 
 extension QuerySubject {
-    /// The bytes of all texts that the client has chosen.
+    /// The size in bytes of the strings supplied by the client: the query text and the origin fields.
     fileprivate var textSize: Int {
         origin.fields.reduce(text.utf8.count) { $0 + $1.value.utf8.count }
     }

@@ -4,7 +4,7 @@ internal import PromQL
 
 /// What a request to the querier asks for, as lists and logs show it.
 public struct QuerySubject: Sendable {
-    /// Such as `instant` or `series`; the label `kind` of metrics.
+    /// The kind of request, such as `instant` or `series`; also the `kind` label of the querier's metrics.
     public var kind: String { measured.rawValue }
     let measured: QueryingMetrics.Kind
     public let tenants: TenantSet
@@ -13,19 +13,19 @@ public struct QuerySubject: Sendable {
     /// The first and the last step, or the range that is read.
     public let start: Int64
     public let end: Int64
-    /// Milliseconds, as all times here; 0 without steps.
+    /// The step, in milliseconds like all times in this type; 0 if the request has no steps.
     public let step: Int64
     public let origin: QueryOrigin
-    /// Whether a rule needs the answer, and no client.
+    /// Whether the request comes from a rule instead of a client.
     var isForRule: Bool
 
-    /// What rules of ``QueryRejection`` call it; nil if they do not apply.
+    /// The kind of request that rules of ``QueryRejection`` match on; nil if they do not apply.
     let ruleKind: QueryRule.Kind?
 
     /// Whether the request has a query, and not only selectors.
     var hasQuery: Bool { [.instant, .range, .part].contains(measured) }
 
-    /// Whether the request has to have a query, and has none.
+    /// Whether the request needs a PromQL expression but its text is blank.
     var lacksQuery: Bool { hasQuery && text.allSatisfy(\.isWhitespace) }
 
     init(_ part: QueryPart) { self.init(part.request, as: .part) }
@@ -72,19 +72,20 @@ public struct QuerySubject: Sendable {
     }
 }
 
-/// Who sent a request, by its own words.
+/// The sender of a request, as reported by the client itself.
 public struct QueryOrigin: Sendable {
     /// The header `User-Agent`.
     public var userAgent = ""
     /// The dashboard and its panel, which Grafana sends.
     public var dashboard = ""
     public var panel = ""
-    /// Whether the request only shows what is there, so that it does not count as a use of the metrics.
+    /// Whether the request only gives an overview of the stored data, so that it does not count as a use of the
+    /// metrics.
     public var isOverview = false
 
     public init() {}
 
-    /// What is known, by the names in lists and logs.
+    /// The non-empty fields, with the names that they have in query lists and logs.
     package var fields: [(name: String, value: String)] {
         [("user_agent", userAgent), ("dashboard", dashboard), ("panel", panel)]
             .filter { !$0.value.isEmpty }

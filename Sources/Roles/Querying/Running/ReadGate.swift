@@ -6,7 +6,7 @@ internal import Scheduling
 internal import Telemetry
 internal import Traffic
 
-/// The answer of a read, with what it may lack.
+/// The result of a read, with warnings about data that it may lack.
 package struct ReadAnswer<Value: Sendable>: Sendable {
     package var value: Value
     /// Warnings about lost samples, ingesters that did not answer, and an unavailable store.
@@ -30,17 +30,17 @@ final class ReadGate: Sendable {
     private let executor: (any TaskExecutor)?
     private let metrics: QueryingMetrics
     private let queryLimiter: ConcurrencyLimiter
-    /// Limits how many queries of rules run at the same time, apart from those of clients, so that neither wait for the
-    /// others.
+    /// Limits concurrent rule queries separately from client queries, so that neither kind waits for the other.
     private let ruleLimiter: ConcurrencyLimiter
     /// A separate limiter for parts from other queriers, whose own queries may be waiting for this querier.
     private let partLimiter: ConcurrencyLimiter
     private let scheduler: Scheduler
     private let deadlines: DeadlineWatch
 
-    /// Work on a response continues for this long even if memory is short.
+    /// How long work on a response may continue even if memory is short.
     private static let shortWork = Duration.milliseconds(10)
-    /// How often a request runs at most; responses of earlier ones may still hold memory during its second attempt.
+    /// The maximum number of attempts per request; two are not enough, because earlier responses may still hold memory
+    /// during the second.
     private static let maximumAttempts = 4
     /// Whether the request is being retried because its response did not fit in memory.
     @TaskLocal private static var isRepeated = false
@@ -89,8 +89,8 @@ final class ReadGate: Sendable {
 
     /// Runs a request under the concurrency limit, ends it at its deadline, and counts it.
     ///
-    /// The memory of a request is not known beforehand. So if the requests of a tenant do not fit together, as the panels
-    /// of a dashboard may not, those that had to end run again one at a time.
+    /// The memory of a request is not known beforehand. So if the requests of a tenant do not fit in memory together,
+    /// such as the panels of a dashboard, the aborted requests are retried one at a time.
     ///
     /// - Parameters:
     ///   - timeout: Milliseconds; it can only shorten the time limit of the settings.
@@ -143,7 +143,7 @@ final class ReadGate: Sendable {
 
     /// Warnings that an answer over these time ranges may lack lost samples, or may show deleted ones.
     func lossWarnings(for tenants: TenantSet, in ranges: [TimeRange]) async -> [String] {
-        // The bucket has the deletions of recent days too.
+        // The warning applies to any range, because the bucket also has the deletions of recent days.
         let doubt = settings.bucketAge == nil ? nil : await settings.bucketDoubt()
         let losses = await settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
         return [doubt].compactMap(\.self) + losses
@@ -268,7 +268,7 @@ final class ReadGate: Sendable {
         return Task(executorPreference: executor ?? settings.executors(tenant)) {
             let value = try await limiter.run(for: tenant, isAlone: isAlone) {
                 read.start()
-                // A small read would be over before the watch wakes.
+                // Check the deadline here, because a small read could finish before `DeadlineWatch` wakes.
                 try read.check()
                 self.metrics.running.increment()
                 defer { self.metrics.running.decrement() }

@@ -14,11 +14,11 @@ final class TenantRead: Sendable {
     /// Counts the time that the request computes.
     let scheduled: ScheduledQuery
     let memory: MemoryAccount
-    /// The work so far, if the client wants to see it.
+    /// The trace so far; nil unless the client requested one.
     let trace = Mutex<QueryTrace?>(nil)
     private let gate: ReadGate
     private let fetcher: Fetcher
-    /// The time ranges that were asked for, and of whose losses the client was not told yet.
+    /// The requested time ranges whose loss warnings have not been returned yet.
     private let ranges = Mutex<[TimeRange]>([])
     private let asked = ContinuousClock.now
     private let begin = Mutex<Duration?>(nil)
@@ -83,7 +83,7 @@ final class TenantRead: Sendable {
         _ fetcher: Fetcher
     ) -> [TenantSelection] {
         let (names, own) = tenants.pruned(matchers)
-        // The gate discards the result of a request that has been told to end.
+        // Matchers may be interrupted safely, because the gate discards the result of a cancelled or expired request.
         let matchers = own.map { [deadline] in $0.interruptible { deadline.wasToldToEnd } }
         return names.map { tenant in
             TenantSelection(
@@ -105,7 +105,7 @@ final class TenantRead: Sendable {
         }
     }
 
-    /// What the answer may lack, and why; call it after the answer was fetched.
+    /// Returns the warnings about data that the result may lack; call it after the fetch.
     func takeWarnings() async -> [String] {
         let ranges = ranges.withLock { exchange(&$0, with: []) }
         // The querier that asks for a part adds the warnings of the whole query.
@@ -126,7 +126,8 @@ final class TenantRead: Sendable {
         if size > 0 { try memory.charge(size) }
     }
 
-    /// Refuses a request or slows it down, if a tenant's rules say so; there are none for other kinds of requests.
+    /// Refuses a request or slows it down, according to its tenants' `query_rejection` rules; requests without a
+    /// `ruleKind` are exempt.
     ///
     /// - Parameter range: The time range of all samples; nil if it reads none.
     func applyRejections(reading range: TimeRange?) throws {
@@ -199,7 +200,7 @@ final class TenantRead: Sendable {
 
     func noteMissingIngester() { isIncomplete.store(true, ordering: .relaxed) }
 
-    /// Runs long work in the time slices of the tenant; it calls ``giveWay()`` often.
+    /// Runs long work in the time slices of the tenant; `work` must call ``giveWay()`` often.
     ///
     /// - Parameter size: The approximate number of samples; small work goes before other work of the tenant.
     func compute<Value: Sendable>(
@@ -217,6 +218,6 @@ final class TenantRead: Sendable {
         try check()
     }
 
-    /// - Throws: ``QueryError`` if it has to end.
+    /// - Throws: ``QueryError`` if the request was cancelled or has timed out.
     @Sendable func check() throws { try deadline.check() }
 }

@@ -15,7 +15,7 @@ struct TenantSelection: Sendable {
         /// Ends the fetch if the query turns out to be large.
         var probe: SizeProbe?
         var usesCatalogCache = true
-        /// Collect the warnings of this fetch apart from those of the read.
+        /// Collects the warnings of this fetch separately from the warnings of the whole read.
         var notes: AnswerNotes?
         var partial: PartialAnswer?
     }
@@ -43,7 +43,7 @@ struct TenantSelection: Sendable {
 
     var tenant: TenantID { request.tenant }
 
-    /// The same selection, whose lists need only their first entries.
+    /// The same selection, with series and label lists limited to their first `count` entries.
     func limited(to count: Int?) -> TenantSelection {
         var selection = self
         selection.request.limit = count
@@ -60,7 +60,7 @@ struct TenantSelection: Sendable {
             .samples(request, oldest: oldest, memory: memory, rename: rename, check: check)
     }
 
-    /// Counts the series by some labels; nil if their samples have to be read for that.
+    /// Counts the series grouped by `labels`; nil if their samples have to be read for that.
     func groupCounts(
         by labels: [String],
         fewestInBlocks fewest: Int,
@@ -87,7 +87,7 @@ struct TenantSelection: Sendable {
     // MARK: Lists
 
     func series() async throws -> [Labels] {
-        // The label of the tenant can change the order of series.
+        // Adding the tenant label can change the order of series, so a federated read ignores the limit.
         let found = try await fetcher.series(rename == nil ? request : limited(to: nil).request)
         return rename.map { found.map($0) } ?? found
     }
@@ -108,7 +108,7 @@ struct TenantSelection: Sendable {
         }
     }
 
-    /// Passes on the series with their stored labels, once for each ingester and block that has them.
+    /// Calls `body` with the series and their stored labels, once for each ingester and block that has them.
     func countedSeries(_ body: (CountedSeries) throws -> Void) async throws {
         try await fetcher.countedSeries(request, memory: fetcher.lists, check: check, body)
     }
@@ -131,7 +131,7 @@ struct TenantSelection: Sendable {
         request.range.isEmpty ? FetchEstimate() : try await fetcher.estimate(request)
     }
 
-    /// The series in blocks, without their samples; also deleted ones.
+    /// The series in blocks, including deleted series, without their samples.
     func storedSeries(use: SummaryUse?, memory: MemoryAccount) async throws -> [StoredSelection] {
         try await fetcher.blocks.find(request, use: use, memory: memory, check: check)
     }
@@ -143,7 +143,7 @@ struct TenantSelection: Sendable {
         }
     }
 
-    /// Whether ingesters have samples, also deleted ones.
+    /// Whether ingesters have samples, including deleted ones.
     func hasRecentSamples() async throws -> Bool {
         try await fetcher.askIngesters(of: tenant) { [request] in try await $0.labelNames(request) }
             .contains { !$0.isEmpty }

@@ -37,7 +37,7 @@ struct PartTaker: QuerierClient {
 }
 
 extension Retention {
-    /// A number that differs if the policy of any of the tenants does.
+    /// A digest of the retention policies of the tenants.
     func digest(of tenants: TenantSet) -> Int64 {
         tenants.tenants.reduce(0) { $0 &* 31 &+ (policy($1) ?? .forever).digest }
     }

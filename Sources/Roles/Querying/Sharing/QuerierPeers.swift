@@ -56,9 +56,9 @@ package final class QuerierPeers: Sendable {
 
     var isEmpty: Bool { state.withLock { $0.peers.isEmpty } }
 
-    /// The queriers for a query, with nil for this one.
+    /// The queriers for a query, with nil standing for this querier.
     ///
-    /// All queriers put them in the same order, so that the same days and shards meet the same caches.
+    /// All queriers put them in the same order, so that the same days and shards hit the same caches.
     func team(for tenant: TenantID) -> [Peer?] {
         let now = elapsed()
         let (name, peers) = state.withLock { state in

@@ -7,7 +7,7 @@ struct QueryPart: Sendable {
     var request: QueryRequest
     /// The shards to aggregate; nil to evaluate the whole expression over all series.
     var shards: SeriesShards?
-    /// Whether a rule of the tenant slows the query down.
+    /// Whether a `query_rejection` rule of the tenant slows the query down.
     var isSlow: Bool
     /// The digest of the retention that the asking querier has for the tenants.
     var retention: Int64

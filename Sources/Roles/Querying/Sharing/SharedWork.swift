@@ -15,7 +15,7 @@ final class SharedWork: Sendable {
         case computed(Result<PartResult, any Error>)
     }
 
-    /// How often it is checked whether a part is late.
+    /// The interval between checks for whether a part is late.
     private static let lookInterval = Duration.milliseconds(100)
 
     /// The queriers that share the query; nil stands for this querier.
@@ -23,7 +23,7 @@ final class SharedWork: Sendable {
     private let stage: ShardStage
     private let peers: QuerierPeers
     private let tenant: TenantID
-    /// Limits the parts that are in the memory of this querier.
+    /// Limits how many parts this querier computes, and holds in memory, at the same time.
     private let limiter: ConcurrencyLimiter
     private let elapsed: @Sendable () -> Duration
     /// The longest time that a part has taken.
@@ -65,7 +65,7 @@ final class SharedWork: Sendable {
                     query.read.trace.withLock { $0?.execution.remotePartCount += 1 }
                     return Result<PartResult, any Error>.success(result)
                 case .computed(let result):
-                    // If the part fails here too, it is the query's fault.
+                    // Avoid the peer only if the part succeeds here; otherwise the query itself is at fault.
                     if case .success = result, let cause {
                         stage.metrics.count(part: .takenBack)
                         peers.avoid(peer, for: tenant, because: cause)
@@ -110,7 +110,7 @@ final class SharedWork: Sendable {
         }
     }
 
-    /// Returns when a part that begins now has taken three times as long as any other, and a second more.
+    /// Returns when a part that begins now has taken three times as long as the slowest finished part, plus one second.
     private func waitUntilLate() async -> Outcome {
         let start = elapsed()
         while (try? await stage.clock.sleep(for: Self.lookInterval)) != nil {

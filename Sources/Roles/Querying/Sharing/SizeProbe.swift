@@ -8,7 +8,7 @@ final class SizeProbe: Sendable {
     private let limit: Int
     private let size = Atomic(0)
 
-    /// - Parameter limit: In samples.
+    /// - Parameter limit: The size above which a query is large, in samples.
     init(limit: Int) { self.limit = limit }
 
     /// The size of some series, in the unit of the limit.
@@ -25,10 +25,11 @@ final class SizeProbe: Sendable {
         if total > limit { throw .tooLarge }
     }
 
-    /// Ends the fetch early if the rest would make it large; what has come so far is fetched again.
+    /// Aborts the fetch early if its extrapolated size exceeds the limit, because everything received before an abort
+    /// is fetched again.
     func expect(growthBy factor: Double) throws(ReadAbort) {
         let size = size.load(ordering: .relaxed)
-        // The first series say little about the others.
+        // Extrapolate only after an eighth of the limit, because the first series are not representative.
         if size > limit / 8, Double(size) * factor > Double(limit) { throw .tooLarge }
     }
 

@@ -16,7 +16,7 @@ struct AdmissionStage: Sendable {
         let range = plan.selectors.reduce(TimeRange(start: 0, end: 0)) { $0.union($1.range) }
         try read.applyRejections(reading: range.isEmpty ? nil : range)
         recordUse(of: plan.selectors.map(\.matchers), by: read)
-        // Also the steps that come from the results cache may lack samples.
+        // Record the whole range for loss warnings, because steps from the results cache may lack samples too.
         read.note(plan.selectors.map(\.range))
         return PlannedQuery(request: request, plan: plan, read: read, start: start)
     }

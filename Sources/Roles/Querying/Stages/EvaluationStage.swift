@@ -4,7 +4,7 @@ internal import Scheduling
 
 /// The last stage: the plan is evaluated on the fetched series, in the time slices of its tenant.
 struct EvaluationStage: Sendable {
-    /// - Parameter aggregates: What queriers have computed for all shards; nil if the sources have all series.
+    /// - Parameter aggregates: The partial aggregates of all shards; nil if the sources have all series.
     func evaluate(
         _ query: PlannedQuery,
         _ sources: [any SizedSource],
@@ -57,7 +57,7 @@ struct EvaluationStage: Sendable {
         }
     }
 
-    /// - Parameter size: The samples that the work reads.
+    /// - Parameter size: The number of samples that the work reads.
     private func run<Value: Sendable>(
         _ query: PlannedQuery,
         _ size: Int,
@@ -71,7 +71,7 @@ struct EvaluationStage: Sendable {
             do throws(EvaluationError) {
                 return try work(control, workers)
             } catch {
-                // The evaluator was told to stop; the query knows the reason.
+                // If the evaluator was told to stop, report the cause: a timeout or a cancellation.
                 try read.check()
                 throw QueryError.evaluation(error)
             }

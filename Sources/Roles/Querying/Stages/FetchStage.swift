@@ -58,7 +58,8 @@ struct FetchStage: Sendable {
     /// The caller counts what was fetched, because another querier may compute the same part meanwhile.
     func compute(_ query: PlannedQuery, _ shards: SeriesShards?) async throws -> PartResult {
         var query = query
-        // A large query gains nothing from the catalog cache, and its result may be cached.
+        // A large query gains nothing from the catalog cache, and needs a current catalog because its result may be
+        // cached.
         query.usesCatalogCache = false
         let scope = shards.map {
             FetchScope.shards($0, of: ShardedAggregations(query.plan).selectors)
@@ -80,7 +81,7 @@ struct FetchStage: Sendable {
         return result
     }
 
-    /// - Parameter aggregates: What queriers have computed for all shards; nil if the sources have all series.
+    /// - Parameter aggregates: The partial aggregates of all shards; nil if the sources have all series.
     func evaluate(
         _ query: PlannedQuery,
         _ fetched: Fetched,
@@ -117,8 +118,8 @@ struct FetchStage: Sendable {
         }
         let limiter = mayBeMoved == true ? bucketLimiter : limiter
         let fetch = { try await self.fetchAll(query, scope, options, memory) }
-        // Only few queries of rules run, so all of them may fetch. Counting traffic computes between its fetches, and
-        // would hold the limiter for all that time.
+        // Rule queries skip the limiter, because only a few run at a time. So does a traffic query, which computes
+        // between its fetches, and would hold the limiter for all that time.
         let found =
             request.isForRule || query.plan.countsTraffic
             ? try await fetch() : try await limiter.run(for: query.read.scheduled.tenant, fetch)
@@ -194,7 +195,7 @@ struct FetchStage: Sendable {
         }
     }
 
-    /// Fetches the series of one selector, or only their numbers if these are enough.
+    /// Fetches the series of one selector, or only their counts if the query needs nothing else.
     private func fetch(
         _ selector: PlannedSelector,
         _ read: TenantRead,
@@ -223,7 +224,8 @@ struct FetchStage: Sendable {
                         options,
                         memory: memory
                     ),
-                // All senders of a series count as one.
+                // Series that differ only in their sender must count as one, so these counts are unusable if any has
+                // that label.
                 groups.allSatisfy({ $0.labels.value(of: Labels.sender) == nil })
             {
                 source = CountedGroups(groups.map { ($0.labels, $0.count) }, of: selector)

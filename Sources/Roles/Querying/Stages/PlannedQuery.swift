@@ -16,13 +16,13 @@ struct PlannedQuery: Sendable {
         plan.isDivisible && isPlain
     }
 
-    /// Whether it reads only stored series, and its answer needs neither the samples of each step nor the ingesters that were missing.
+    /// Whether the query reads only stored series, and asks for neither per-step sample counts nor a partial response.
     var isPlain: Bool {
         !plan.selectors.isEmpty && !request.countsSteps && !request.allowsPartial
             && !plan.countsTraffic
     }
 
-    /// - Parameter steps: Milliseconds.
+    /// - Parameter steps: The first and the last step, in milliseconds.
     func part(_ steps: ClosedRange<Int64>) throws(QueryError) -> PlannedQuery {
         var part = self
         part.request.start = steps.lowerBound

@@ -49,12 +49,14 @@ struct ResultsCacheStage: Sendable {
                 cachedCount += Int((steps.upperBound - steps.lowerBound) / request.step) + 1
                 number += 1
             } else {
-                // At most two evaluations, at the start and at the end, because each may read blocks of a whole day.
+                // There are at most two evaluations, at the start and at the end, because each may read blocks of a
+                // whole day.
                 let isStart = number == 0
                 let next = isStart ? known.firstIndex { $0 != nil } ?? pieces.count : missingEnd
                 let steps = pieces[number].steps.lowerBound...pieces[next - 1].steps.upperBound
                 var uncached = try query.part(steps)
-                // A result must not be older than the version under which it is kept.
+                // Bypass the catalog cache if the result will be cached: it must not be older than the version in its
+                // key.
                 uncached.usesCatalogCache = newKeys[number..<next].allSatisfy { $0 == nil }
                 let result = try await split.run(uncached)
                 if limitChanges.count == changeCount {
@@ -80,7 +82,7 @@ struct ResultsCacheStage: Sendable {
     ) throws {
         // Interrupted matchers select nothing, so the result of a cancelled read must not be cached.
         try query.read.check()
-        // A warning may say that the answer was given without the store.
+        // A result with warnings is not cached, because it may have been computed without the store.
         guard result.warnings.isEmpty, !query.read.lacksIngester,
             case .matrix(let series) = result.value, let first = pieces.first,
             let last = pieces.last
@@ -92,7 +94,8 @@ struct ResultsCacheStage: Sendable {
             steps: steps,
             evaluated: steps
         )
-        // Samples may have passed the retention during the evaluation, and a longer one shows them again.
+        // Skip pieces whose samples expired during the evaluation, because a longer retention would show these samples
+        // again.
         let retention = retentionView(of: query)
         let keys = keys.map { key in
             key.flatMap { retention.expired(in: $0.samples) == $0.expired ? $0 : nil }
@@ -100,13 +103,14 @@ struct ResultsCacheStage: Sendable {
         resultsCache.insert(part, pieces, keys)
     }
 
-    /// For each piece its key, if its result may be cached; nil if there is none.
+    /// The cache key of each piece, or nil for a piece that cannot be cached; nil if no piece can.
     private func keys(
         of pieces: [StepPieces.Piece],
         _ query: PlannedQuery
     ) async throws -> [ResultsCache.Key?]? {
         let request = query.request
-        // Without a name, `rate` fails if two series become equal, even if they have no step in common.
+        // Each selector must name one metric. Otherwise `rate` can give two series the same labels, which is an error
+        // even if they have no step in common.
         guard !request.tenants.isFederated, request.tenants.visible.isEmpty,
             query.plan.selectors.allSatisfy({ $0.matchers.contains(where: \.isName) })
         else { return nil }

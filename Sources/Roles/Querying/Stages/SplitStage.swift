@@ -12,11 +12,12 @@ struct SplitStage: Sendable {
 
     private var settings: QueryingSettings { shards.settings }
 
-    /// Pieces that are in memory at the same time: one is evaluated while others wait for the store.
+    /// The number of pieces that are in memory at the same time: one is evaluated while others wait for the store.
     private var concurrentPieces: Int { min(cores, 4) }
-    /// Small pieces are evaluated together, up to so many days and bytes in memory.
+    /// The maximum number of days and of bytes in memory for evaluating small pieces together.
     ///
-    /// That saves round trips, and fewer blocks are read for two pieces. Queries of fewer days do not look at sizes.
+    /// Combining pieces saves round trips, and fewer blocks are read for two pieces. Queries of fewer days skip the
+    /// size estimate.
     private static let together = (days: 16, size: 256 << 20)
     /// The bytes that a series of a block takes beside its samples, and a generous estimate for a sample.
     private static let (seriesSize, sampleSize) = (512, 8)
@@ -36,7 +37,7 @@ struct SplitStage: Sendable {
             }
         } else {
             let fitting = try await fittingCount(of: pieces, length: length)
-            // These limits count what one evaluation reads.
+            // These limits apply to each evaluation, so pieces are not combined if either is set.
             let limits = [\TenantLimits.maxFetchedSeriesPerQuery, \.maxSamplesPerQuery]
             let isLimited = limits.contains {
                 query.request.tenants.smallest($0, in: settings.limits) != nil
@@ -66,14 +67,15 @@ struct SplitStage: Sendable {
             let steps = StepPieces.days(start: start, end: end, step: step, length: length)
         else { return nil }
         let pieces = try steps.pieces.map { try query.part($0.steps) }
-        // With `@`, a selector may reach from each piece to a fixed time.
+        // With `@`, a selector may reach from each piece to a fixed time; such a query is not split.
         let longest = max(StepPieces.usualReach, 2 * reach)
         return pieces.allSatisfy { $0.reach <= longest } ? (pieces, length) : nil
     }
 
     /// The work to share with other queriers; nil if the pieces are small, or so few that sharding by series is better.
     private func sharedWork(for pieces: [PlannedQuery]) async throws -> SharedWork? {
-        // Another querier would not know that a single tenant of a pattern gets its label.
+        // If a tenant pattern matches one tenant, the query stays here: another querier would not know to add the
+        // tenant label.
         guard pieces.count > 1, case let set = pieces[0].request.tenants,
             !set.isFromPattern || set.tenants.count > 1,
             let work = SharedWork(
@@ -115,7 +117,8 @@ struct SplitStage: Sendable {
         return max(1, min(most, pieces.count / concurrentPieces, Self.together.size / size))
     }
 
-    /// Counts the series and samples that a piece selects in blocks; nil if the store is away or their labels do not fit.
+    /// Counts the series and samples that a piece selects in blocks; nil if the store is unavailable or the labels do
+    /// not fit in memory.
     private func storedSize(of piece: PlannedQuery) async throws -> (series: Int, samples: Int)? {
         var size = (series: 0, samples: 0)
         do {
@@ -189,7 +192,7 @@ struct SplitStage: Sendable {
 }
 
 extension PlannedQuery {
-    /// By how many milliseconds the time range of a selector is longer than that of the steps, at most.
+    /// The maximum time by which a selector's range is longer than the range of the steps, in milliseconds.
     fileprivate var reach: Int64 {
         let longest = plan.selectors.map { $0.range.end &- $0.range.start }
             .map { $0 < 0 ? .max : $0 }.max()

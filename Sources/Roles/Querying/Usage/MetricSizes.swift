@@ -65,7 +65,8 @@ struct MetricSizes {
         return pages
     }
 
-    /// Gives each metric the bytes between its first and last page in a section, and shares these two by weight.
+    /// Gives each metric the bytes between its first and last page in a section, and divides these two pages among
+    /// their metrics by weight.
     private static func add(
         _ pages: [[NeededPage]],
         in section: Range<Int>,

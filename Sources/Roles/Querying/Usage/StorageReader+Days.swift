@@ -7,12 +7,12 @@ extension StorageReader {
     /// One UTC day of a tenant.
     package struct Day: Sendable, Equatable {
         package let range: TimeRange
-        /// Samples in blocks, with the copies that are not merged yet.
+        /// The number of samples in blocks, including replicated copies that are not merged yet.
         package let storedSampleCount: Int
     }
 
     private static let dayLength: Int64 = 86_400_000
-    /// The numbers of the days of the years 1 to 9999.
+    /// The years 1 to 9999, as days since the Unix epoch.
     private static let allDays: Range<Int64> = -719_162..<2_932_897
 
     /// The days on which ingesters or blocks may have samples, oldest first.
@@ -24,7 +24,7 @@ extension StorageReader {
         let subject = QuerySubject(.metadata, TenantSet(tenant), "", in: .all)
         return try await gate.run(subject) { read in
             var counts: [Int64: Int] = [:]
-            // Ingesters before blocks, so that a sample that is flushed meanwhile is found at least once.
+            // Ingesters are read before blocks, so that a sample that is flushed meanwhile is found at least once.
             var open = [Self.allDays]
             while let days = open.popLast() {
                 try read.check()

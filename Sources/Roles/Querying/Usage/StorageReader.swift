@@ -61,7 +61,7 @@ package struct StorageReader: Sendable {
         }.value
     }
 
-    /// The bytes of all tenants that have blocks, by name, from the catalog alone.
+    /// The storage usage of the tenants that have blocks, sorted by name, from the catalog alone.
     ///
     /// - Throws: ``QueryError``.
     package func usage(
