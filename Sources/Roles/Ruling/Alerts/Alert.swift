@@ -23,14 +23,15 @@ package struct Alert: Sendable, Equatable, Codable {
     /// Since when the condition no longer holds, while `keep_firing_for` keeps the alert firing.
     package var keepFiringSince: Int64?
     package var resolvedAt: Int64?
-    /// When it was last handed over to be sent.
+    /// When the alert was last queued for delivery.
     package var sentAt: Int64?
     /// The receipts of the webhooks that were configured while the alert fired; nil until it fires.
     var receipts: [WebhookReceipt]?
-    /// Whether several tenants had rules when it began to fire; its labels stay the same until it ends.
+    /// Whether the alert gets the tenant label, because several tenants had rules when it began to fire; fixed until it
+    /// ends.
     var hasTenantLabel: Bool?
 
-    /// The annotation that says why an alert goes on firing although its rule does not find it.
+    /// The annotation that says why an alert keeps firing although it is not in its rule's result.
     static let heldAnnotation = "engram_held"
 
     /// The start time, which distinguishes the alert from earlier ones with the same labels.

@@ -28,7 +28,7 @@ struct AlertDrafting: Sendable {
     private var answerSize = 0
     private var draftSize = 0
 
-    /// - Parameter context: What is the same for all elements.
+    /// - Parameter context: The template data that all elements share.
     init(
         _ rule: Rule,
         elements: [SampledSeries],
@@ -43,7 +43,7 @@ struct AlertDrafting: Sendable {
 
     var isDone: Bool { drafts.count == elements.count }
 
-    /// Goes on until it is done or needs a query.
+    /// Expands templates until all elements are done or a template needs a query result.
     ///
     /// - Parameter check: Called often.
     /// - Throws: ``RuleFault`` at a limit, or what `check` throws.
@@ -60,7 +60,7 @@ struct AlertDrafting: Sendable {
         }
     }
 
-    /// Takes the result of ``neededQuery``.
+    /// Records the result of ``neededQuery``.
     mutating func answer(_ result: Result<[SampledSeries], any Error>) throws(RuleFault) {
         guard let query = neededQuery else { return }
         neededQuery = nil
@@ -135,7 +135,7 @@ struct AlertDrafting: Sendable {
     }
 
     private mutating func count(_ budget: TemplateBudget) throws(RuleFault) {
-        // Even an empty template takes time.
+        // Count one extra step, because even an empty template takes time.
         steps += 1 + budget.steps
         bytes += budget.bytes
         guard steps <= Self.maximumSteps else {

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The alerts of one rule: pending, firing, and lately resolved ones.
+/// The alerts of one rule: pending, firing, and recently resolved ones.
 package struct AlertList: Sendable, Equatable, Codable {
     /// How long resolved alerts are remembered, in milliseconds.
     static let resolvedRetention: Int64 = 15 * 60_000
@@ -23,10 +23,10 @@ package struct AlertList: Sendable, Equatable, Codable {
     /// The excess size of the alerts' texts; see ``LargeTexts``.
     var excess: Int { Self.excess(of: alerts) }
 
-    /// Takes the result of an evaluation.
+    /// Updates the alerts with the result of an evaluation.
     ///
     /// - Parameters:
-    ///   - hold: The alerts that go on firing although they are not in the result.
+    ///   - hold: The alerts that keep firing although they are not in the result.
     ///   - limit: The maximum number of active alerts; 0 for no limit.
     ///   - room: The size limit for the texts of all alerts, including resolved ones.
     ///   - time: The evaluation time.
@@ -105,7 +105,7 @@ package struct AlertList: Sendable, Equatable, Codable {
         alerts.reduce(0) { $0 + LargeTexts.excess($1.labels, $1.annotations) }
     }
 
-    /// Whether a firing alert is not among these.
+    /// Whether some firing alert is missing from `drafts`.
     func hasFiringAlert(besides drafts: [AlertDraft]) -> Bool {
         let found = Set(drafts.map(\.labels))
         return alerts.contains { $0.state == .firing && !found.contains($0.labels) }
@@ -118,7 +118,7 @@ package struct AlertList: Sendable, Equatable, Codable {
             alerts[index].receipts = webhooks.map { webhook in
                 known.first { $0.webhook == webhook } ?? WebhookReceipt(webhook: webhook)
             }
-            // An alert that an earlier release has sent keeps its labels, too.
+            // An alert that an earlier release has already sent gets no tenant label, so that its labels do not change.
             alerts[index].hasTenantLabel =
                 alerts[index].hasTenantLabel ?? (hasSeveralTenants && alerts[index].sentAt == nil)
         }
@@ -206,7 +206,7 @@ extension Alert {
         annotations = TextMap(own + (reason.map { [(Self.heldAnnotation, $0)] } ?? []))
     }
 
-    /// The condition no longer holds.
+    /// Updates an alert whose condition no longer holds.
     ///
     /// - Returns: Whether the alert is still remembered.
     fileprivate mutating func end(at time: Int64, keeping keepFiringTime: Int64) -> Bool {
@@ -226,7 +226,7 @@ extension Alert {
         }
     }
 
-    /// Begins to fire after the pending time, and is pending again if that has become longer.
+    /// Fires the alert after its `for` duration, and makes it pending again if that duration was raised beyond its age.
     fileprivate mutating func advance(at time: Int64, after pendingTime: Int64) {
         let isOldEnough = time - activeAt >= pendingTime
         if state == .pending, isOldEnough {

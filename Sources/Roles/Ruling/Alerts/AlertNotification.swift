@@ -10,9 +10,9 @@ package struct AlertNotification: Sendable, Equatable {
     package var startsAt: Int64
     /// For a firing alert, when it ends if it is not sent again.
     package var endsAt: Int64
-    /// The page of the rule's expression.
+    /// The URL of the page that shows the rule's expression.
     package var generatorURL: String
-    /// Whether the alert was never handed over before.
+    /// Whether the alert is queued for delivery for the first time.
     var isNew: Bool
     /// The delivery receipts of webhooks, as far as the ruler knows them.
     var receipts: [WebhookReceipt]
@@ -25,7 +25,8 @@ package struct AlertNotification: Sendable, Equatable {
             + LargeTexts.sizeOfEntry * (labels.count + annotations.count + 8)
     }
 
-    /// Identifies the alert by its labels, with the hash that Alertmanager has in its messages: FNV-1a in 16 digits.
+    /// Identifies the alert by its labels, with the hash that Alertmanager has in its messages: FNV-1a in 16
+    /// hexadecimal digits.
     package var fingerprint: String {
         var hash: UInt64 = 0xCBF2_9ce4_8422_2325
         for (name, value) in labels.pairs {

@@ -1,9 +1,9 @@
 package import ClusterInterface
 package import MetricsModel
 
-/// Takes alerts from the ruler, and delivers them later.
+/// Accepts alerts from the ruler, and delivers them later.
 ///
-/// The ruler calls it under its lock, so that the states of an alert come in order. No call may wait.
+/// The ruler calls it under its lock, so that the states of an alert come in order. No call may block.
 package protocol AlertSink: Sendable {
     func send(_ alerts: [AlertNotification], of group: RuleGroupKey)
 

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Texts of alerts in answers of the API.
+/// Formats the times and values of alerts for API responses.
 package enum AlertText {
     /// RFC 3339 with milliseconds: `2026-12-18T22:12:24.969Z`.
     ///
@@ -9,7 +9,7 @@ package enum AlertText {
         time.map { TimeLayout.text($0, "2006-01-02T15:04:05.000Z") } ?? "0001-01-01T00:00:00Z"
     }
 
-    /// The shortest digits with an exponent: `3.5e+01`, `NaN`.
+    /// Formats a value in exponent notation with the fewest digits: `3.5e+01`, `NaN`.
     package static func value(_ value: Double) -> String {
         guard value.isFinite else { return FloatText.general(value) }
         // The description has the fewest digits that read back as the same value.

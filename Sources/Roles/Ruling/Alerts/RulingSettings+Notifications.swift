@@ -8,7 +8,8 @@ extension RulingSettings {
 
     /// Alerts of a rule as they are sent.
     ///
-    /// - Parameter time: Firing alerts last for four intervals from here, unless they are sent again.
+    /// - Parameter time: Firing alerts expire four intervals after this time, unless they are sent again; the interval
+    ///   is at least `resendDelay`.
     func notifications(
         _ alerts: [Alert],
         of rule: Rule,

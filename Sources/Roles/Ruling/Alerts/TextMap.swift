@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Texts by name, such as the annotations of an alert.
+/// A map from names to strings, such as the annotations of an alert.
 ///
 /// Unlike in a dictionary of strings, names and texts are compared by their bytes. Unlike in `Labels`, texts may be empty.
 package struct TextMap: Sendable, Hashable {

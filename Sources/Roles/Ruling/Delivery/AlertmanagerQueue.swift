@@ -5,7 +5,7 @@ struct AlertmanagerQueue: ReceiverQueue {
     private struct Entry {
         var alert: AlertNotification
         var group: RuleGroupKey
-        /// Whether the Alertmanager has not heard that the alert fires.
+        /// Whether the Alertmanager has not yet been told that the alert fires.
         var isUnknown: Bool
     }
 

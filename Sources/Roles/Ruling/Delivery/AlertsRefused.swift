@@ -1,6 +1,6 @@
-/// A receiver has answered that it does not take alerts.
+/// The error for a response in which a receiver rejects alerts.
 package struct AlertsRefused: Error, CustomStringConvertible {
-    /// The statuses of servers that will never take this content; everything else can be different at the next try.
+    /// The HTTP statuses that reject the content permanently; after any other status, a retry may succeed.
     private static let finalStatuses: Set<UInt> = [400, 413, 415, 422]
 
     let status: UInt

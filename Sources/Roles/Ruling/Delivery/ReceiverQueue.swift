@@ -1,21 +1,21 @@
 internal import ClusterInterface
 
-/// The alerts of one tenant that one receiver has not taken yet.
+/// The alerts of one tenant that one receiver has not accepted yet.
 ///
-/// Alerts stay in the queue while they are sent, and at most one batch is under way. Times are milliseconds since the
+/// Alerts stay in the queue while they are sent, and at most one batch is in flight. Times are milliseconds since the
 /// Unix epoch.
 protocol ReceiverQueue: Sendable {
     /// The kind of receiver, for messages: "a webhook".
     var receiver: String { get }
-    /// The alerts that wait.
+    /// The number of alerts that wait for delivery.
     var count: Int { get }
     /// The bytes of all alerts that are remembered.
     var size: Int { get }
-    /// The bytes beyond which alerts are dropped.
+    /// The size in bytes beyond which alerts are dropped.
     var capacity: Int { get set }
     /// Whether nothing is remembered.
     var isEmpty: Bool { get }
-    /// What has happened since the caller last cleared it.
+    /// The drops and receipts since the caller last cleared the report.
     var report: QueueReport { get set }
 
     mutating func add(_ alerts: [AlertNotification], of group: RuleGroupKey)
@@ -29,16 +29,17 @@ protocol ReceiverQueue: Sendable {
     /// See ``AlertSink/forget(_:)``.
     mutating func forget(_ groups: Set<RuleGroupKey>)
 
-    /// Drops what is too old; call it every few seconds.
+    /// Drops alerts that are too old; call it every few seconds.
     mutating func expire(at now: Int64)
 }
 
 enum QueueLimits {
     /// The maximum number of bytes of one queue; about 100,000 ordinary alerts.
     static let capacity = 64 << 20
-    /// The bytes that one queue may always have, so that the few alerts of a tenant go out whatever others do.
+    /// The guaranteed capacity of a queue in bytes, so that a tenant with few alerts can send them whatever memory
+    /// other tenants use.
     static let leastCapacity = 64 << 10
-    /// How long after its end an alert still waits, in milliseconds.
+    /// How long an alert may stay queued after it has ended, in milliseconds.
     static let maximumAge: Int64 = 86_400_000
     /// The maximum number of alerts of one request.
     static let maximumBatchSize = 256
@@ -47,15 +48,15 @@ enum QueueLimits {
 /// Alerts of one tenant that are sent together.
 package struct AlertBatch: Sendable, Equatable {
     package var alerts: [AlertNotification]
-    /// How many more alerts of the rule there are, for a webhook.
+    /// For a webhook, the number of the rule's alerts that did not fit into the batch.
     package var truncatedCount = 0
 }
 
 enum BatchOutcome {
     case taken
-    /// The receiver will never take it.
+    /// The receiver has rejected the batch permanently.
     case refused
-    /// It is to be sent again.
+    /// The batch has to be sent again.
     case failed
 }
 

@@ -4,8 +4,8 @@ internal import Scheduling
 
 /// Decides what is sent to one receiver: each tenant has a queue, and the queues take turns.
 ///
-/// A tenant has at most one request under way, and waits by itself after a failure. Tenants whose requests fail get only
-/// half of all requests, so that they cannot hold up the others by answers that never come.
+/// A tenant has at most one request in flight, and backs off independently after a failure. Tenants whose requests fail
+/// get only half of the concurrent requests, so that they cannot hold up the others with requests that hang.
 ///
 /// Times are milliseconds since the Unix epoch.
 struct TenantQueues: Sendable {
@@ -29,7 +29,7 @@ struct TenantQueues: Sendable {
 
     /// The maximum number of requests at the same time; the HTTP client keeps as many connections to a server.
     static let maximumRequests = 8
-    /// The waits of a tenant whose requests fail.
+    /// The delays between retries for a tenant whose requests fail.
     private static let backoff = Backoff(first: .milliseconds(500), longest: .seconds(15))
     /// How long a tenant is shown that alerts were dropped, in milliseconds.
     private static let dropMemory: Int64 = 900_000
@@ -40,7 +40,7 @@ struct TenantQueues: Sendable {
     private var lanes: [TenantID: Lane] = [:]
     /// The tenants with alerts that wait.
     private var waiting: Set<TenantID> = []
-    /// The tenants with a request under way, and whether their last one had failed.
+    /// The tenants with a request in flight, and whether their previous request had failed.
     private var sending: [TenantID: Bool] = [:]
     private var turn = 0
     private var reports: [(tenant: TenantID, report: QueueReport)] = []
@@ -50,10 +50,10 @@ struct TenantQueues: Sendable {
         self.ledger = ledger
     }
 
-    /// The alerts that wait.
+    /// The number of alerts that wait for delivery.
     var count: Int { waiting.reduce(0) { $0 + (lanes[$1]?.queue.count ?? 0) } }
 
-    /// Since when the receiver takes no alerts of some tenant; nil if it takes all.
+    /// The earliest time since which some tenant's requests have been failing; nil if none are failing.
     var failingSince: Int64? { waiting.compactMap { lanes[$0]?.failure?.since }.min() }
 
     /// A copy of the queued alerts, for a receiver that replaces this one.
@@ -76,7 +76,7 @@ struct TenantQueues: Sendable {
                 memory: ledger.claim(of: group.tenant, for: .notifications),
                 turn: turn
             )
-        // Most alerts replace earlier ones, so a part of their bytes is often enough.
+        // Most alerts replace queued ones, so reserving only a part of their size is often enough.
         var wanted = alerts.reduce(0) { $0 + $1.size }
         while wanted > 0, (try? lane.memory.take(wanted)) == nil { wanted /= 2 }
         lane.queue.capacity = min(empty.capacity, max(lane.memory.size, QueueLimits.leastCapacity))
@@ -110,7 +110,7 @@ struct TenantQueues: Sendable {
         for tenant in waiting { lanes[tenant]?.failure?.retryAt = 0 }
     }
 
-    /// The receiver has taken a batch.
+    /// Records that the receiver has accepted a batch.
     ///
     /// - Returns: Whether requests of the tenant had failed before.
     mutating func taken(_ batch: AlertBatch, of tenant: TenantID, at now: Int64) -> Bool {
@@ -121,11 +121,12 @@ struct TenantQueues: Sendable {
         return hadFailed
     }
 
-    /// The receiver will never take a batch as it is.
+    /// Records that the receiver has rejected a batch permanently.
     ///
-    /// It may be too large, or have one bad alert. So it is halved, and only a single alert is given up.
+    /// The batch may be too large, or have one bad alert. So the batch size is halved, and only a batch of one alert is
+    /// dropped.
     ///
-    /// - Returns: Whether it was given up.
+    /// - Returns: Whether an alert was dropped.
     mutating func refused(_ batch: AlertBatch, of tenant: TenantID, at now: Int64) -> Bool {
         lanes[tenant]?.batchSize = max(1, batch.alerts.count / 2)
         lanes[tenant]?.failure = nil
@@ -137,7 +138,7 @@ struct TenantQueues: Sendable {
         return true
     }
 
-    /// A request has failed, and is tried again after a wait.
+    /// Records a failed request, and schedules its retry.
     ///
     /// - Parameter cause: The error text that the tenant sees.
     /// - Returns: Whether it is the first failure in a row.
@@ -166,7 +167,7 @@ struct TenantQueues: Sendable {
         }
     }
 
-    /// Drops what is too old; call it every few seconds.
+    /// Drops alerts that are too old; call it every few seconds.
     mutating func expire(at now: Int64) {
         for tenant in lanes.keys.sorted() {
             lanes[tenant]?.queue.expire(at: now)
@@ -201,7 +202,7 @@ struct TenantQueues: Sendable {
         update(tenant, at: now)
     }
 
-    /// Takes the report of a queue that has changed, and removes it if nothing is left.
+    /// Collects the report of a queue that has changed, and removes the queue if nothing is left.
     private mutating func update(_ tenant: TenantID, at now: Int64) {
         guard var lane = lanes.removeValue(forKey: tenant) else { return }
         lane.memory.set(lane.queue.size)

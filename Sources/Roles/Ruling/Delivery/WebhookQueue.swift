@@ -42,7 +42,7 @@ struct WebhookQueue: ReceiverQueue {
         var entries: [Key: Entry] = [:]
         /// The entries that wait, oldest first.
         var news: ArraySlice<Key> = []
-        /// Rules take turns; the lowest is next.
+        /// The position in the round-robin order of rules; the lowest is next.
         var turn = 0
     }
 
@@ -164,7 +164,7 @@ struct WebhookQueue: ReceiverQueue {
             if !entry.isWaiting { count -= 1 }
             rule.entries[key] = entry
         }
-        // What still waits keeps its place, without a copy of the whole list.
+        // Entries that still wait keep their position; only the front is rewritten, to avoid copying the whole list.
         let front = Array(rule.news.prefix(QueueLimits.maximumBatchSize))
         let kept = front.filter { rule.entries[$0]?.isWaiting == true }
         rule.news.removeFirst(front.count - kept.count)

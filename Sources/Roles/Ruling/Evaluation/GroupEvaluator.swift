@@ -5,7 +5,7 @@ package import Scheduling
 internal import Telemetry
 internal import Traffic
 
-/// Evaluates rule groups: queries, writes the results, and says which alerts are to be sent.
+/// Evaluates rule groups: runs their queries, writes the results, and returns the alerts to send.
 package struct GroupEvaluator: Sendable {
     let evaluator: any ExpressionEvaluator
     package var writer: any SampleWriter
@@ -32,14 +32,14 @@ package struct GroupEvaluator: Sendable {
         self.clock = clock
     }
 
-    /// Evaluates all rules of a group, one after the other, so that each sees the results of those before.
+    /// Evaluates all rules of a group, one after the other, so that each sees the results of earlier rules.
     ///
     /// - Parameters:
-    ///   - state: That of the last evaluation, adapted to the group.
+    ///   - state: The state after the last evaluation, adapted to the group.
     ///   - slot: The evaluation time, in milliseconds since the Unix epoch.
     /// - Returns: The alerts to be sent.
-    /// - Throws: ``EvaluationPostponed`` if the cluster does not answer. The state is then that of the last evaluation, and
-    ///   this one has to be repeated; what it has written already does no harm.
+    /// - Throws: ``EvaluationPostponed`` if the cluster does not answer. The state is then unchanged, and the
+    ///   evaluation has to be repeated; samples that it has already written do no harm.
     package func evaluate(
         _ group: RuleGroup,
         of tenant: TenantID,
@@ -108,17 +108,18 @@ package struct GroupEvaluator: Sendable {
             excess += LargeTexts.excess(of: rule, state.rules[index])
             size += RuleMemory.size(of: rule, state.rules[index])
             options.memory?.set(size)
-            // Without a result, the ruler repeats the alerts; see ``AlertReminder``.
+            // If the query failed, ``AlertReminder`` resends the rule's alerts instead.
             guard rule.kind == .alerting, !state.rules[index].isQueryFailed else { continue }
             let due = takeDueAlerts(of: &state.rules[index].alerts, at: slot, options)
-            // After a late evaluation, the alerts must not have expired when they arrive.
+            // For a late evaluation, base the expiry on the current time, so that alerts have not expired when they
+            // arrive.
             let time = max(slot, Int64(clock() * 1000) - interval)
             notifications += settings.notifications(due, of: rule, in: group, tenant, at: time)
         }
         if notifications.contains(where: \.isResolved) { keepFiring(&state, &notifications) }
         await endAbandoned(&state, of: tenant, at: slot - offset)
         let past = objective?.past(at: slot - offset)
-        // Without the memory for it, the past is counted again by each evaluation.
+        // If the objective's past counts do not fit in memory, they are dropped and each evaluation recounts them.
         let room = RuleMemory(options.memory, besides: size - (state.past?.size ?? 0))
         state.past = past.flatMap { (try? room.cover($0.size)) == nil ? nil : $0 }
         state.lastSlot = slot
@@ -128,7 +129,7 @@ package struct GroupEvaluator: Sendable {
         return notifications
     }
 
-    /// The smaller one of two limits of which 0 is none.
+    /// The smaller of two limits, where 0 means no limit.
     private static func smaller(_ first: Int, _ second: Int) -> Int {
         first == 0 || second == 0 ? max(first, second) : min(first, second)
     }
@@ -146,7 +147,7 @@ package struct GroupEvaluator: Sendable {
         )
     }
 
-    /// An alert that one rule resolves goes on firing if another rule of the group has it, too.
+    /// Drops the resolution of an alert if another rule of the group is firing an alert with the same labels.
     private func keepFiring(_ state: inout GroupState, _ notifications: inout [AlertNotification]) {
         let firing = Set(
             state.rules.flatMap(\.alerts.alerts).filter { $0.state == .firing }.map(\.labels)
@@ -155,7 +156,7 @@ package struct GroupEvaluator: Sendable {
         for index in state.rules.indices { state.rules[index].alerts.removeResolved(firing) }
     }
 
-    /// Ends the series of rules that are gone, unless another rule has continued them.
+    /// Writes staleness markers for the series of removed rules, unless another rule now writes these series.
     private func endAbandoned(
         _ state: inout GroupState,
         of tenant: TenantID,

@@ -1,16 +1,16 @@
 internal import MetricsModel
 
-/// Bounds the memory that the rules of a group take with labels and annotations.
+/// Bounds the memory that the rules of a group use for labels and annotations.
 ///
 /// An alert or a recorded series may have ``ordinarySize`` bytes of them, so that the number of results alone never
-/// reaches this limit. What they have beyond that is their excess, which is summed over the group.
+/// reaches this limit. The bytes beyond that are its *excess*, which is summed over the group.
 enum LargeTexts {
     static let ordinarySize = 2048
     static let maximumExcess = 16 << 20
     /// The bytes of a label or annotation in memory, besides its name and text.
     static let sizeOfEntry = 32
 
-    /// The excess that the other rules of a group leave to one of them.
+    /// The excess that one rule may still use, after subtracting the excess of the other rules of its group.
     struct Room: Sendable {
         private var size: Int
         /// Limits all bytes of the rule, and not only their excess.

@@ -1,6 +1,6 @@
-/// A time in which the query of a rule has found no series at all: perhaps a name is misspelled, or a source is gone.
+/// A period in which the query of a rule has found no series at all: perhaps a name is misspelled, or a source is gone.
 struct MissingSeries: Sendable, Equatable, Codable {
-    /// How long series must be missing before somebody is told, in milliseconds.
+    /// How long series must be missing before this is reported, in milliseconds.
     static let patience: Int64 = 86_400_000
 
     /// The first and the last evaluation time, in milliseconds since the Unix epoch.
@@ -17,9 +17,9 @@ extension RuleState {
         missingSeries.flatMap { $0.isLong ? $0.since : nil }
     }
 
-    /// Takes the outcome of a query.
+    /// Records the outcome of a query.
     ///
-    /// - Parameter isMissing: Whether there was no result and nothing to compute it from.
+    /// - Parameter isMissing: Whether the result was empty and the query read no samples.
     mutating func note(missingSeries isMissing: Bool, at slot: Int64) {
         if isMissing {
             missingSeries = missingSeries ?? MissingSeries(since: slot, until: slot)
@@ -31,7 +31,7 @@ extension RuleState {
 }
 
 extension GroupState {
-    /// The rules whose queries have found no series for a day, each once.
+    /// Returns the names of rules whose queries have found no series for a day, and marks them as reported.
     package mutating func takeRulesWithoutSeries() -> [String] {
         var names: [String] = []
         for index in rules.indices where rules[index].noSeriesSince != nil {

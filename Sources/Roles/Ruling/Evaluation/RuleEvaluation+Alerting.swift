@@ -4,9 +4,9 @@ internal import PromQL
 
 /// Alerting rules.
 extension RuleEvaluation {
-    /// Updates the alerts, and writes their series; they are sent even if that fails.
+    /// Updates the alerts, and writes their series; the alerts are sent even if the write fails.
     ///
-    /// - Returns: What went wrong with the series, or an empty text.
+    /// - Returns: The error message of the write; empty on success.
     func raise(
         _ elements: [SampledSeries],
         isFirst: Bool,
@@ -18,7 +18,7 @@ extension RuleEvaluation {
             options.mayLackRecording != nil && drafts.contains { !active.contains($0.labels) }
         let isChanging = mayBegin || state.alerts.hasFiringAlert(besides: drafts)
         let hold = isChanging ? try await hold(&state) : nil
-        // The recording may have caught up only after the rule has read it.
+        // Evaluate again, because a recording rule may have caught up just after this rule read its series.
         if isChanging, hold == nil, let mayLack = options.mayLackRecording,
             rule.selectors.compactMap(\.metric).contains(where: mayLack)
         {
@@ -26,7 +26,8 @@ extension RuleEvaluation {
                 try await result(of: rule.expression, at: sampleTime).elements
             )
         }
-        // A gap in our own recording says nothing about the tenant, so it raises no new alerts.
+        // A gap that an outage left in recorded series says nothing about the tenant's systems, so it raises no new
+        // alerts.
         if let hold, hold.alerts == nil { drafts.removeAll { !active.contains($0.labels) } }
         try state.alerts.update(
             with: drafts,
@@ -40,7 +41,7 @@ extension RuleEvaluation {
         return try await write(state.alerts.series(at: sampleTime), &state)
     }
 
-    /// The alerts that only seem to have ended; nil if no samples are missing.
+    /// The alerts to keep firing because their samples are missing; nil if no samples are missing.
     private func hold(_ state: inout RuleState) async throws -> AlertHold? {
         guard let missing = try await missingSamples(&state) else { return nil }
         var hold = AlertHold(reason: missing.reason)
@@ -48,7 +49,7 @@ extension RuleEvaluation {
         return hold
     }
 
-    /// Expands the templates when it is the tenant's turn, and runs the queries that they need in between.
+    /// Expands the templates in the tenant's time slices, and runs the queries that they need in between.
     private func drafts(_ elements: [SampledSeries]) async throws -> [AlertDraft] {
         let common = TemplateContext(
             labels: [:],
@@ -94,7 +95,7 @@ extension RuleEvaluation {
         let elements = try? await context.evaluator.evaluate(query, of: tenant, at: sampleTime)
         var times: [Labels: Int64] = [:]
         for element in elements ?? [] {
-            // The tenant can write any number into this series.
+            // Validate the value, because the tenant can write any number into this series.
             guard let seconds = element.value.float.flatMap({ Int64(exactly: $0) }),
                 seconds >= 0, seconds <= slot / 1000
             else { continue }

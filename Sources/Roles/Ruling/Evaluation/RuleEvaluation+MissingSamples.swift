@@ -4,28 +4,30 @@ internal import PromQL
 
 /// Distinguishes results that have ended from results whose samples have not arrived yet.
 ///
-/// Prometheus has no need for this, because it scrapes. Here a sender may be away, or its writes may be refused.
+/// Prometheus has no need for this, because it scrapes. Here a sender may be down, or its writes may be refused.
 extension RuleEvaluation {
     /// Why the result of a rule cannot be trusted to be complete.
     struct MissingSamples {
         /// The explanation for the recipients of an alert.
         var reason: String
-        /// The result when the last samples came; nil if that is not known.
+        /// The rule's result at the time of the tenant's newest sample; nil if that is not known.
         var lastResult: [SampledSeries]?
     }
 
-    /// How long a tenant has to send nothing until its sender counts as away, in milliseconds.
+    /// How long a tenant must send no samples before its sender counts as down, in milliseconds.
     static let silence: Int64 = 30_000
-    /// How long results wait for a sender that is away, in milliseconds.
+    /// The maximum time for which rules wait for a sender that is down, in milliseconds.
     static let maximumSilence: Int64 = 3_600_000
 
+    /// Checks whether samples that the rule reads are missing.
+    ///
     /// Call it only if the result has changed, since it may run queries.
     ///
     /// - Parameter state: Remembers that a recording has stopped.
     /// - Returns: nil if no samples are missing.
     func missingSamples(_ state: inout RuleState) async throws -> MissingSamples? {
         if let missing = try await missingOfSender() {
-            // When the sender is back, this rule may be evaluated before the recording has caught up.
+            // Remember the gap: when the sender is back, this rule may be evaluated before the recording has caught up.
             if await readRecordingAtLastSample() { state.lackedRecordingAt = slot }
             return missing
         }
@@ -50,9 +52,12 @@ extension RuleEvaluation {
         return false
     }
 
-    /// Whether series have just disappeared without a staleness marker, which would count as a sample, and are still gone.
+    /// Whether a selector's series have recently disappeared without a staleness marker, and are still gone.
+    ///
+    /// A staleness marker would count in `samplesRead`.
     private func hasStopped(_ selector: String, _ state: RuleState) async -> Bool {
-        // Without the store, the ingesters may have the rule's range, but not all that these queries read.
+        // During a store outage this query can fail although the rule's own query succeeded, so fall back to its sample
+        // count.
         guard let found = try? await result(of: selector, at: sampleTime) else {
             return state.samplesRead == 0
         }
@@ -68,7 +73,8 @@ extension RuleEvaluation {
 
     /// Whether series have had no sample for some time, but have later ones.
     ///
-    /// A late evaluation then reads the chunk around the gap, whose samples must not be taken for a staleness marker.
+    /// A late evaluation then reads the chunk around the gap, whose samples must not be mistaken for a staleness
+    /// marker.
     private func isInGap(_ selector: String, longerThan length: Int64) async -> Bool {
         let later = max(sampleTime, options.newestSent ?? sampleTime) + interval
         guard (try? await result(of: selector, at: later))?.elements.isEmpty == false else {
@@ -92,7 +98,7 @@ extension RuleEvaluation {
         )
     }
 
-    /// Whether the rule reads any series that had not ended.
+    /// Whether any selector of the rule matches a series that is not stale at the given time.
     private func hadSeries(at time: Int64) async throws -> Bool {
         for selector in rule.selectors {
             let found = try await result(of: "count(\(selector.selectorText))", at: time)

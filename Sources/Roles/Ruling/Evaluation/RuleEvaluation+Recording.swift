@@ -3,12 +3,12 @@ internal import MetricsModel
 
 /// Recording rules.
 extension RuleEvaluation {
-    /// The maximum number of labels that a recording rule adds; the time for adding them grows with their square.
+    /// The maximum number of labels that a recording rule adds; the time for adding them is quadratic in their number.
     static let maximumRecordedLabelCount = 1000
 
-    /// Writes the results; while samples are missing it writes nothing, and catches up when they have come.
+    /// Writes the results; while samples are missing it writes nothing, and catches up when they have arrived.
     ///
-    /// - Returns: What went wrong, or an empty text.
+    /// - Returns: The error message; empty on success.
     func record(_ elements: [SampledSeries], _ state: inout RuleState) async throws -> String {
         let since = state.waitingSince ?? slot
         let mayWait = state.waitingSince != nil || elements.isEmpty && !state.written.isEmpty
@@ -21,17 +21,17 @@ extension RuleEvaluation {
         guard state.waitingSince != nil else {
             return try await write(try recorded(elements), &state)
         }
-        // Alerts may need the newest result, so it does not wait for times that cannot be read yet.
+        // Alerts may need the newest result, so it is written even if catching up fails.
         let error = try await catchUp(since: since, &state)
-        // The rule may read what it has just written.
+        // Evaluate again, because the rule may read the samples that it has just written.
         let elements = try await result(of: rule.expression, at: sampleTime).elements
         let refusal = try await write(try recorded(elements), &state)
         return error ?? refusal
     }
 
-    /// Records the times that were left out.
+    /// Catches up on the evaluation times that the rule has skipped.
     ///
-    /// - Returns: Why the rest of them has to wait; nil if all are done.
+    /// - Returns: The error that postpones the remaining times; nil if all are done.
     private func catchUp(
         since start: Int64,
         _ state: inout RuleState

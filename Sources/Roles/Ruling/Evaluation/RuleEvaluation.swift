@@ -8,19 +8,19 @@ struct RuleEvaluation {
     let rule: Rule
     /// nil unless the group was made from an objective.
     let objective: ObjectiveEvaluation?
-    /// The most series or alerts; 0 for no limit.
+    /// The maximum number of series or alerts; 0 for no limit.
     let limit: Int
     let room: LargeTexts.Room
-    /// The tenants whose data is read; empty for that of ``tenant``.
+    /// The tenants whose data is read; empty to read only ``tenant``.
     let sources: [TenantID]
-    /// Whether the tenant has the right to name sources.
+    /// Whether the tenant may use `source_tenants`.
     let mayReadSources: Bool
     let tenant: TenantID
-    /// That of the group, in milliseconds.
+    /// The evaluation interval of the group, in milliseconds.
     let interval: Int64
     /// The evaluation time.
     var slot: Int64
-    /// The time of the data, and of the samples that are written.
+    /// The evaluation time minus the query offset; the query runs at this time, and written samples have it.
     var sampleTime: Int64
 
     func run(_ state: inout RuleState) async throws(EvaluationPostponed) {
@@ -72,9 +72,9 @@ struct RuleEvaluation {
         )
     }
 
-    /// Writes the results, and ends the series that have no result any more.
+    /// Writes the results, and staleness markers for the series that are no longer in the result.
     ///
-    /// - Returns: What went wrong, or an empty text.
+    /// - Returns: The error message; empty on success.
     func write(
         _ series: [SampledSeries],
         _ state: inout RuleState
@@ -93,14 +93,15 @@ struct RuleEvaluation {
             } else if !series.isEmpty {
                 answer = try await context.writer.write(series, of: tenant)
             }
-            // A marker is refused if another rule continues the series, which is no failure.
+            // Refused staleness markers are ignored: they are expected if another rule now writes the series.
             let markers = ended.map { SampledSeries(endOf: $0, at: sampleTime) }
             if !markers.isEmpty { _ = try await context.writer.write(markers, of: tenant) }
             state.written = series.map(\.labels)
             let expected = options.mayBeRepeated ? answer.conflictCount : 0
             return answer.refusedCount > expected ? answer.message ?? "samples were refused" : ""
         } catch {
-            // Some of them may be stored. The next evaluation ends those that it does not write.
+            // Some series may have been stored, so remember all. The next evaluation marks as stale those that it does
+            // not write.
             state.written = series.map(\.labels) + ended
             return try fail(with: error, &state)
         }

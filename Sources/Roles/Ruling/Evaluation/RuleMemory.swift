@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import Scheduling
 internal import Traffic
 
-/// Charges the claim of a group for what one of its rules remembers: alerts, and the series that it has written.
+/// Charges a group's memory claim for the state of one rule: its alerts, and the series that it has written.
 struct RuleMemory: Sendable {
     /// nil if nothing is charged.
     private let claim: MemoryClaim?
@@ -14,7 +14,7 @@ struct RuleMemory: Sendable {
         self.othersSize = othersSize
     }
 
-    /// Makes sure that the rule may hold a number of bytes in place of those that it holds now.
+    /// Reserves memory so that the rule's state can have `size` bytes instead of its current size.
     func cover(_ size: Int) throws(RuleFault) {
         do {
             try claim?.cover(othersSize + size)
@@ -47,7 +47,7 @@ struct RuleMemory: Sendable {
 }
 
 extension RuleGroup {
-    /// About the bytes of the group in a ruler, with its text, its templates and an empty state.
+    /// The approximate size in bytes of the group in a ruler, with its text, its templates and an empty state.
     package var memorySize: Int {
         rules.reduce(4096 + (objective?.memorySize ?? 0)) { size, rule in
             let fields = (rule.labels + rule.annotations).reduce(0) {

@@ -16,8 +16,8 @@ enum GroupForm {
 
     /// The group with Mimir's old name of `query_offset` replaced.
     ///
-    /// Earlier versions stored a field that was null with the text "null" or "~". Where that text cannot be meant, the
-    /// field is dropped.
+    /// Earlier versions stored a field that was null with the text "null" or "~". If that text cannot be the intended
+    /// value, the field is dropped.
     static func adapted(_ group: YAMLNode) -> YAMLNode {
         guard var entries = group.mapping?.filter({ !isNullDuration($0) }) else { return group }
         let hasOffset = entries.contains { $0.key == "query_offset" }
@@ -39,7 +39,7 @@ enum GroupForm {
         return YAMLNode(.mapping(entries), at: rule.position)
     }
 
-    /// The same group, in which each rule has the labels of the group.
+    /// The group with its labels moved into each of its rules.
     static func withoutGroupLabels(_ group: YAMLNode) -> YAMLNode {
         guard let common = group["labels"]?.mapping, let entries = group.mapping else {
             return group
@@ -67,9 +67,9 @@ enum GroupForm {
         entry.value.text.map { !$0.isEmpty && YAMLNode.isSpellingOfNull($0) } ?? false
     }
 
-    /// A group without a mistake as it is stored.
+    /// The stored form of a valid group.
     ///
-    /// - Parameter limit: The value that its field `limit` was read as.
+    /// - Parameter limit: The parsed value of the group's `limit` field.
     static func normalized(_ group: YAMLNode, limit: Int) -> YAMLNode {
         selected(groupFields, of: group) { name, value in
             switch name {
@@ -114,7 +114,7 @@ enum GroupForm {
         guard durationFields.contains(name),
             let milliseconds = try? RuleDuration.milliseconds(value.text ?? "")
         else { return text(value) }
-        // An offset of 0 is not the default of the tenant.
+        // A `query_offset` of 0 is kept, because it overrides the default.
         guard milliseconds != 0 || name == "query_offset" else { return nil }
         return YAMLNode(.scalar(DurationText.text(milliseconds: milliseconds), .plain))
     }
@@ -127,7 +127,7 @@ enum GroupForm {
         YAMLNode(.mapping((node.mapping ?? []).map { YAMLNode.Entry($0.name, text($0.value)) }))
     }
 
-    /// In quotes, so that a number stays a text, or as a block if it has several lines.
+    /// A quoted scalar, so that a number stays a string, or a block scalar if the text has several lines.
     static func text(_ node: YAMLNode) -> YAMLNode {
         let text = node.text ?? ""
         return YAMLNode(.scalar(text, text.utf8.contains(UInt8(ascii: "\n")) ? .block : .quoted))

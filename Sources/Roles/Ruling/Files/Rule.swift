@@ -29,9 +29,9 @@ package struct Rule: Sendable {
     package var expression: String
     /// How long an alert is pending before it fires (`for`), in milliseconds.
     package var pendingTime: Int64
-    /// How long an alert goes on firing after its condition has ended (`keep_firing_for`), in milliseconds.
+    /// How long an alert keeps firing after its condition has ended (`keep_firing_for`), in milliseconds.
     package var keepFiringTime: Int64
-    /// With those of the group, sorted by name.
+    /// The labels of the rule and of its group, sorted by name.
     package var labels: [Field]
     /// Sorted by name.
     package var annotations: [Field]
@@ -54,11 +54,12 @@ package struct Rule: Sendable {
         self.annotations = annotations
     }
 
-    /// The labels that a recording rule writes an element of its result with.
+    /// The labels of the series that a recording rule writes for an element of its result.
     package func recordedLabels(of element: Labels) -> Labels {
         var labels = LabelsBuilder(element)
         labels.set(Labels.metricName, name)
-        // A result is no delta: the next evaluation may have the same growth again.
+        // Drop the temporality label: a result is not a delta, because the next evaluation may include the same
+        // increase again.
         if element.areOfDeltas { labels.set(Labels.temporality, "") }
         for field in self.labels { labels.set(field.name, field.text) }
         return labels.build()
@@ -73,9 +74,9 @@ package struct RuleGroup: Sendable {
     package var interval: Int64?
     /// How much older than the evaluation time the queried data is, in milliseconds; nil for the default of the tenant.
     package var queryOffset: Int64?
-    /// The most series of a recording rule, and alerts of an alerting rule; 0 for no limit.
+    /// The maximum number of series of a recording rule, or of alerts of an alerting rule; 0 for no limit.
     package var limit: Int
-    /// The tenants whose data the rules read; empty for that of the group's own tenant.
+    /// The tenants whose data the rules read; empty to read only the group's own tenant.
     package var sourceTenants: [TenantID] = []
     package var rules: [Rule]
     var objectiveRules: ObjectiveRules?

@@ -8,21 +8,21 @@ package import YAMLCoding
 package struct RuleFile: Sendable {
     /// The groups of one document or resource.
     package struct Part: Sendable {
-        /// nil if only the name of the file can give one.
+        /// The namespace that the document specifies; nil if it has to be derived from the file name.
         package var namespace: String?
         package var documents: [RuleGroupDocument]
     }
 
     package var parts: [Part]
-    /// What the file has that is ignored.
+    /// Warnings about parts of the file that are ignored.
     package var warnings: [RuleProblem]
 
     package var groups: [RuleGroup] { parts.flatMap(\.documents).map(\.group) }
 
     /// Reads and checks a file; an empty one has no groups.
     ///
-    /// - Parameter features: The language of the expressions.
-    /// - Throws: ``RuleFileError`` with everything that is wrong.
+    /// - Parameter features: The PromQL features that expressions may use.
+    /// - Throws: ``RuleFileError`` with the problems found.
     package init(
         yaml: String,
         features: LanguageFeatures = .standard
@@ -41,7 +41,7 @@ package struct RuleFile: Sendable {
 
 /// Why a rule file is refused.
 package struct RuleFileError: Error, Sendable, CustomStringConvertible {
-    /// In the order of the file; if there are too many, the last one says how many are not listed.
+    /// The problems in file order; if there are too many, the last entry says how many are not listed.
     package var problems: [RuleProblem]
 
     package init(problems: [RuleProblem]) {
@@ -52,13 +52,14 @@ package struct RuleFileError: Error, Sendable, CustomStringConvertible {
     package var description: String { problems.map(\.description).joined(separator: "\n") }
 }
 
-/// One thing that is wrong in a rule file.
+/// An error or a warning about a rule file.
 package struct RuleProblem: Sendable, Equatable, CustomStringConvertible {
-    /// From 1; 0 if unknown.
+    /// The line number, starting at 1; 0 if unknown.
     package var line: Int
-    /// From 1; 0 if unknown.
+    /// The column number, starting at 1; 0 if unknown.
     package var column: Int
-    /// The group and the rule, for example `group "node", rule 1, "InstanceDown"`; empty if it is neither.
+    /// The group and the rule, for example `group "node", rule 1, "InstanceDown"`; empty if the problem is outside of
+    /// any rule or objective.
     package var place: String
     package var reason: String
 
@@ -84,7 +85,7 @@ extension RuleFileError {
 }
 
 extension RuleProblem {
-    /// Cuts a reason that is too long.
+    /// Creates a problem, truncating a reason that is too long.
     init(_ reason: String, at position: YAMLPosition, place: String = "") {
         self.init(
             line: position.line,

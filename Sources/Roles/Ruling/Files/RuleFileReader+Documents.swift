@@ -58,7 +58,7 @@ extension RuleFileReader {
         ]
     }
 
-    /// The namespace of a resource is `NAMESPACE/NAME`, or its name alone.
+    /// Finds the groups in a Kubernetes resource; their namespace is `NAMESPACE/NAME`, or the resource's name alone.
     private mutating func sources(inResource node: YAMLNode, of kind: String) -> [Source] {
         let names = [node["metadata"]?["namespace"], node["metadata"]?["name"]].compactMap {
             $0?.text
@@ -92,7 +92,7 @@ extension RuleFileReader {
             "ServiceLevelObjectiveList":
             _ = entries(of: node, "a list", ["apiVersion", "kind", "metadata", "items"])
             let items = node["items"].map { elements(of: $0, "items") } ?? []
-            // Items of a list of one kind need not name it.
+            // Items of a typed list, such as `PrometheusRuleList`, may omit `kind`.
             return items.flatMap {
                 sources(
                     inResource: $0,

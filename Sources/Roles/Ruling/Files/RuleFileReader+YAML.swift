@@ -70,7 +70,7 @@ extension RuleFileReader {
         }
     }
 
-    /// The text of a scalar: numbers as they are written, and nothing for null.
+    /// The text of a scalar: numbers as they are written, and an empty string for null.
     mutating func text(_ node: YAMLNode, _ name: String) -> String {
         guard let text = node.text else {
             report("\(MessageLimits.excerpt(name)) must be a text", at: node)

@@ -8,7 +8,7 @@ struct RuleFileReader {
     static let maximumEntryCount = 300_000
     /// The maximum number of bytes that the labels of groups take once each rule has its copy of them.
     static let maximumInheritedSize = 64 << 20
-    /// What a copy of a label takes beside its name and its text, bytes.
+    /// The bytes that a copy of a label takes in addition to its name and value.
     private static let labelOverhead = 64
 
     /// Fields of groups in Mimir, Thanos and `cortextool`, and why they have no effect.
@@ -20,7 +20,7 @@ struct RuleFileReader {
 
     let features: LanguageFeatures
     var problems: [RuleProblem] = []
-    /// All problems, also those that are not listed.
+    /// The number of problems, including those that are not listed in `problems`.
     var problemCount = 0
     var warnings: [RuleProblem] = []
     var warningCount = 0
@@ -77,7 +77,7 @@ struct RuleFileReader {
             default: noteUnused(name, value)
             }
         }
-        // The older name in Mimir.
+        // `evaluation_delay` is Mimir's older name for `query_offset`.
         if let delay, delay != 0, delay != group.queryOffset ?? delay {
             warn("evaluation_delay has no effect beside query_offset", at: node)
         }
@@ -87,7 +87,7 @@ struct RuleFileReader {
         if group.name.isEmpty { report("Groupname must not be empty", at: node) }
         checkLabels(labels, at: node)
         if !countInherited(labels, ruleCount: rules.count, at: node) { labels = [] }
-        // Parsed once for all rules; a mistake in a template is reported by the alerts that inherit it.
+        // Templates are parsed once for all rules; a syntax error is reported by the alerting rules that inherit it.
         let inherited = labels.map { label in
             Rule.Field(name: label.name, text: label.text, template: try? Template(label.text))
         }
@@ -98,7 +98,7 @@ struct RuleFileReader {
         return group
     }
 
-    /// Warns of a field without effect, unless it asks for what happens anyway.
+    /// Warns about an ignored field, unless its value matches what Engram does anyway.
     private mutating func noteUnused(_ name: String, _ value: YAMLNode) {
         guard value.boolean != false, value.text?.lowercased() != "abort", value.text != "",
             value.sequence?.isEmpty != true, let reason = Self.unusedFields[bytesOf: name]
@@ -139,7 +139,7 @@ struct RuleFileReader {
 
     // MARK: Rules
 
-    /// A rule as it stands in the file.
+    /// A rule as it is written in the file.
     private struct Source {
         var record: (text: String, node: YAMLNode)?
         var alert: (text: String, node: YAMLNode)?

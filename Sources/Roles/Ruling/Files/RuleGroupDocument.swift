@@ -2,23 +2,23 @@ package import MetricsModel
 package import PromQL
 internal import YAMLCoding
 
-/// One rule group as the configuration API takes, stores and returns it.
+/// One rule group as the configuration API accepts, stores and returns it.
 ///
 /// Expressions, labels and annotations stay as they were written, byte for byte.
 package struct RuleGroupDocument: Sendable {
-    /// Aliases may add as much to a group as the largest body of the API has.
+    /// The YAML limits for one group; expanding aliases may add as many bytes as the API's largest request body has.
     private static let limits = YAMLLimits(
         maximumNodeCount: 1_000_000,
         maximumRepeatedSize: 4 << 20
     )
-    /// For all groups of a tenant, which are written without aliases.
+    /// The YAML limits for the list of all groups of a tenant, which are written without aliases.
     private static let listLimits = YAMLLimits(
         maximumNodeCount: 20_000_000,
         maximumRepeatedSize: 0
     )
 
     package let group: RuleGroup
-    /// What the group has that is ignored; those of a file are in ``RuleFile/warnings``.
+    /// Warnings about ignored parts of the group; for a group from a file they are in ``RuleFile/warnings``.
     package private(set) var warnings: [RuleProblem] = []
     private let source: YAMLNode
 
@@ -88,7 +88,9 @@ package struct RuleGroupDocument: Sendable {
         return (documents, warnings)
     }
 
-    /// Whether a stored document is an objective; in their form, only the fields of the document itself begin a line.
+    /// Whether a stored document is an objective.
+    ///
+    /// A text search is enough, because in the stored form only top-level fields start at the beginning of a line.
     package static func isObjective(_ document: String) -> Bool {
         document.utf8.contains("\ntarget:".utf8)
     }

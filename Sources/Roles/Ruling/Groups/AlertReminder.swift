@@ -1,15 +1,16 @@
 internal import MetricsModel
 
-/// Repeats the firing alerts of a group that no evaluation has sent in time, before Alertmanager takes them for resolved.
+/// Repeats the firing alerts of a group that no evaluation has sent in time, before Alertmanager considers them
+/// resolved.
 ///
 /// Times are milliseconds since the Unix epoch.
 struct AlertReminder: Sendable {
     /// How late an evaluation may be before its alerts are sent without it.
     private static let tolerance: Int64 = 5000
-    /// How long alerts that Alertmanager has ended already wait for the evaluations that catch up.
+    /// How long alerts that have already expired in Alertmanager are held back, so that evaluations can catch up first.
     private static let catchUpTime = BacklogWait.patience + 30_000
 
-    /// Whether the process before may have left alerts unsent.
+    /// Whether the previous process may have left alerts unsent.
     private var isTakenOver = false
     /// The earliest time at which firing alerts are sent.
     private var quietUntil: Int64 = 0
@@ -19,7 +20,7 @@ struct AlertReminder: Sendable {
     /// Creates the reminder of a group that another process has evaluated until now.
     init(takingOver state: GroupState, at now: Int64, _ settings: RulingSettings) {
         isTakenOver = true
-        // Its alerts may have ended long ago, and must not page again.
+        // If the state is old, its alerts may have ended long ago, so hold them back instead of paging again.
         let isOld = now - (state.lastSlot ?? now) > 4 * settings.resendDelay
         if isOld { quietUntil = now + Self.catchUpTime }
     }

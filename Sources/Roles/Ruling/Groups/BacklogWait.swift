@@ -11,8 +11,8 @@ struct BacklogWait: Sendable {
 
         mutating func renewPatience(at now: Int64) { last = (last?.position ?? .min, now) }
 
-        /// - Parameter patience: The longest wait while it does not move.
-        /// - Returns: Its position; nil if it is not waited for any longer.
+        /// - Parameter patience: The maximum wait while the source makes no progress.
+        /// - Returns: The source's position; nil if it is not waited for any longer.
         mutating func limit(
             _ position: Int64,
             patience: Int64,
@@ -27,11 +27,11 @@ struct BacklogWait: Sendable {
         }
     }
 
-    /// The longest wait while no samples come; senders try again within this time.
+    /// The maximum wait while no samples arrive; senders retry within this time.
     static let patience: Int64 = 60_000
-    /// The longest wait in all.
+    /// The maximum total wait.
     static let maximumWait: Int64 = 600_000
-    /// How much more than usual a source may lag when it counts as having caught up.
+    /// How much more than usual a source may lag and still count as having caught up.
     static let slack: Int64 = 5000
 
     /// When the cluster answered again; nil until it does.
@@ -41,7 +41,7 @@ struct BacklogWait: Sendable {
 
     init(start: Int64? = nil) { self.start = start }
 
-    /// Notes that the cluster takes no writes now, so that this time does not count as silence of the senders.
+    /// Notes that the cluster accepts no writes now, so that this time does not count as silence of the senders.
     mutating func noteWritesFail(at now: Int64) {
         senders.renewPatience(at: now)
         recordings.renewPatience(at: now)
@@ -63,7 +63,7 @@ struct BacklogWait: Sendable {
         self.start = start
         guard now - start < Self.maximumWait else { return nil }
         var limits: [Int64?] = []
-        // A large lag may be that of an earlier outage, so only senders that are long gone are not waited for.
+        // A large lag may stem from an earlier outage, so the wait is skipped only for senders that are long gone.
         if let arrival, arrival.lag < RuleEvaluation.maximumSilence,
             arrival.newest < now - min(arrival.lag, arrival.usualLag ?? .max) - Self.slack
         {
@@ -77,7 +77,7 @@ struct BacklogWait: Sendable {
             )
         }
         if let recordedUntil, recordedUntil < now - Self.slack {
-            // Those groups may wait for the senders first.
+            // Wait twice as long, because the recording groups may be waiting for the senders themselves.
             limits.append(
                 recordings.limit(recordedUntil, patience: 2 * Self.patience, since: start, at: now)
             )

@@ -11,7 +11,8 @@ package struct DueGroup: Sendable {
     package let times: [Int64]
     /// The number of earlier evaluation times that are too old to catch up on.
     package let missedCount: Int
-    /// Whether the store is told before the evaluation, so that a death of the process counts against the group.
+    /// Whether the stored state is marked before the evaluation, so that a crash of the process is attributed to the
+    /// group.
     ///
     /// That costs a second write. So it is done only for the first evaluation in a process or after a change, and for
     /// groups that take long.

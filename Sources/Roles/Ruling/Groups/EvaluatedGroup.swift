@@ -1,4 +1,4 @@
-/// A rule group and how its evaluation goes, for answers of the API.
+/// A rule group and its evaluation state, for API responses.
 package struct EvaluatedGroup: Sendable {
     /// The name of its file, or the namespace in the configuration API.
     package var namespace: String
@@ -17,7 +17,7 @@ package struct EvaluatedGroup: Sendable {
 
     /// Removes rules with their states.
     ///
-    /// - Parameter isKept: Takes the position of a rule.
+    /// - Parameter isKept: Called with the index of each rule.
     package mutating func keepRules(where isKept: (Int) -> Bool) {
         let kept = group.rules.indices.filter(isKept)
         group.rules = kept.map { group.rules[$0] }

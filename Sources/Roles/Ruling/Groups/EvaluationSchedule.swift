@@ -5,7 +5,8 @@ internal import CHashing
 /// Times are milliseconds since the Unix epoch.
 package struct EvaluationSchedule: Sendable, Equatable {
     package let interval: Int64
-    /// Depends only on the names, so it stays the same in every process.
+    /// The offset within the interval; it depends only on the namespace and group name, so it is the same in every
+    /// process.
     package let offset: Int64
 
     package init(interval: Int64, namespace: String, group: String) {
@@ -23,7 +24,7 @@ package struct EvaluationSchedule: Sendable, Equatable {
         return past - (past % interval + interval) % interval + offset
     }
 
-    /// The evaluation times after the last one, in order, and the number of those that are too old.
+    /// The evaluation times after `last`, in order, and the number of those that are too old.
     ///
     /// - Parameters:
     ///   - last: The last evaluation, perhaps of a schedule with another interval.

@@ -1,4 +1,4 @@
-/// How the groups of one worker are doing.
+/// Counts of one worker's rule groups by status, for metrics.
 package struct GroupCounts: Sendable, Equatable {
     package var groups = 0
     /// Groups that wait because the cluster did not answer.

@@ -25,7 +25,8 @@ extension GroupQueue {
         return reminders.sorted { $0.group < $1.group }
     }
 
-    /// Resolves the alerts of rules that have left their groups so long ago that Alertmanager ends them.
+    /// Resolves the alerts of rules that were removed from their groups so long ago that the alerts expire in
+    /// Alertmanager.
     mutating func takeEndsOfDeparted(
         at now: Int64,
         if isHeld: (HeldPartition) -> Bool
@@ -45,7 +46,8 @@ extension GroupQueue {
         return ends.sorted { $0.group < $1.group }
     }
 
-    /// The firing alerts of rules as resolved ones, unless the tenant still has these rules.
+    /// Resolved notifications for the firing alerts of removed rules, unless the tenant still has these rules in some
+    /// group.
     func ends(of departed: [DepartedRule], _ tenant: TenantID, at now: Int64) -> [AlertNotification]
     {
         guard !departed.isEmpty else { return [] }
@@ -91,9 +93,9 @@ extension GroupQueue {
     /// The groups whose states are newer than those in the store.
     var unsaved: [RuleGroupKey] { entries.filter(\.value.isUnsaved).keys.sorted(by: <) }
 
-    /// Takes a state that is to be stored; the group is not evaluated until ``end(_:)`` is called.
+    /// Returns a state that has to be saved; the group is not evaluated until ``end(_:)`` is called.
     ///
-    /// - Returns: nil if an evaluation is under way, which stores the state itself.
+    /// - Returns: nil if the state is already saved, or if an evaluation is under way, which stores the state itself.
     mutating func beginSaving(_ key: RuleGroupKey) -> (state: GroupState, partition: HeldPartition)?
     {
         guard let entry = entries[key], entry.isUnsaved, running.insert(key).inserted else {
@@ -106,7 +108,7 @@ extension GroupQueue {
 }
 
 extension GroupState {
-    /// Whether any alert is pending, fires or has lately ended.
+    /// Whether any alert is pending, firing or recently resolved.
     fileprivate var hasAlerts: Bool {
         rules.contains { !$0.alerts.alerts.isEmpty || $0.alerts.undelivered != nil }
     }

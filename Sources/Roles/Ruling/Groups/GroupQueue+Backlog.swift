@@ -14,7 +14,7 @@ extension GroupQueue {
     ///
     /// That is so if their samples are later than usual, or if the ingesters have restarted and no sample has come since.
     ///
-    /// - Parameter newestSent: The newest sample that the ingesters have taken since they started.
+    /// - Parameter newestSent: The timestamp of the newest sample that the ingesters have accepted since they started.
     /// - Returns: Whether the group may have to wait, and whether its tenant's samples have just become late.
     mutating func note(
         newestSent: Int64?,
@@ -61,7 +61,7 @@ extension GroupQueue {
         }.min()
     }
 
-    /// The evaluation times that need not wait; if others have to, the group is due again in a moment.
+    /// The evaluation times that can run now; if some have to wait, the group is retried after a second.
     mutating func admit(
         _ due: DueGroup,
         _ arrival: SampleArrival?,

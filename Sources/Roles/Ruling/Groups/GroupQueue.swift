@@ -5,9 +5,9 @@ package import MetricsModel
 ///
 /// Times are milliseconds since the Unix epoch.
 package struct GroupQueue: Sendable {
-    /// The wait after the cluster did not answer.
+    /// The delay before retrying after the cluster did not respond.
     package static let retryInterval: Int64 = 5000
-    /// How far the clock of the worker before may have been ahead.
+    /// How far the clock of the previous worker may have been ahead.
     ///
     /// Its evaluations are not repeated; the next ones wait until they are due by the clock of this worker.
     static let clockTolerance: Int64 = 60_000
@@ -26,7 +26,7 @@ package struct GroupQueue: Sendable {
     private var partitions: [Int: HeldPartition] = [:]
     var entries: [RuleGroupKey: ScheduledGroup] = [:]
     private var removed: [RuleGroupKey: RemovedGroup] = [:]
-    /// The groups that are being evaluated or stored, perhaps some that are gone.
+    /// The groups that are being evaluated or stored, possibly including removed groups.
     var running: Set<RuleGroupKey> = []
     private var probation = Probation()
 
@@ -51,7 +51,7 @@ package struct GroupQueue: Sendable {
 
     /// Replaces all groups.
     ///
-    /// - Parameter storedAt: When groups were written to the store; those of files are missing.
+    /// - Parameter storedAt: When groups were written to the store; groups from files have no entry.
     package mutating func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
         storedAt: [RuleGroupKey: Int64] = [:],
@@ -86,7 +86,7 @@ package struct GroupQueue: Sendable {
         }
     }
 
-    /// Gives up all partitions that are not among these.
+    /// Gives up all partitions that are not in `current`.
     ///
     /// - Returns: The new partitions, which have to be passed to ``begin(_:with:at:)``.
     package mutating func keep(_ current: Set<HeldPartition>) -> Set<HeldPartition> {
@@ -207,12 +207,11 @@ package struct GroupQueue: Sendable {
     /// Takes groups whose evaluation time has come: first those of tenants with the fewest running evaluations, and of
     /// these the most overdue.
     ///
-    /// Each is taken by nobody else until ``end(_:)`` is called.
+    /// A group is not returned again until ``end(_:)`` is called.
     ///
     /// - Parameters:
-    ///   - count: The maximum number of groups that are evaluated at the same time while a tenant has more
-    ///     than one. A tenant without a running evaluation does not wait for others, up to four times as
-    ///     many.
+    ///   - count: The maximum number of concurrent evaluations. A tenant without a running evaluation may exceed it, up
+    ///     to a total of `4 * count`.
     ///   - mayBegin: Whether this worker may evaluate a partition now.
     package mutating func takeDue(
         at now: Int64,
@@ -299,10 +298,10 @@ package struct GroupQueue: Sendable {
         entries[due.key] = entry
     }
 
-    /// Lets a group wait, since the cluster did not answer.
+    /// Postpones a group because the cluster did not answer.
     ///
     /// - Parameter hasIngesters: Whether the ingesters have answered, so that single rules may be the cause.
-    /// - Returns: What is shown until then; nil if this worker does not evaluate the group any more.
+    /// - Returns: The state to show until the retry; nil if this worker does not evaluate the group any more.
     package mutating func postpone(
         _ due: DueGroup,
         because reason: String,
@@ -314,14 +313,14 @@ package struct GroupQueue: Sendable {
         return entries[due.key]?.state
     }
 
-    /// The evaluation of a group has ended, with or without a result.
+    /// Records that the evaluation of a group has ended, with or without a result.
     package mutating func end(_ key: RuleGroupKey) {
         running.remove(key)
         probation.end(key)
         entries[key]?.applyReceipts()
     }
 
-    /// Whether no group of the partition is being evaluated, and the store has the states of all.
+    /// Whether no group of the partition is being evaluated, and all their states are saved.
     package func isIdle(_ partition: HeldPartition) -> Bool {
         !running.contains { $0.partition == partition.number }
             && !entries.values.contains { $0.isUnsaved && $0.partition == partition }
@@ -339,7 +338,7 @@ package struct GroupQueue: Sendable {
         return due.sorted { $0.key < $1.key }
     }
 
-    /// Lets a group that was taken wait, since the cluster did not answer.
+    /// Requeues a removed group for a later retry, because the cluster did not respond.
     package mutating func postpone(_ group: RemovedGroup, at now: Int64) {
         guard groups[group.key] == nil, partitions[group.partition.number] == group.partition else {
             return

@@ -1,13 +1,13 @@
 /// Whether a group may be evaluated: not after it has crashed processes, and not after its tenant was deleted.
 ///
-/// Both last until the group changes.
+/// Either suspension lasts until the group changes.
 struct GroupStanding: Sendable, Equatable, Codable {
     var version: GroupVersion
     /// Since when this version is in force, in milliseconds since the Unix epoch.
     var since: Int64
     /// The process that is in the middle of an evaluation.
     ///
-    /// If another one finds this, that process has died.
+    /// If another process finds this mark in the stored state, the marked process has died.
     var evaluator: String?
     /// How many processes in a row have died during an evaluation.
     var deathCount = 0
@@ -21,7 +21,8 @@ extension GroupState {
     /// Whether the group is not evaluated any more because processes died during its evaluations.
     package var isQuarantined: Bool { deathCount >= Self.maximumDeathCount }
 
-    /// Since when the group is as it is now, in milliseconds since the Unix epoch; nil if that is not known.
+    /// Since when the group's definition has been unchanged, in milliseconds since the Unix epoch; nil if that is not
+    /// known.
     package var unchangedSince: Int64? { standing?.since }
 
     var deathCount: Int { standing?.deathCount ?? 0 }
@@ -29,17 +30,17 @@ extension GroupState {
     /// Whether the group is not evaluated until it changes.
     var isStopped: Bool { isQuarantined || standing?.isTenantDeleted == true }
 
-    /// Whether this state may replace a stored one, because its evaluations have got further.
+    /// Whether this state may replace a stored one, because its last evaluation is later.
     func continues(_ stored: GroupState) -> Bool {
         !stored.isStopped && lastSlot ?? .min > stored.lastSlot ?? .min
     }
 
-    /// Marks the state before it is stored, so that the next process learns of it if this one dies.
+    /// Marks the state as being evaluated before it is stored, so that the next process can detect a crash.
     ///
-    /// - Parameter process: Differs for each start of a process.
+    /// - Parameter process: An ID that is unique to each run of a process.
     package mutating func beginEvaluation(by process: String) { standing?.evaluator = process }
 
-    /// The process has survived an evaluation.
+    /// Records that the process has survived an evaluation.
     ///
     /// - Parameter isComplete: Whether all rules were evaluated, with or without errors.
     package mutating func endEvaluation(isComplete: Bool) {
@@ -70,9 +71,9 @@ extension GroupState {
         )
     }
 
-    /// Takes the version of the group that is in force.
+    /// Records the version of the group that is in force.
     ///
-    /// A new one is evaluated, whatever happened to the one before.
+    /// A new version is evaluated even if the previous version was stopped.
     ///
     /// - Parameter latestSlot: The last evaluation time up to now. The time while a group was stopped is not caught up on.
     mutating func take(_ version: GroupVersion, at now: Int64, latestSlot: Int64) {
@@ -86,9 +87,7 @@ extension GroupState {
         standing = GroupStanding(version: version, since: version.storedAt ?? now)
     }
 
-    /// The group was removed.
-    ///
-    /// If it comes back, it is new.
+    /// Clears the standing of a removed group, so that it counts as new if it is added again.
     mutating func forgetStanding(latestSlot: Int64) {
         if isStopped { restart(after: latestSlot) }
         standing = nil

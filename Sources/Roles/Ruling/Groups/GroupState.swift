@@ -1,42 +1,45 @@
 package import MetricsModel
 internal import Traffic
 
-/// A rule with alerts that has left its group.
+/// A rule that was removed from its group while it had active alerts.
 package struct DepartedRule: Sendable, Equatable, Codable {
     var state: RuleState
     /// The last evaluation in its group.
     var lastSlot: Int64
 }
 
-/// What the evaluation of a group remembers.
+/// The state that a group keeps between evaluations.
 package struct GroupState: Sendable, Equatable, Codable {
-    /// The evaluation time of the last evaluation, or the one before the group came, in milliseconds since the Unix epoch.
+    /// The scheduled time of the last evaluation, in milliseconds since the Unix epoch.
+    ///
+    /// For a new group, it is the last scheduled time before the group was added.
     package internal(set) var lastSlot: Int64?
-    /// The clock when the last evaluation began.
+    /// The wall-clock time when the last evaluation began.
     package internal(set) var evaluatedAt: Int64?
     package internal(set) var evaluationSeconds = 0.0
-    /// Evaluations that were late by an interval or more, since the group is there.
+    /// The number of evaluations that were late by an interval or more since the group was created.
     package internal(set) var catchUpCount = 0
-    /// Evaluation times that nobody could make up for.
+    /// The number of missed evaluations that were too old to catch up on.
     package internal(set) var missedCount = 0
-    /// One for each rule, in the order of the group.
+    /// The state of each rule, in the order of the group.
     package internal(set) var rules: [RuleState] = []
-    /// Series of rules that are gone; the next evaluation ends them.
+    /// The series of removed rules; the next evaluation writes staleness markers for them.
     var abandoned: [Labels] = []
-    /// Remembered for some minutes, for the group that the rules are in now.
+    /// Removed rules with alerts, kept for a few minutes so that a group to which they have moved can take over the
+    /// alerts.
     var departed: [DepartedRule] = []
-    /// nil until a queue has the group, and in the states of earlier releases.
+    /// Whether the group may be evaluated; nil until it is in a ``GroupQueue``, and in states from earlier releases.
     var standing: GroupStanding?
-    /// nil until a client has sent a sample for the tenant.
+    /// The arrival progress of the tenant's samples; nil until a client has sent one.
     var arrival: SampleArrival?
-    /// Why alerts of the tenant do not reach a receiver; nil if they do, or if the group has none.
+    /// Why alerts of the tenant do not reach a receiver; nil if they do, or if the group has no alerts.
     package internal(set) var deliveryError: String?
     /// The older counts of the group's objective; they are not stored, but counted again.
     var past: ObjectivePast?
 
     private enum CodingKeys: String, CodingKey {
         case lastSlot, evaluatedAt, evaluationSeconds
-        // Stored states have this key.
+        // The old key name is kept for compatibility with stored states.
         case catchUpCount = "madeUpCount"
         case missedCount, rules, abandoned,
             departed, standing, arrival, deliveryError
@@ -44,10 +47,10 @@ package struct GroupState: Sendable, Equatable, Codable {
 
     package init() {}
 
-    /// Takes over the state of each rule of the group, and gives the others a new one.
+    /// Matches the existing rule states to the group's current rules, and creates states for new rules.
     ///
-    /// A rule is recognised by its name and labels, so everything else can change, the order too. Among rules with
-    /// the same name and labels, those with the same expression and `for` find their states first.
+    /// A rule is recognised by its name and labels, so everything else can change, the order too. Among rules with the
+    /// same name and labels, those with the same expression and `for` are matched first.
     package mutating func adapt(to group: RuleGroup) {
         var old = rules
         let fresh = group.rules.map(RuleState.init)
@@ -69,14 +72,14 @@ package struct GroupState: Sendable, Equatable, Codable {
 
     /// The rules with alerts that have left the group.
     ///
-    /// - Parameter group: As it is now; nil if it is gone.
+    /// - Parameter group: The current definition; nil if the group was removed.
     package func departures(from group: RuleGroup?) -> [DepartedRule] {
         var state = self
         state.adapt(to: group ?? RuleGroup(name: "", rules: []))
         return state.departed
     }
 
-    /// Lets rules that are new in the group go on with the alerts that they had in other groups.
+    /// Lets rules that are new in the group keep the alerts that they had in other groups.
     package mutating func takeOver(_ departed: [DepartedRule]) {
         var departed = departed.sorted { $0.lastSlot > $1.lastSlot }
         for (index, rule) in rules.enumerated() where rule.mayHaveEarlierAlerts {
@@ -90,7 +93,7 @@ package struct GroupState: Sendable, Equatable, Codable {
     /// All series that the last evaluations wrote.
     package var series: [Labels] { rules.flatMap(\.written) + abandoned }
 
-    /// Shows why the evaluation has to wait.
+    /// Marks all rules as failed, with the reason for postponing the evaluation as their error.
     package mutating func postpone(because reason: String) {
         for index in rules.indices {
             rules[index].health = .failed

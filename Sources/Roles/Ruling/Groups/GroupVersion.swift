@@ -6,7 +6,7 @@ internal import Traffic
 struct GroupVersion: Sendable, Equatable, Codable {
     /// A hash of all its fields and rules.
     let digest: String
-    /// When it was written to the store, by the store's clock; nil for the group of a file.
+    /// When the group was written to the store, by the store's clock; nil for a group from a file.
     let storedAt: Int64?
 
     init(_ group: RuleGroup, storedAt: Int64?) {

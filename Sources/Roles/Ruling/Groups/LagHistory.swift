@@ -12,9 +12,9 @@ struct LagHistory: Sendable {
     private var peaks: [Int64] = []
     private var current: (newest: Int64, peak: Int64, isLate: Bool)?
 
-    /// Takes the newest sample at a time when the group is due, and updates its usual lag.
+    /// Records the lag of the newest sample when the group is due, and updates `arrival.usualLag`.
     ///
-    /// - Parameter isWaiting: Whether the group waits for a backlog, all parts of which count as one gap.
+    /// - Parameter isWaiting: Whether the group waits for a backlog; the whole wait counts as one gap.
     /// - Returns: Whether the next sample is late, and has not been reported as late before.
     mutating func note(_ arrival: inout SampleArrival, isWaiting: Bool, at now: Int64) -> Bool {
         let (newest, lag) = (arrival.newest, now - arrival.newest)
@@ -22,7 +22,7 @@ struct LagHistory: Sendable {
             peaks = peaks.suffix(Self.length - 1) + [ended.peak]
             current = nil
         }
-        // Three of eight gaps reach the usual lag, so a few outages in a row do not change it.
+        // The usual lag is the lag that three eighths of the gaps reach, so a few outages in a row do not change it.
         let repetitions = max(3, peaks.count * 3 / 8)
         if let usual = peaks.sorted(by: >).dropFirst(repetitions - 1).first {
             arrival.usualLag = usual

@@ -2,12 +2,12 @@ internal import ClusterInterface
 
 /// Decides which groups may begin their first evaluation in a process, so that a crash is blamed on the right one.
 ///
-/// A suspect is a group that was under way when the last process died. Suspects go first and one at a time, while other
-/// groups that this process has not evaluated yet wait. Groups that it has evaluated are not held up.
+/// A suspect is a group that was being evaluated when the last process died. Suspects go first and one at a time, while
+/// other groups that this process has not evaluated yet wait. Groups that it has evaluated are not held up.
 ///
 /// Times are milliseconds since the Unix epoch.
 struct Probation: Sendable {
-    /// How long an evaluation holds up others.
+    /// The maximum time for which one evaluation blocks others.
     static let maximumWait: Int64 = 30_000
 
     private var running: [RuleGroupKey: (since: Int64, isSuspect: Bool)] = [:]

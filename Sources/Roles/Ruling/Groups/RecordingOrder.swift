@@ -13,7 +13,7 @@ package struct RecordingOrder: Sendable {
         }
     }
 
-    /// Positions of the rules.
+    /// The indexes of the rules, in backfill order.
     package let positions: [Int]
 
     /// - Parameter rules: The rules in file order, which is kept among rules that do not read each other.
@@ -37,15 +37,15 @@ package struct RecordingOrder: Sendable {
         self.positions = positions
     }
 
-    /// Whether a selector can find series with a name.
+    /// Whether a selector can match the given metric name.
     ///
-    /// One that names no metric is taken to read no recordings.
+    /// A selector without a matcher on the name is assumed to read no recorded series.
     private static func canMatch(_ matchers: [LabelMatcher], _ name: String) -> Bool {
         let tests = matchers.filter { $0.name == Labels.metricName }
         return !tests.isEmpty && tests.allSatisfy { $0.matches(name) }
     }
 
-    /// Rules that read each other, found by following what the first one needs.
+    /// Rules that read each other, found by following the dependencies of the first remaining rule.
     private static func cycle(in rest: [Int], _ needed: [[Int]]) -> [Int] {
         var path = [rest[0]]
         while let next = needed[path[path.count - 1]].first(where: rest.contains) {

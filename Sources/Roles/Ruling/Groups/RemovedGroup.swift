@@ -1,11 +1,11 @@
 package import ClusterInterface
 
-/// A group that is gone, while another one may still continue its series.
+/// A removed group whose series are not marked stale yet, because another group may continue them.
 package struct RemovedGroup: Sendable {
     package let key: RuleGroupKey
     package let state: GroupState
     package let partition: HeldPartition
     package let removedAt: Int64
-    /// When its series end.
+    /// When the staleness markers for its series are due to be written.
     var dueAt: Int64
 }

@@ -7,7 +7,7 @@ extension RuleGroupKey {
 }
 
 extension RuleGroupKey {
-    /// By tenant, namespace and name.
+    /// Orders keys by tenant, namespace and name.
     static func < (left: RuleGroupKey, right: RuleGroupKey) -> Bool {
         left.tenant == right.tenant ? left.names < right.names : left.tenant < right.tenant
     }

@@ -20,7 +20,8 @@ package struct RuleState: Sendable, Equatable, Codable {
     package internal(set) var lastError = ""
     /// Why the last result may mislead, although the evaluation has succeeded.
     package internal(set) var warning: String?
-    /// The clock when the last evaluation began, in milliseconds since the Unix epoch; nil before the first one.
+    /// The wall-clock time when the last evaluation began, in milliseconds since the Unix epoch; nil before the first
+    /// one.
     package internal(set) var evaluatedAt: Int64?
     package internal(set) var evaluationSeconds = 0.0
     /// The number of samples that the last evaluation read.
@@ -28,9 +29,9 @@ package struct RuleState: Sendable, Equatable, Codable {
     /// The number of failed evaluations since the rule was created.
     package internal(set) var failureCount = 0
     package internal(set) var alerts = AlertList()
-    /// nil if the last evaluation found series, or none were needed.
+    /// The period in which the rule has found no series; nil if the last evaluation found some, or needed none.
     var missingSeries: MissingSeries?
-    /// Whether the last evaluation had no result, so that nothing is known about the alerts.
+    /// Whether the last evaluation failed to produce a result, so that nothing is known about the alerts.
     var isQueryFailed = false
     /// The series of the last evaluation that succeeded; they get a staleness marker when they end.
     var written: [Labels] = []

@@ -10,7 +10,7 @@ package struct RulingSettings: Sendable {
     package var resendDelay: Int64 = 60_000
     /// How far back the ruler catches up on missed evaluations.
     package var catchUpTime: Int64 = 3_600_000
-    /// Where users reach Engram or Grafana; begins the links in alerts.
+    /// The URL at which users reach Engram or Grafana; the prefix of links in alerts.
     package var externalURL = ""
     /// Labels that the alerts of a tenant get unless they have them; templates see them too.
     package var externalLabels: @Sendable (TenantID) -> TextMap = { _ in [:] }

@@ -6,7 +6,7 @@ struct SampleArrival: Sendable, Equatable, Codable {
     var lag = Int64.max
     /// The lag that the senders often reach, in milliseconds; nil until ``LagHistory`` has learned it.
     var usualLag: Int64?
-    /// The last evaluation time at which the senders were away.
+    /// The last evaluation time at which the senders were silent.
     var silentAt: Int64?
 }
 

@@ -2,7 +2,7 @@
 ///
 /// Times are milliseconds since the Unix epoch.
 struct ScheduledGroup: Sendable {
-    /// How long rules that cannot read or write hold up their group; then the others go on without them.
+    /// How long rules that cannot read or write hold up their group; then the other rules continue without them.
     static let patience: Int64 = 20_000
 
     var group: RuleGroup
@@ -22,9 +22,9 @@ struct ScheduledGroup: Sendable {
     var isUnsaved = false
     /// Evaluations up to this time may have written their results before they were interrupted.
     var interruptedAt: Int64 = .min
-    /// Since when rules cannot read or write although the ingesters answer.
+    /// Since when rules have been unable to read or write although the ingesters respond.
     var unavailableSince: Int64?
-    /// nil unless the evaluations were interrupted or samples are late.
+    /// The wait for delayed samples; nil unless the evaluations were interrupted or samples are late.
     var backlog: BacklogWait?
     var lags = LagHistory()
     /// Whether the ingesters knew a sample of the tenant's senders when the group was last due.
@@ -42,22 +42,22 @@ struct ScheduledGroup: Sendable {
         awaitsAlerts = state.rules.contains(where: \.mayHaveEarlierAlerts)
     }
 
-    /// Takes a new interval; the time in which the old one had no evaluation is not caught up on.
+    /// Switches to a new schedule, without catching up on the time in which the old schedule had no evaluation due.
     mutating func reschedule(_ new: EvaluationSchedule, at now: Int64) {
         defer { schedule = new }
         guard new != schedule, let last = state.lastSlot else { return }
         state.lastSlot = max(last, new.latest(at: min(now, last + schedule.interval - 1)))
     }
 
-    /// Goes on where another process has stopped.
+    /// Resumes a group that another process has evaluated until now.
     mutating func takeOver(at now: Int64, _ settings: RulingSettings) {
-        // The clock of that process may be ahead.
+        // Add a margin, because the previous process's clock may have been ahead.
         interruptedAt = now + GroupQueue.retryInterval
         backlog = BacklogWait(start: now)
         reminder = AlertReminder(takingOver: state, at: now, settings)
     }
 
-    /// The evaluation time before those that are due; earlier than that in the state if the clock was set back.
+    /// The last evaluation time that counts as done; earlier than `state.lastSlot` if the clock was set back.
     func last(at now: Int64) -> Int64 {
         let latest = schedule.latest(at: now)
         let lastSlot = state.lastSlot ?? latest
@@ -71,7 +71,7 @@ struct ScheduledGroup: Sendable {
             && schedule.latest(at: now) > last(at: now)
     }
 
-    /// Lets the group wait.
+    /// Postpones the evaluation for the retry interval.
     ///
     /// - Parameter hasIngesters: Whether the ingesters have answered, so that single rules may be the cause.
     mutating func postpone(because reason: String, hasIngesters: Bool, at now: Int64) {

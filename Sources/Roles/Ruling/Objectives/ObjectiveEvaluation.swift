@@ -4,14 +4,15 @@ internal import PromQL
 internal import Synchronization
 internal import Traffic
 
-/// Counts an objective once for an evaluation of its group, and answers the rules that read only its series.
+/// Counts the events of a service level objective once per evaluation of its group, and supplies the results of rules
+/// that read only its series.
 final class ObjectiveEvaluation: Sendable {
     private let rules: ObjectiveRules
     private let namespace: String
     private let tenant: TenantID
     private let reader: (any TrafficReader)?
     private let known: ObjectivePast?
-    /// A rule asks for an earlier time too if samples seem to be missing.
+    /// The counts by evaluation time; a rule also asks for an earlier time if samples seem to be missing.
     private let samples = Mutex<[Int64: Result<ObjectiveSample, any Error>]>([:])
     /// The time for which the series of both recording rules are stored.
     private let writtenAt = Mutex<Int64?>(nil)
@@ -27,12 +28,12 @@ final class ObjectiveEvaluation: Sendable {
         (self.rules, self.tenant, self.reader, self.known) = (rules, tenant, reader, known)
     }
 
-    /// The past for the next evaluation.
+    /// The past counts that the next evaluation can reuse.
     func past(at time: Int64) -> ObjectivePast? {
         samples.withLock { try? $0[time]?.get().past } ?? known
     }
 
-    /// Returns nil if the expression needs a query.
+    /// The result of an expression, derived from the counts; nil if the expression needs a query.
     func result(of expression: String, at time: Int64) async throws -> ExpressionResult? {
         guard let shortcut = rules.shortcuts[bytesOf: expression] else { return nil }
         let sample = try await sample(at: time)
@@ -42,7 +43,8 @@ final class ObjectiveEvaluation: Sendable {
         return result
     }
 
-    /// Writes the results of a rule; the budgets go with the burn rates, because a write costs more than the counting.
+    /// Writes the results of a rule; error budgets are written together with the burn rates, because a write costs more
+    /// than the counting.
     func write(
         _ series: [SampledSeries],
         of rule: Rule,
@@ -89,7 +91,7 @@ final class ObjectiveEvaluation: Sendable {
             result = .failure(error)
         }
         samples.withLock { samples in
-            // Only the newest time is needed again when a recording catches up on many.
+            // Drop older entries: when a recording rule catches up on many times, only the newest time is needed again.
             let newest = samples.keys.max()
             samples = samples.filter { $0.key == newest }
             samples[time] = result

@@ -18,7 +18,7 @@ enum ObjectiveForm {
             && ["target", "workload", "total", "histogram"].contains { node[$0] != nil }
     }
 
-    /// The fields in a fixed order, and all values as texts.
+    /// The fields in a fixed order, and all values as strings.
     static func normalized(_ objective: YAMLNode) -> YAMLNode {
         texts(YAMLNode(fields.map { ($0.string, objective[$0]) }, at: objective))
     }
@@ -33,7 +33,7 @@ enum ObjectiveForm {
     }
 }
 
-/// Builds the YAML into which another is translated; mistakes keep the position of their origin.
+/// Builds YAML that is translated from another format; nodes keep their source positions for error messages.
 extension YAMLNode {
     typealias Pairs = [(String, YAMLNode?)]
 
@@ -68,7 +68,7 @@ extension RuleFileReader {
         entries(of: node.section(key), key.string, nil).map { ($0.name, $0.value) }
     }
 
-    /// The truth value under a key; nil if there is none.
+    /// The Boolean under a key; nil if there is none.
     mutating func flag(_ key: ByteString, of node: YAMLNode) -> Bool? {
         guard let value = node.value(key) else { return nil }
         if value.boolean == nil { report("\(key.string) must be true or false", at: value) }

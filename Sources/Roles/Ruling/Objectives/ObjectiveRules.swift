@@ -39,7 +39,7 @@ final class ObjectiveRules: Sendable {
     }
 
     let objective: Objective
-    /// The keys are expressions.
+    /// The shortcuts, by the text of their expression.
     let shortcuts: [ByteString: Shortcut]
 
     /// - Parameter shortcuts: One for each rule, or nil if the rule was not generated.

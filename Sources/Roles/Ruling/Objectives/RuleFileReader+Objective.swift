@@ -68,7 +68,7 @@ extension RuleFileReader {
         return group
     }
 
-    /// The milliseconds of a period or a window.
+    /// Parses a period or a window into milliseconds.
     mutating func length(_ node: YAMLNode, _ name: String) -> Int64 {
         guard let length = try? RuleDuration.milliseconds(node.text ?? ""),
             Objective.lengths.contains(length)
@@ -80,7 +80,7 @@ extension RuleFileReader {
     }
 
     private mutating func target(_ node: YAMLNode) -> Double {
-        // A target of at most 1 is nearly always meant as a fraction.
+        // A target of at most 1 is rejected, because it is nearly always a fraction written in place of a percentage.
         guard let target = Double(text(node, "target").filter { $0 != "%" && $0 != " " }),
             target > 1, target <= 99.999_999_9
         else {
@@ -161,7 +161,7 @@ extension RuleFileReader {
         )
     }
 
-    /// A duration above 0, which may have a fraction.
+    /// Parses a positive, possibly fractional duration into seconds.
     mutating func seconds(_ node: YAMLNode, _ name: String) -> Double {
         let text = text(node, name).filter { $0 != " " }
         let seconds =

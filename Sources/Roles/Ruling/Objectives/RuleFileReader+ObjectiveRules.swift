@@ -28,14 +28,14 @@ struct BurnWindows {
     }
 }
 
-/// Writes the rules of an objective as YAML, which is then read as that of any group.
+/// Writes the rules of an objective as YAML, which is then parsed like an ordinary group.
 extension RuleFileReader {
     typealias ObjectiveRule = (yaml: YAMLNode, shortcut: ObjectiveRules.Shortcut?)
 
     private static let maximumAlerts = 16
     private static let maximumWindows = 16
 
-    /// Also gives the objective the windows of its alerts.
+    /// Generates the rules of an objective, and adds the windows of its alerts to `objective.windows`.
     mutating func rules(
         of objective: inout Objective,
         _ node: YAMLNode
@@ -61,7 +61,7 @@ extension RuleFileReader {
         return recordings + rules
     }
 
-    /// The template that gives a text as it is.
+    /// A template that expands to exactly the given text.
     static func template(of text: String) -> String {
         text.contains("{{") ? "{{ \(QuotedText.quote(text)) }}" : text
     }

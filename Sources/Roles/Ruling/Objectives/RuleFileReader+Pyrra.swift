@@ -7,13 +7,13 @@ internal import YAMLCoding
 extension RuleFileReader {
     private struct PyrraIndicator {
         var fields: YAMLNode.Pairs = []
-        /// The labels that the selector of all events fixes, and that no budget has.
+        /// The labels from equality matchers of the total selector, except the metric name and the grouping labels.
         var labels: YAMLNode.Pairs = []
         /// The selectors whose absence raises an alert.
         var watched: [[LabelMatcher]] = []
     }
 
-    /// Pyrra's alerts, with their minutes for a period of 28 days; other periods scale them.
+    /// Pyrra's alerts, with their durations in minutes for a period of 28 days; other periods scale them.
     private static let pyrraAlerts:
         [(
             key: ByteString, severity: String, long: Double, short: Double, pending: Double,
@@ -197,7 +197,7 @@ extension RuleFileReader {
             first.factor * ((0...1).contains(allowed) ? allowed : 0) * scaled(first.long)
             + scaled(first.pending)
         let absent = (flag("absent", of: node) == false ? [] : indicator.watched).map { matchers in
-            // The bound may be spelled in another way, which is no reason for an alert.
+            // The `le` matcher becomes a label of the alert, so that another spelling of the bound does not raise it.
             let bound = matchers.first { $0.name == "le" && $0.operation == .equal }.map {
                 node.scalar(Self.template(of: $0.value))
             }

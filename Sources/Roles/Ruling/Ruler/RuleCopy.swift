@@ -1,7 +1,8 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The stored rule groups and the states of all groups, for a process that has to begin groups without the store.
+/// The stored rule groups and the states of all groups, for a process that has to start evaluating groups without the
+/// store.
 struct RuleCopy: Codable {
     /// The stored groups, sorted by version.
     private(set) var groups: [RuleGroupRow] = []
@@ -9,7 +10,7 @@ struct RuleCopy: Codable {
     /// The number of stored groups for which there was no room.
     private(set) var omittedCount = 0
 
-    /// The maximum number of bytes of groups, and of states; the largest ones are left out.
+    /// The maximum number of bytes for groups, and separately for states; the largest ones are left out.
     private static let maximumSize = 4 << 20
     private static let pageSize = 100
 

@@ -9,8 +9,8 @@ internal import Telemetry
 
 /// A folder with rule files.
 ///
-/// Files in a subfolder belong to the tenant with its name. Hidden entries do not count: Kubernetes keeps the versions of
-/// a ConfigMap in such folders. A file with a mistake is refused as a whole, and what it had before stays in force.
+/// Files in a subfolder belong to the tenant with its name. Hidden entries are ignored: Kubernetes keeps the versions
+/// of a ConfigMap in such folders. An invalid file is refused as a whole, and its previous rules stay in force.
 package final class RuleFolder: Sendable {
     private struct File {
         /// The content of the file; nil if it cannot be read.
@@ -21,20 +21,20 @@ package final class RuleFolder: Sendable {
     }
 
     private struct State {
-        /// By path below the folder.
+        /// The files, by their path relative to the folder.
         var files: [ByteString: File] = [:]
         var documents: [RuleGroupKey: RuleGroupDocument] = [:]
         /// Entries of the folder that are not used, with the reasons; each is logged once.
         var unused: [ByteString: String] = [:]
-        /// Files with a group that another file has too.
+        /// The number of files with a group that another file already defines.
         var conflictCount = 0
         var polledAt: Int64?
         var isChanged = false
     }
 
-    /// The largest file in bytes.
+    /// The maximum file size in bytes.
     static let maximumFileSize = 16 << 20
-    /// The shortest time between two looks at the files, in milliseconds.
+    /// The shortest time between two reads of the files, in milliseconds.
     static let pollInterval: Int64 = 2000
 
     private let path: String
@@ -147,7 +147,7 @@ package final class RuleFolder: Sendable {
         return file
     }
 
-    /// Collects the groups of all files; if two have the same names, the first file wins.
+    /// Collects the groups of all files; if two have the same tenant, namespace and name, the first file wins.
     private func collect(_ state: inout State) {
         (state.documents, state.isChanged) = ([:], true)
         var origins: [RuleGroupKey: ByteString] = [:]

@@ -1,7 +1,7 @@
 internal import Foundation
 internal import MetricsModel
 
-/// The entries of a folder of rules and of its subfolders, as paths below it.
+/// The entries of a folder of rules and of its subfolders, as relative paths.
 struct RuleFolderListing {
     private(set) var files: [String] = []
     /// The folders that cannot be read; an empty path is the folder itself.
@@ -21,7 +21,7 @@ struct RuleFolderListing {
         unreadable.contains { file.utf8.starts(with: $0.utf8) }
     }
 
-    /// - Parameter folder: Empty, or with a slash at its end.
+    /// - Parameter folder: A relative path with a trailing slash; empty for the root.
     private mutating func add(folder: String) {
         let manager = FileManager.default
         guard let names = try? manager.contentsOfDirectory(atPath: root + "/" + folder) else {

@@ -5,7 +5,7 @@ package import Scheduling
 internal import Synchronization
 package import Traffic
 
-/// The rule groups in force: built-in ones, those of the store, and those of a folder; later ones count more.
+/// The rule groups in force: built-in groups, stored groups and groups from a folder, in rising order of precedence.
 package final class RuleSources: Sendable {
     let stored: StoredRules
     let folder: RuleFolder?
@@ -13,7 +13,7 @@ package final class RuleSources: Sendable {
         (groups: [RuleGroupKey: RuleGroup](), isChanged: false, isAwaited: false)
     )
     private let ledger: MemoryLedger
-    /// What the groups of each tenant hold in the ledger.
+    /// The memory claim for each tenant's group definitions.
     private let claims = Mutex<[TenantID: MemoryClaim]>([:])
     private let logger: Logger
 
@@ -29,7 +29,7 @@ package final class RuleSources: Sendable {
         self.logger = logger
     }
 
-    /// The groups, and when those of the store were written.
+    /// All groups, and the time at which each stored group was written.
     var snapshot: (groups: [RuleGroupKey: RuleGroup], storedAt: [RuleGroupKey: Int64]) {
         let files = folder?.documents.mapValues(\.group) ?? [:]
         let (groups, storedAt) = stored.snapshot
@@ -59,13 +59,13 @@ package final class RuleSources: Sendable {
         }
     }
 
-    /// Whether all sources have been read once; before that, a missing group would be taken for a removed one.
+    /// Whether all sources have been read once; before that, a missing group would be mistaken for a removed one.
     var areRead: Bool { stored.isRead && !builtIn.withLock(\.isAwaited) }
 
     /// Makes the ruler wait for the first call of ``provide(_:in:to:)``.
     package func awaitBuiltInGroups() { builtIn.withLock { $0.isAwaited = true } }
 
-    /// Gives the built-in group to these tenants, and takes it from all others.
+    /// Enables the built-in group for these tenants, and disables it for all others.
     package func provide(_ group: RuleGroup, in namespace: String, to tenants: Set<TenantID>) {
         let keys = Set(
             tenants.map { RuleGroupKey(tenant: $0, namespace: namespace, name: group.name) }
@@ -77,7 +77,7 @@ package final class RuleSources: Sendable {
         }
     }
 
-    /// Reads changes; what cannot be read stays as it is.
+    /// Reads changes; a source that cannot be read keeps its previous groups.
     package func poll() async {
         folder?.poll()
         await stored.poll()

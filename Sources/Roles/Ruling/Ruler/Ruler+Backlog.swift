@@ -5,10 +5,10 @@ internal import Synchronization
 
 /// Tracks the progress of the samples and recordings that a group reads.
 extension Ruler {
-    /// The process has not run for a while, so the senders may have a backlog.
+    /// Records that the process was paused for a while, so the senders may have a backlog.
     func noteInterruption(at now: Int64) { queue.withLock { $0.noteInterruption(at: now) } }
 
-    /// The newest sample of a client; if the group reads several tenants, of the one that is furthest behind.
+    /// The timestamp of the newest sample from clients; with several source tenants, the earliest of their timestamps.
     func newestSent(for due: DueGroup, at now: Int64) async throws -> Int64? {
         var times: [Int64?] = []
         for tenant in due.group.sourceTenants.isEmpty ? [due.key.tenant] : due.group.sourceTenants {
@@ -47,7 +47,7 @@ extension Ruler {
     /// Whether the store says that no distributor runs.
     private func lacksDistributor(at now: Int64) async -> Bool {
         guard let hasDistributor, !isStoreAway else { return false }
-        // The answer is the same for all tenants.
+        // The result is the same for all tenants, so it is cached under one key.
         return (try? await distributorAnswers.answer(for: .anonymous, at: now, hasDistributor))
             == false
     }
@@ -71,7 +71,7 @@ extension Ruler {
     }
 }
 
-/// Answers that the groups of a tenant share during one second.
+/// Caches one value per tenant for up to a second, so that the tenant's groups share a lookup.
 final class TenantAnswers<Answer: Sendable>: Sendable {
     private let state = Mutex<(second: Int64, answers: [TenantID: Answer])>((0, [:]))
 

@@ -9,7 +9,7 @@ internal import Synchronization
 internal import Telemetry
 
 extension Ruler {
-    /// How long evaluations may go on when the process stops; the next process repeats those that take longer.
+    /// How long evaluations may continue when the process stops; the next process repeats those that take longer.
     private static let stopDelay = Duration.seconds(2)
     /// How long after an outage recordings may still be catching up, in milliseconds.
     private static let recoveryTime: Int64 = 300_000
@@ -19,16 +19,17 @@ extension Ruler {
         queue.withLock { $0.takeDue(at: now, atMost: Self.maximumConcurrent, if: mayBegin) }
     }
 
-    /// Gives back the memory of groups that this process no longer evaluates.
+    /// Releases the memory of groups that this process no longer evaluates.
     func releaseMemoryOfEndedGroups() {
         let keys = claims.withLock { Array($0.keys) }
         let ended = queue.withLock { queue in keys.filter { queue.entries[$0] == nil } }
         claims.withLock { claims in for key in ended { claims[key] = nil } }
     }
 
-    /// Evaluates a group at all times that have passed since its last evaluation, as far as their samples have come.
+    /// Evaluates a group at all times that have passed since its last evaluation, as far as their samples have arrived.
     ///
-    /// While a watched group is under way, its stored state has a mark, which the next process finds if this one dies.
+    /// While a group with ``DueGroup/isWatched`` is evaluated, its stored state has a mark, which the next process
+    /// finds after a crash.
     func evaluate(_ due: DueGroup, at now: Int64) async {
         defer { queue.withLock { $0.end(due.key) } }
         if due.missedCount > 0 { metrics.missed.increment(by: due.missedCount) }
@@ -74,7 +75,7 @@ extension Ruler {
         }
     }
 
-    /// Evaluates a group at one time, and hands its alerts over.
+    /// Evaluates a group at one time, and queues its alerts for delivery.
     ///
     /// - Returns: The state after the evaluation.
     private func evaluate(
@@ -154,7 +155,7 @@ extension Ruler {
         let shown = queue.withLock {
             $0.postpone(due, because: "\(error)", hasIngesters: hasIngesters, at: now)
         }
-        // Other processes show the reason, too.
+        // Save the state so that other processes can show the reason too.
         if let shown, shown != state { _ = await save(shown, of: due.key, due.partition) }
     }
 
@@ -178,7 +179,7 @@ extension Ruler {
         where !state.rules[index].lastError.isEmpty {
             metrics.failures.increment()
             let error = state.rules[index].lastError
-            // The error text of an outage contains times, so it changes between evaluations.
+            // An outage is logged only once, although its error text contains times and changes between evaluations.
             let isSameOutage =
                 before.rules[index].wasUnavailable == true
                 && state.rules[index].wasUnavailable == true

@@ -7,8 +7,9 @@ internal import Synchronization
 
 /// Evaluates the rule groups that belong to this process, and keeps their states in the store.
 ///
-/// Evaluations run side by side, one at a time for each group. Each ends with a row in the store, so that a restart changes
-/// nothing, and any other process can go on. While the store is away they go on without it.
+/// Evaluations run side by side, one at a time for each group. Each evaluation ends by saving the group's state, so
+/// that a restart changes nothing, and any other process can take over. While the store is unavailable, evaluations
+/// continue without it.
 ///
 /// Times are milliseconds since the Unix epoch.
 package final class Ruler: Sendable {
@@ -16,7 +17,7 @@ package final class Ruler: Sendable {
     struct Conditions {
         var hasSeveralTenants = false
         var isStoreAway = false
-        /// When the store was last away.
+        /// When the store was last unavailable.
         var storeAwayAt: Int64?
     }
 
@@ -27,14 +28,14 @@ package final class Ruler: Sendable {
     /// The memory claims for the states of the groups.
     let claims = Mutex<[RuleGroupKey: MemoryClaim]>([:])
     let store: any RuleStore
-    /// nil if tenants cannot be deleted.
+    /// The store of deletion requests; nil if tenants cannot be deleted.
     private let deletions: (any DeletionStore)?
     /// Identifies this run of the process.
     let process: String
     let clock: any ProcessClock
-    /// nil if this process evaluates all groups.
+    /// The leases for this process's partitions; nil if it evaluates all groups.
     private let leases: WorkerLeases?
-    /// Asks the store whether any distributor runs; nil if this process takes the writes itself.
+    /// Asks the store whether any distributor runs; nil if this process accepts the writes itself.
     let hasDistributor: (@Sendable () async throws -> Bool)?
     let sink: any AlertSink
     let metrics = RulerMetrics()
@@ -78,7 +79,7 @@ package final class Ruler: Sendable {
     /// Replaces all groups.
     ///
     /// - Parameters:
-    ///   - storedAt: When groups were written to the store; those of files are missing.
+    ///   - storedAt: When groups were written to the store; groups from files have no entry.
     ///   - formerTenants: Tenants that have had groups.
     func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
@@ -94,10 +95,10 @@ package final class Ruler: Sendable {
 
     // MARK: Sharing with other processes
 
-    /// Renews the right to evaluate groups, takes over those of processes that are gone, and goes on where they stopped.
+    /// Renews this process's leases, and takes over the groups of processes that are gone, from their stored states.
     ///
-    /// Call it after groups have been put in force: those with new alerting rules wait for it. States without a group are
-    /// removed later.
+    /// Call it after replacing the groups: groups with new alerting rules wait for this call. States without a group
+    /// are removed later.
     func share(at now: Int64) async throws {
         defer { metrics.record(counts) }
         if queue.withLock({ $0.isEmpty }) {
@@ -118,16 +119,18 @@ package final class Ruler: Sendable {
         }
     }
 
-    /// Tells the other processes through the ingesters that this one is at work.
+    /// Sends a heartbeat to the other rulers through the ingesters.
     func beat() async {
         if !queue.withLock({ $0.isEmpty }) { await leases?.beat(isStoreAway: isStoreAway) }
     }
 
-    /// Begins the groups of processes that have died while the store is away, from states that were read before.
+    /// Takes over the groups of processes that have died while the store is unavailable, from states that were read
+    /// before.
     ///
-    /// - Parameter isRestart: Whether this run has never reached the store; a single process then begins all groups.
+    /// - Parameter isRestart: Whether this run has never reached the store; a single process then starts all groups.
     func share(from states: () -> [RuleStateRow], isRestart: Bool, at now: Int64) async {
-        // After a short failure, an old state would replace a newer one in the store.
+        // Other partitions wait for the store: after a short failure, an old copy of a state would overwrite a newer
+        // stored one.
         let new = newPartitions().filter { isBorrowed($0) || isRestart && leases == nil }
         if !new.isEmpty { await begin(new, with: states(), at: now) }
     }
@@ -147,7 +150,7 @@ package final class Ruler: Sendable {
         }
     }
 
-    /// - Parameter borrowed: The states that groups have reached here without a lease.
+    /// - Parameter borrowed: The states of groups that this process has evaluated without a lease.
     private func begin(
         _ partitions: Set<HeldPartition>,
         with rows: [RuleStateRow],
@@ -170,12 +173,12 @@ package final class Ruler: Sendable {
                 "a rule group is set aside, because processes died while they evaluated it",
                 metadata: group.key.metadata()
             )
-            // Other processes show the reason, too.
+            // Save the state so that other processes can show the reason too.
             _ = await save(group.state, of: group.key, group.partition)
         }
     }
 
-    /// Stores what is left, and leaves the groups to other processes; no evaluation may run any more.
+    /// Saves unsaved states and releases the leases; no evaluation may be running any more.
     func stop() async {
         takeReceipts()
         await saveChanged()
@@ -188,7 +191,7 @@ package final class Ruler: Sendable {
 
     // MARK: Alerts between evaluations
 
-    /// Sends the alerts that no evaluation has sent in time, and notes what has become of those that were sent.
+    /// Sends the alerts that no evaluation has sent in time, and records delivery errors.
     func followAlerts(at now: Int64) {
         queue.withLock { queue in
             let ends = queue.takeEndsOfDeparted(at: now, if: mayWrite)
@@ -216,15 +219,16 @@ package final class Ruler: Sendable {
             return conditions.isStoreAway
         }
         guard isStoreAway, wasAway else { return }
-        // New rules begin without the alerts that they may have had in other groups.
+        // The stored states cannot be read, so new rules start without the alerts that they may have had in other
+        // groups.
         queue.withLock { queue in
             for tenant in queue.tenantsWithNewAlerts { queue.takeOverAlerts(of: tenant, from: [:]) }
         }
     }
 
-    /// Stores the states that have changed since their last evaluation, or that it could not store.
+    /// Stores the states that have changed since their last evaluation, or that the evaluation could not save.
     ///
-    /// - Returns: Whether the store has taken all that were tried.
+    /// - Returns: False if a write failed.
     @discardableResult
     func saveChanged(atMost count: Int = .max) async -> Bool {
         for key in queue.withLock({ $0.unsaved }).prefix(count) {
@@ -274,7 +278,7 @@ package final class Ruler: Sendable {
 
     /// Whether the tenant was deleted since a group last changed.
     ///
-    /// While the store does not answer, rules go on: nobody can delete a tenant then.
+    /// While the store does not answer, this returns false and rules keep running: nobody can delete a tenant then.
     func isDeleted(_ tenant: TenantID, since state: GroupState) async -> Bool {
         guard let deletions, let since = state.unchangedSince, !isStoreAway else { return false }
         return (try? await deletions.isDeleted(tenant, since: since)) ?? false
@@ -303,7 +307,7 @@ package final class Ruler: Sendable {
         let markers = group.state.series.filter { !continued.contains($0) }
             .map { SampledSeries(endOf: $0, at: group.removedAt) }
         let writer = LeasedWriter(writer: evaluator.writer) { self.mayWrite(group.partition) }
-        // Markers would bring back the series of a deleted tenant.
+        // A deleted tenant gets no staleness markers, because they would recreate its series.
         if !markers.isEmpty, await !isDeleted(key.tenant, since: group.state) {
             _ = try await writer.write(markers, of: key.tenant)
         }

@@ -19,7 +19,7 @@ package struct RulerService: Service {
     private static let alertInterval: Int64 = 2000
     /// A longer gap between two checks, in milliseconds, means that the process was paused and accepted no writes.
     private static let longestPause: Int64 = 5000
-    /// The maximum number of states that are stored between two looks at the leases.
+    /// The maximum number of states that are stored between two checks of the leases.
     private static let maximumSaves = 100
     /// How often groups and states are copied for an outage, in milliseconds.
     private static let copyInterval: Int64 = 30_000
@@ -41,10 +41,11 @@ package struct RulerService: Service {
     }
 
     package func run() async throws {
-        // Ingesters that read their log and stores that are away have no data to evaluate yet.
+        // Wait for readiness: there is no data to evaluate while ingesters replay their log or the store is
+        // unavailable.
         while !readiness.isReady, await pause() {}
         await withDiscardingTaskGroup { tasks in
-            // Evaluations do not wait for the store.
+            // The store is polled in a separate task, so that evaluations do not wait for it.
             tasks.addTask { await followStore() }
             tasks.addTask {
                 await PeriodicJob(every: .milliseconds(WorkerShare.renewalInterval), on: clock).run
@@ -80,7 +81,7 @@ package struct RulerService: Service {
         await ruler.stop()
     }
 
-    /// - Returns: Whether the process goes on.
+    /// - Returns: False if the process is stopping.
     private func pause() async -> Bool {
         (try? await clock.sleep(Self.interval)) != nil && !Task.isShuttingDownGracefully
     }

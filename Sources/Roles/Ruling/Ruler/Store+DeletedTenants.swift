@@ -2,12 +2,12 @@ internal import ClusterInterface
 package import MetricsModel
 
 extension DeletionStore {
-    /// How far the clock of a process that takes a deletion request may be behind that of the store, in milliseconds.
+    /// How far the clock of a process that accepts a deletion request may be behind that of the store, in milliseconds.
     private static var clockTolerance: Int64 { 3_600_000 }
 
     /// Whether the deletion of the whole tenant was requested at a time or later.
     func isDeleted(_ tenant: TenantID, since time: Int64) async throws -> Bool {
-        // Such a deletion ends at the time of its request.
+        // A tenant deletion's range ends at the time of its request, so older deletions need not be read.
         let range = TimeRange(start: time - Self.clockTolerance, end: .max)
         return try await deletions(of: tenant, overlapping: range).contains {
             $0.selectors.isEmpty && $0.requestedAt >= time

@@ -18,13 +18,13 @@ final class StoredRules: Sendable {
         var isRead = false
         var isChanged = false
         var isAway = false
-        /// The store's term before all rows were last read.
+        /// The store's term (see `StoreTerm`) just before all rows were last read.
         var term: String?
-        /// Whether the groups are those of an earlier run.
+        /// Whether the groups were restored from the copy that an earlier run saved.
         var isRestored = false
     }
 
-    /// Largest number of rows of one statement.
+    /// The maximum number of rows that one statement reads.
     private static let pageSize = 1000
 
     private let store: any RuleStore
@@ -47,7 +47,7 @@ final class StoredRules: Sendable {
     /// Whether the store did not answer the last poll.
     var isAway: Bool { state.withLock { $0.isAway } }
 
-    /// Whether ``snapshot`` has all groups that there were at some time.
+    /// Whether the groups have been loaded at least once, from the store or from a saved copy.
     var isRead: Bool { state.withLock { $0.isRead } }
 
     var isRestored: Bool { state.withLock { $0.isRestored } }
@@ -89,13 +89,14 @@ final class StoredRules: Sendable {
         }
     }
 
-    /// Takes the groups that an earlier run has read.
+    /// Restores the groups that an earlier run has read.
     func restore(_ rows: [RuleGroupRow]) {
         take(rows, replacingAll: true)
         state.withLock { ($0.isRead, $0.isRestored) = (true, true) }
     }
 
-    /// Replaces all groups if the store may have gone back, and lost some of them.
+    /// Rereads all groups if the store may have reverted to an earlier state and lost some, or if they came from a
+    /// saved copy.
     private func readAllInNewTerm() async throws {
         let term = StoreTerm(of: store).current
         guard state.withLock({ $0.term != term || $0.isRestored }) else { return }

@@ -9,7 +9,7 @@ package final class WorkerLeases: Sendable {
     private let reserved = Mutex<UInt64?>(nil)
     private let startedAt: Int64
     private let worker: String
-    /// Sends a heartbeat to some ingesters, and returns what they have.
+    /// Sends a heartbeat to some ingesters, and returns the workers' heartbeats that these ingesters know.
     private let heartbeats: @Sendable (String) async -> [String]
     private let store: any RuleStore
     /// The name that operators see as the holder of the leases.
@@ -44,7 +44,8 @@ package final class WorkerLeases: Sendable {
         borrowed.withLock { $0.contains(partition) }
     }
 
-    /// Tells the other workers which partitions this one has, and borrows those of dead ones while the store is away.
+    /// Tells the other workers which partitions this worker has, and borrows partitions of dead workers during a store
+    /// outage.
     func beat(isStoreAway: Bool) async {
         var own: BorrowedPartitions.Heartbeat {
             .init(
@@ -55,7 +56,7 @@ package final class WorkerLeases: Sendable {
             )
         }
         let all = await heartbeats(own.text).compactMap(BorrowedPartitions.Heartbeat.init(text:))
-        // A process that starts as the store returns leaves the others time to renew their leases.
+        // A process that starts just as the store recovers gives the other workers time to renew their leases.
         let isNew = clock() - startedAt < WorkerShare.leaseDuration
         let mask = all.filter { $0.worker != worker }.reduce(UInt64(0)) {
             $0 | $1.borrowed | (isNew && $1.isStoreAway ? $1.leased : 0)
@@ -74,7 +75,7 @@ package final class WorkerLeases: Sendable {
         isBorrowed(partition) || share.withLock { $0.mayWrite(partition, at: clock()) }
     }
 
-    /// The store says that another process has the partition.
+    /// Records that this process no longer holds the partition's lease.
     func lost(_ partition: HeldPartition) { share.withLock { $0.lost(partition) } }
 
     /// Records that no renewal is needed, because there are no groups.
@@ -125,10 +126,10 @@ package final class WorkerLeases: Sendable {
         }
     }
 
-    /// Releases all leases, so that other processes go on at once.
+    /// Releases all leases, so that other processes can take over at once.
     func release() async {
         for lease in share.withLock({ $0.stop() }) {
-            // While the store is away, the leases end by themselves.
+            // If the store is unavailable, give up: the leases expire by themselves.
             do { try await store.releaseLease(lease) } catch { return }
         }
     }

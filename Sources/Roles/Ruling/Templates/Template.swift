@@ -13,12 +13,12 @@ package struct Template: Sendable {
         case needs(query: String)
     }
 
-    /// The maximum number of bytes of a message; it may quote any text of the template.
+    /// The maximum number of bytes of an error message, which may quote any text of the template.
     static let maximumMessageSize = 1024
 
     package let source: String
     let nodes: [TemplateNode]
-    /// The parts that `define` has named.
+    /// The named templates from `define` and `block`.
     let named: [ByteString: [TemplateNode]]
 
     package init(_ text: String) throws(TemplateError) {
@@ -36,7 +36,7 @@ package struct Template: Sendable {
         }
     }
 
-    /// - Throws: What the check of the budget throws.
+    /// - Throws: Any error from the budget's `check` closure.
     func expand(_ context: TemplateContext, within budget: TemplateBudget) throws -> Outcome {
         var run = TemplateRun(self, context, budget)
         do throws(TemplateFault) {

@@ -2,7 +2,7 @@
 struct TemplateArguments {
     /// The maximum nesting depth of results of `args`.
     ///
-    /// Printing and freeing them is recursive.
+    /// Printing and freeing them is recursive, so the depth must be bounded.
     static let maximumDepth = 100
 
     private let values: [TemplateValue]

@@ -18,7 +18,7 @@ final class TemplateBudget {
     private var checkedBytes = 0
     private let check: () throws -> Void
 
-    /// - Parameter check: Called often. It may let others compute first, and throws when the expansion has to end.
+    /// - Parameter check: Called often. It may yield to other work, and throws when the expansion has to end.
     init(check: @escaping () throws -> Void = {}) { self.check = check }
 
     func countStep() throws(TemplateFault) {
@@ -40,7 +40,7 @@ final class TemplateBudget {
         try giveWay()
     }
 
-    /// Spends the bytes of a text that is about to be made.
+    /// Charges the budget for a string that is about to be built.
     func spend(onTextOf size: Int) throws(TemplateFault) {
         try Self.checkText(size: size)
         try spend(bytes: size)

@@ -25,7 +25,7 @@ extension TemplateCall {
         }
     }
 
-    /// Changes each character that has a single counterpart; the others, such as `ß`, stay.
+    /// Maps the case of each character that maps to a single character; others, such as `ß`, are unchanged.
     private static func mapped(
         _ text: String,
         _ mapping: (Unicode.Scalar) -> String

@@ -3,7 +3,7 @@ internal import PromQL
 
 /// One call of a function, with the right number of arguments.
 struct TemplateCall {
-    /// Bytes of the budget for sorting one element, besides those of its key.
+    /// The budget cost of sorting one element, in bytes, in addition to the size of its key.
     static let costOfSorting = 32
 
     let function: TemplateFunction
@@ -18,9 +18,9 @@ struct TemplateCall {
         return result
     }
 
-    /// Spends the bytes that the function reads.
+    /// Charges the budget for the bytes that the function reads.
     ///
-    /// It writes at most a few times as many. Functions that can do more spend the rest themselves: `printf`,
+    /// A function writes at most a few times as many. Functions that can do more charge the rest themselves: `printf`,
     /// `sortByLabel`, and those with a ``TemplatePattern``.
     private func spendOnArguments() throws(TemplateFault) {
         switch function {
@@ -75,7 +75,7 @@ struct TemplateCall {
         return text
     }
 
-    /// A number, or a text that reads as one.
+    /// The first argument as a float; it may be a number or a numeric string.
     private func float() throws(TemplateFault) -> Double {
         switch arguments[0] {
         case .float(let value): return value
@@ -122,7 +122,7 @@ struct TemplateCall {
         }
     }
 
-    /// Seconds of a text such as `-1h30m`.
+    /// Parses a duration such as `-1h30m` into seconds.
     private func duration(_ text: String) throws(TemplateFault) -> Double {
         guard text.utf8.count <= TemplateLexer.maximumWordSize else {
             throw fault("not a valid duration string: \(QuotedText.quote(text))")
@@ -250,7 +250,7 @@ struct TemplateCall {
         return .text(String(decoding: bytes[bounds[0]..<bounds[1]], as: UTF8.self))
     }
 
-    /// The arguments in a row, with a blank between two that are no strings.
+    /// Concatenates the arguments, with a space between two neighbours if neither is a string.
     private func printed() -> String {
         var result = ""
         var wasText = true

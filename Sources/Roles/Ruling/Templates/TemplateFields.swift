@@ -3,7 +3,7 @@ internal import PromQL
 
 /// Fields and methods of values, such as `.Labels` and `.Year`.
 enum TemplateFields {
-    /// Bytes of the budget for finding a field, besides those of its name.
+    /// The budget cost of looking up a field, in bytes, in addition to the size of its name.
     static let costOfLookup = 16
 
     /// - Parameter arguments: Given to the field if it is a method.
@@ -18,7 +18,7 @@ enum TemplateFields {
         case .labels(let labels) where arguments.isEmpty: return .text(labels[name] ?? "")
         case .arguments(let values) where arguments.isEmpty: return values[name]
         case .labels, .arguments: throw .failed("\(name) is not a method but has arguments")
-        // No field has such a name, and comparing strings that are not ASCII can take long.
+        // Reject non-ASCII names early: no field has one, and comparing such strings can be slow.
         case _ where !name.utf8.allSatisfy(UTF8.isASCII): break
         case .time(let time):
             if let result = try TimeFields.field(name, of: time, arguments, budget) {

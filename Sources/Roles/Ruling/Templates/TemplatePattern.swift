@@ -3,25 +3,25 @@ internal import PromQL
 
 /// The regular expression of `match` or `reReplaceAll`.
 ///
-/// A search cannot be interrupted, so its worst case is spent from the budget before it begins.
+/// A search cannot be interrupted, so its worst case is charged to the budget before it begins.
 struct TemplatePattern {
     /// The longest expression, and the longest replacement, in bytes.
     static let maximumSize = 8192
-    /// The maximum number of groups.
+    /// The maximum number of capture groups.
     ///
-    /// The memory of a search grows with their square.
+    /// The memory of a search is quadratic in their number.
     static let maximumGroupCount = 256
     /// The largest product of the sizes of a text and its replacement, which bounds what one match expands to.
     private static let maximumProduct = 16 << 20
 
-    /// Bytes of the budget for compiling one byte of an expression, and one of its instructions.
+    /// The budget cost of compiling, in bytes: per byte of the expression, and per compiled instruction.
     private static let costOfByte = 64
     private static let costOfInstruction = 16
 
     private let expression: RegularExpression
     private let call: TemplateCall
 
-    /// - Parameter prefix: Begins the message for an invalid expression.
+    /// - Parameter prefix: The start of the error message for an invalid expression.
     init(_ pattern: String, of call: TemplateCall, prefix: String = "") throws(TemplateFault) {
         guard pattern.utf8.count <= Self.maximumSize else {
             throw call.fault("the expression is longer than \(Self.maximumSize) bytes")
@@ -32,7 +32,8 @@ struct TemplatePattern {
             // In Go's expressions the dot matches no line break.
             expression = try RegularExpression("(?-s:\(pattern))")
         } catch {
-            // Detecting an oversized pattern takes as long as the whole budget of a template allows.
+            // Detecting an oversized pattern takes as long as the whole budget of a template allows, so the rest of it
+            // is charged.
             if error.code == .patternTooLarge {
                 try call.budget.spend(bytes: TemplateBudget.maximumBytes - call.budget.bytes)
             }
@@ -68,9 +69,9 @@ struct TemplatePattern {
         }
     }
 
-    /// Each instruction may run for each byte, and copy the bounds of all groups.
+    /// The worst-case budget cost of a search, in bytes.
     ///
-    /// Four instructions count as a byte.
+    /// Each instruction may run for each byte, and copy the bounds of all groups. Four instructions count as a byte.
     private func costOfSearch(in size: Int) -> Int {
         (size + 1) * expression.instructionCount * (1 + expression.groupCount / 4) / 4
     }

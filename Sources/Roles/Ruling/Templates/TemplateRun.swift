@@ -10,11 +10,11 @@ struct TemplateRun {
         case nextElement
     }
 
-    /// The maximum nesting depth of calls to named parts.
+    /// The maximum nesting depth of calls to named templates.
     static let maximumDepth = 50
     /// The maximum nesting depth of actions and parentheses, across all calls.
     ///
-    /// Each of them takes stack.
+    /// Each level uses stack space.
     static let maximumNesting = 300
 
     let template: Template
@@ -82,7 +82,7 @@ struct TemplateRun {
         return .next
     }
 
-    /// Runs a block, whose variables end with it.
+    /// Runs a block, whose variables go out of scope at its end.
     private mutating func scoped(
         _ body: (inout TemplateRun) throws(TemplateFault) -> Flow
     ) throws(TemplateFault) -> Flow {

@@ -16,7 +16,7 @@ struct TemplateScope {
         if names.insert(ByteString(name)).inserted { order.append(ByteString(name)) }
     }
 
-    /// Ends all variables but the first ones.
+    /// Removes all variables except the first `count`.
     mutating func keep(_ count: Int) {
         while order.count > count { names.remove(order.removeLast()) }
     }

@@ -3,7 +3,7 @@ internal import PromQL
 
 /// A value while a template runs.
 enum TemplateValue {
-    /// A value that is not there, such as the data of a part that is called without any.
+    /// An absent value, such as the data of a named template that is called without an argument.
     case missing
     /// The literal `nil`.
     case null
@@ -41,7 +41,7 @@ enum TemplateValue {
         }
     }
 
-    /// Whether `if` takes it for true.
+    /// Whether `if` treats the value as true.
     var isTrue: Bool {
         switch self {
         case .missing, .null: false
@@ -81,7 +81,7 @@ enum TemplateValue {
 
 /// The result of a query.
 ///
-/// A class, because `sortByLabel` also sorts the list that it is given.
+/// A class, because `sortByLabel` sorts its argument in place.
 final class TemplateSampleList {
     var elements: [TemplateContext.Element]
     /// As ``TemplateValue/size``.
@@ -139,7 +139,7 @@ extension Histogram {
 }
 
 enum TemplateText {
-    /// `map[a:1 b:2]`.
+    /// Formats a map as Go does: `map[a:1 b:2]`.
     static func map(_ entries: [(String, String)]) -> String {
         "map[" + entries.map { "\($0):\($1)" }.joined(separator: " ") + "]"
     }

@@ -1,4 +1,5 @@
-/// Decides which partitions a worker evaluates without a lease, because their workers have died while the store is away.
+/// Decides which partitions a worker evaluates without a lease, because their workers have died while the store is
+/// unavailable.
 ///
 /// Workers learn of each other through heartbeats that ingesters pass on. Each set of partitions is a mask of 64 bits.
 struct BorrowedPartitions: Sendable {
@@ -13,12 +14,14 @@ struct BorrowedPartitions: Sendable {
     }
 
     private(set) var mask: UInt64 = 0
-    /// The partitions that nobody had in each of the last rounds; an ingester that has just started knows no workers.
+    /// The partitions that no worker held, for each of the last rounds.
+    ///
+    /// One round is not enough, because an ingester that has just started knows no workers.
     private var orphans: [UInt64] = []
 
     private static let roundsBeforeBorrowing = 3
 
-    /// Takes the heartbeats of one round, of which there may be several for one worker.
+    /// Processes the heartbeats of one round, of which there may be several for one worker.
     mutating func update(own: Heartbeat, among all: [Heartbeat]) {
         let others = all.filter { $0.worker != own.worker }
         // Of two workers that have borrowed a partition, the first by name keeps it.
@@ -27,7 +30,7 @@ struct BorrowedPartitions: Sendable {
         }
         let held = (others + [own]).reduce(0) { $0 | $1.leased | $1.borrowed }
         orphans = (orphans + [~held]).suffix(Self.roundsBeforeBorrowing)
-        // A worker that reaches the store acquires the leases.
+        // Borrow only if no worker reaches the store; a worker that does will acquire the leases.
         guard orphans.count == Self.roundsBeforeBorrowing, own.isStoreAway,
             others.allSatisfy(\.isStoreAway)
         else { return }
@@ -50,7 +53,7 @@ struct BorrowedPartitions: Sendable {
 }
 
 extension BorrowedPartitions.Heartbeat {
-    /// Later versions may add fields.
+    /// Parses a heartbeat, ignoring extra fields that later versions may add.
     init?(text: String) {
         let fields = text.split(separator: " ").map(String.init)
         guard fields.count >= 4, let isAway = Bool(fields[1]), let leased = UInt64(fields[2]),

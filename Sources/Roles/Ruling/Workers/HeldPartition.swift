@@ -6,13 +6,13 @@ internal import MetricsModel
 package struct HeldPartition: Sendable, Hashable {
     /// From 0 to ``count`` - 1.
     package let number: Int
-    /// The right to evaluate its groups; nil if there is only one process.
+    /// The lease for evaluating its groups; nil if there is only one process, or if the partition is borrowed.
     package let lease: Lease?
 
     /// The number of partitions, far more than there are processes, so that each gets about the same share.
     package static let count = 64
 
-    /// All partitions, for the only process.
+    /// All partitions without leases, as a single process holds them.
     package static let all = Set((0..<count).map { HeldPartition(number: $0, lease: nil) })
 
     package init(number: Int, lease: Lease?) {

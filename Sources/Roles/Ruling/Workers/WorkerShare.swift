@@ -2,12 +2,13 @@ package import ClusterInterface
 
 /// Decides which partitions of the rule groups a worker evaluates.
 ///
-/// A worker is a process that evaluates rules. One lease tells the others that it is there, and it has another one for each
-/// of its partitions. Nobody keeps more than an equal share of them, and whoever has less acquires those that are free: at
-/// first, after a worker has died, and when one has given some away to a new one.
+/// A worker is a process that evaluates rules. It holds one lease to announce its presence, and one for each of its
+/// partitions. No worker keeps more than an equal share of the partitions, and a worker with fewer acquires free ones.
+/// Partitions are free at the start, after a worker has died, and after they were released for a new worker.
 ///
-/// While the store is away, nobody can acquire a partition, so a worker goes on with its own. It cannot tell this from
-/// being cut off alone. Then two workers evaluate the same groups, which is better than none.
+/// While the store is unavailable, no partition can be acquired, so a worker continues with its own. It cannot tell an
+/// outage from losing only its own connection. In that case two workers evaluate the same groups, which is better than
+/// none.
 ///
 /// Times are milliseconds of a monotonic clock.
 package struct WorkerShare: Sendable {
@@ -20,20 +21,20 @@ package struct WorkerShare: Sendable {
 
     private struct Holding {
         var lease: Lease
-        /// The time from which another worker may acquire the lease.
+        /// The time at which this worker stops using the lease, because another worker may soon acquire it.
         var end: Int64
         /// Whether no further evaluation begins, because the worker has more than its share.
         var isLeaving = false
     }
 
-    /// How long after its last renewal a lease is free.
+    /// How long after its last renewal a lease expires.
     package static let leaseDuration: Int64 = 20_000
     /// The time between two renewals.
     package static let renewalInterval: Int64 = 5000
-    /// A worker writes nothing in the last moments of a lease, so that what is under way arrives before its end.
+    /// How long before a lease expires the worker stops writing, so that writes in flight arrive in time.
     static let margin: Int64 = 5000
 
-    /// How long a worker goes on after a renewal has failed; longer than the next one takes to fail.
+    /// How long a worker continues after a failed renewal; longer than the next renewal takes to fail.
     private static let outageStep: Int64 = 60_000
 
     private static let workers = RuleLeases.prefix + "workers/"
@@ -43,7 +44,7 @@ package struct WorkerShare: Sendable {
     private let presence: String
     /// The held leases, by name.
     private var holdings: [String: Holding] = [:]
-    /// The renewals in a row that have failed.
+    /// The number of consecutive failed renewals.
     private var failureCount = 0
     /// The request time of the last renewal that succeeded or was not needed.
     private var renewedAt: Int64?
@@ -56,8 +57,8 @@ package struct WorkerShare: Sendable {
     /// All leases of the worker, which are to be renewed.
     package var leases: [Lease] { holdings.values.map(\.lease).sorted { $0.name < $1.name } }
 
-    /// The partitions of the worker, also if it could not renew their leases in time: as long as no other worker has
-    /// acquired them, it can go on with them.
+    /// The worker's partitions, including those whose leases were not renewed in time; it keeps them unless another
+    /// worker acquires them.
     package var partitions: Set<HeldPartition> {
         Set(holdings.values.compactMap { Self.partition(of: $0.lease) })
     }
@@ -72,14 +73,16 @@ package struct WorkerShare: Sendable {
         holding(of: partition).map { now < $0.end } ?? false
     }
 
-    /// Takes the answer to a renewal of ``leases``.
+    /// Processes the store's response to a renewal of ``leases``.
     ///
     /// - Parameters:
     ///   - all: The leases of all workers.
     ///   - asked: When the store was asked.
-    ///   - borrowed: The partitions that it has evaluated without a lease; it acquires them at once, to store their states.
+    ///   - borrowed: The partitions that this worker has evaluated without a lease; it acquires them at once, to store
+    ///     their states.
     package mutating func renewed(_ all: [Lease], asked: Int64, borrowed: [Int] = []) -> [Effect] {
-        // After an outage all leases have ended. Their workers have newer states than the store, and get time to renew.
+        // After an outage all leases have expired. Their workers have newer states than the store, so give them time to
+        // renew before acquiring any.
         if asked - (renewedAt ?? asked) > 2 * Self.renewalInterval {
             acquiresFrom = Self.end(asked)
         }
@@ -107,10 +110,11 @@ package struct WorkerShare: Sendable {
             + own.dropFirst(share).map(Effect.release)
     }
 
-    /// The store has not answered a renewal.
+    /// Records that a renewal has failed.
     package mutating func failed(at now: Int64) {
         failureCount += 1
-        // One failure may come from a pause of this process, during which others have taken over.
+        // A single failure extends no lease: it may come from a pause of this process, during which others have taken
+        // over.
         guard failureCount > 1 else { return }
         for name in holdings.keys {
             holdings[name]?.end = now + Self.outageStep
@@ -118,21 +122,21 @@ package struct WorkerShare: Sendable {
         }
     }
 
-    /// The worker has no need to renew anything now.
+    /// Records that no renewal is needed now.
     package mutating func rest(at now: Int64) { (renewedAt, failureCount) = (now, 0) }
 
-    /// Takes a lease that was free.
+    /// Records a newly acquired lease.
     package mutating func acquired(_ lease: Lease, asked: Int64) {
         holdings[lease.name] = Holding(lease: lease, end: Self.end(asked))
     }
 
-    /// The worker has released a partition, or has learned that another one has it.
+    /// Records that the worker has released a partition, or that another worker holds it.
     package mutating func lost(_ partition: HeldPartition) {
         guard holding(of: partition) != nil else { return }
         holdings[Self.name(partition.number)] = nil
     }
 
-    /// Gives up everything.
+    /// Gives up all leases.
     ///
     /// - Returns: The leases that are to be released.
     package mutating func stop() -> [Lease] {
@@ -144,7 +148,7 @@ package struct WorkerShare: Sendable {
 
     private static func name(_ partition: Int) -> String { "\(partitions)\(partition)" }
 
-    /// The partition whose lease has a name; nil for another lease.
+    /// The partition number in a lease name; nil if it is not the lease of a partition.
     static func number(named name: String) -> Int? {
         name.hasPrefix(partitions) ? Int(name.dropFirst(partitions.count)) : nil
     }

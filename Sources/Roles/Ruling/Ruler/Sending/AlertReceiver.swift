@@ -6,7 +6,8 @@ package import Scheduling
 internal import ServiceLifecycle
 internal import Synchronization
 
-/// One Alertmanager at one address, or one webhook: sends what its ``TenantQueues`` decide, and reports what happens.
+/// Delivers alerts to one Alertmanager address or one webhook, as scheduled by ``TenantQueues``, and reports the
+/// outcomes.
 package final class AlertReceiver: AlertSink {
     /// Sends one batch.
     ///
@@ -16,7 +17,7 @@ package final class AlertReceiver: AlertSink {
     /// The dropped alerts of a tenant since the last log line.
     private struct Drops {
         var counts: [DropReason: Int] = [:]
-        /// The last response that refused an alert for good.
+        /// The last response that refused an alert permanently.
         var refusal: String?
     }
 
@@ -28,7 +29,7 @@ package final class AlertReceiver: AlertSink {
     }
 
     private static let interval = Duration.milliseconds(100)
-    /// How often queues drop what is too old, and drops are logged, in milliseconds.
+    /// How often queues drop expired alerts, and drops are logged, in milliseconds.
     private static let cleaningInterval: Int64 = 10_000
 
     private let metrics: DeliveryMetrics
@@ -61,7 +62,7 @@ package final class AlertReceiver: AlertSink {
         )
     }
 
-    /// The alerts that wait.
+    /// The number of alerts that wait for delivery.
     package var count: Int { state.withLock { $0.queues.count } }
 
     package func send(_ alerts: [AlertNotification], of group: RuleGroupKey) {
@@ -83,10 +84,10 @@ package final class AlertReceiver: AlertSink {
         state.withLock { $0.queues.deliveryError(of: tenant) }
     }
 
-    /// Ends its delivery.
+    /// Stops delivery, because the receiver was removed.
     package func leave() { state.withLock { $0.isGone = true } }
 
-    /// Sends until the receiver is gone or the process stops; then it tries once more to send what waits.
+    /// Sends until the receiver is gone or the process stops; then it tries once more to send the queued alerts.
     package func run(_ send: @escaping Send) async {
         await withDiscardingTaskGroup { requests in
             var nextCleaning = clock.uptime
@@ -160,7 +161,7 @@ package final class AlertReceiver: AlertSink {
 
     private func failed(_ batch: AlertBatch, of tenant: TenantID, _ error: any Error) {
         metrics.failures.increment()
-        // Tenants see neither addresses nor what the receiver says.
+        // Tenants see this text, so it contains neither addresses nor the receiver's response body.
         let cause = (error as? AlertsRefused).map { "status \($0.status)" } ?? "it does not answer"
         let isFirst = state.withLock {
             $0.queues.failed(batch, of: tenant, because: cause, at: clock.wallClock)

@@ -50,7 +50,7 @@ package final class DeliveryMetrics: Sendable {
         for gauge in [droppedAt, waiting, failingSinceGauge] { gauge.record(0) }
     }
 
-    /// Since when a receiver takes no alerts, in milliseconds since the Unix epoch; nil if all do.
+    /// The earliest time since which a receiver has been failing, in milliseconds since the Unix epoch; nil if none is.
     package var failingSince: Int64? {
         receivers.withLock { $0.values.compactMap(\.failingSince).min() }
     }

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Formats durations.
 enum DurationForm {
-    /// `1d 2h 3m 4s`, `12.35s` or `12.3ms`.
+    /// Formats seconds like `humanizeDuration`: `1d 2h 3m 4s`, `12.35s` or `12.3ms`.
     static func humanized(_ seconds: Double) -> String {
         guard seconds.isFinite, seconds != 0 else {
             return FloatFormat.significant(seconds) + (seconds.isFinite ? "s" : "")
@@ -10,7 +10,7 @@ enum DurationForm {
         let magnitude = seconds.magnitude
         guard magnitude >= 1 else { return HumanNumber.small(seconds) + "s" }
         let sign = seconds < 0 ? "-" : ""
-        // More seconds than fit into an integer have no sensible parts.
+        // Values beyond the range of `Int64` are clamped, because they cannot be split sensibly.
         let whole = Int64(exactly: magnitude.rounded(.towardZero)) ?? .max
         let (days, hours) = (whole / 86_400, whole / 3600 % 24)
         let (minutes, rest) = (whole / 60 % 60, whole % 60)
@@ -20,7 +20,7 @@ enum DurationForm {
         return sign + FloatFormat.significant(magnitude) + "s"
     }
 
-    /// `1m30.5s`, `2h0m0s` or `1.5ms`.
+    /// Formats a duration as Go does: `1m30.5s`, `2h0m0s` or `1.5ms`.
     static func text(nanoseconds: Int64) -> String {
         guard nanoseconds != 0 else { return "0s" }
         let sign = nanoseconds < 0 ? "-" : ""
@@ -35,7 +35,7 @@ enum DurationForm {
         return minutes > 0 ? "\(sign)\(minutes)m\(seconds)" : sign + seconds
     }
 
-    /// A quotient by a power of ten, without zeros at the end.
+    /// Formats `value / unit` without trailing zeros; `unit` is a power of ten.
     private static func decimal(_ value: UInt64, per unit: UInt64) -> String {
         let (whole, rest) = value.quotientAndRemainder(dividingBy: unit)
         guard rest > 0 else { return String(whole) }

@@ -20,7 +20,7 @@ enum EscapedText {
         }.joined()
     }
 
-    /// A blank becomes `+`.
+    /// Percent-encodes a text for the query of a URL; a space becomes `+`.
     static func query(_ text: String) -> String {
         var result = ""
         for byte in text.utf8 {

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Native histograms, which Go formats as a text or, where a verb is not for texts, field by field.
+/// Formats native histograms as Go does: as a string for string verbs, and field by field for other verbs.
 extension FormattedText {
     static func histogram(_ histogram: Histogram, _ directive: Directive) -> String? {
         if "svqxX".contains(directive.verb) { return string(histogram.text, directive) }
@@ -33,7 +33,7 @@ extension FormattedText {
         "[\(values.map { text(.float($0), directive) }.joined(separator: " "))]"
     }
 
-    /// A number of a type that only histograms have.
+    /// Formats an integer field of a histogram; `type` is its Go type, shown if the verb does not fit.
     private static func number(_ value: Int, _ type: String, _ directive: Directive) -> String {
         if let text = integer(value, directive) { return text }
         var plain = directive

@@ -1,14 +1,14 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Formats values like Go's `Printf`: a verb that does not fit is shown in the text, and is no error.
+/// Formats values like Go's `Printf`: a verb that does not fit is shown in the text, and is not an error.
 struct FormattedText {
     /// The largest width and precision.
     private static let maximumSize = 10_000
-    /// The maximum number of characters of an argument's number with its brackets.
+    /// The maximum length of an argument index such as `[2]`, including the brackets.
     private static let maximumBracketSize = 24
 
-    /// `%+08.2f`, in parts.
+    /// A parsed format directive, such as `%+08.2f`.
     struct Directive {
         var isLeft = false
         var hasPlus = false
@@ -132,7 +132,7 @@ struct FormattedText {
         return digits.isEmpty ? nil : min(Int(String(digits)) ?? maximumSize, maximumSize)
     }
 
-    /// Takes `[2]`, which chooses the next argument.
+    /// Consumes an argument index such as `[2]`, which chooses the next argument.
     private mutating func takeArgumentNumber(_ format: inout Format) {
         guard format.first == "[",
             let end = format.prefix(Self.maximumBracketSize).firstIndex(of: "]")

@@ -11,10 +11,10 @@ enum TimeLayout {
         "Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday",
     ]
 
-    /// Bytes of a template's budget for one byte of a layout, which is compared with all parts.
+    /// The budget cost of one byte of a layout, in bytes; each position is compared with all entries of `parts`.
     static let costOfByte = 8
 
-    /// `2015-06-23 13:19:44.128 +0000 UTC`, without zeros at the end of the fraction.
+    /// Formats a time like `2015-06-23 13:19:44.128 +0000 UTC`, without trailing zeros in the fraction.
     static func standardText(_ time: Int64) -> String {
         var fraction = milliseconds(of: time)
         while fraction.hasSuffix("0") { fraction.removeLast() }
@@ -41,7 +41,7 @@ enum TimeLayout {
         return String(decoding: result, as: UTF8.self)
     }
 
-    /// The parts of a layout; longer ones come before those that they begin with.
+    /// The placeholders of a layout; each comes before any placeholder that is its prefix.
     private static let parts: [(String, @Sendable (CalendarDate) -> String)] = [
         ("2006", { padded($0.year, 4) }), ("January", { months[Int($0.month) - 1] }),
         ("Jan", { String(months[Int($0.month) - 1].prefix(3)) }),

@@ -1,4 +1,4 @@
-/// The numbers that Go's `strconv` reads.
+/// Parses numbers in the syntax of Go's `strconv`.
 enum NumberSyntax {
     /// An integer of a template: decimal, `0x1F`, `0b11`, `0o17` or `017`, with underscores.
     static func integer(_ text: some StringProtocol) -> Int? {

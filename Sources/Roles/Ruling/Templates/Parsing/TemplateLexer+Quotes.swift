@@ -46,7 +46,7 @@ extension TemplateLexer {
         append(.character(Int(scalar.value)))
     }
 
-    /// Strings have the escapes of PromQL, whose parser reads them.
+    /// Removes the quotes of a literal and resolves its escape sequences, using the PromQL parser.
     func unquoted(_ literal: ArraySlice<UInt8>) throws(TemplateError) -> String {
         let text = String(decoding: literal, as: UTF8.self)
         guard text.utf8.contains(UInt8(ascii: "\\")) else {

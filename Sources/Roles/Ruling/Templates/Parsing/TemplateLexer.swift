@@ -2,7 +2,7 @@ internal import PromQL
 
 /// Splits a template into tokens.
 struct TemplateLexer {
-    /// The maximum number of tokens of a template; each takes some ten bytes of memory, however short it is.
+    /// The maximum number of tokens of a template; each takes tens of bytes of memory, however short it is.
     static let maximumTokenCount = 200_000
     /// The longest name or number in bytes.
     static let maximumWordSize = 4096
@@ -77,7 +77,7 @@ struct TemplateLexer {
         if trimsBefore { position += 2 }
         if starts(with: "/*") { return try readComment() }
         append(.open)
-        // A marker is followed by white space, which separates nothing here.
+        // The white space after a trim marker is not a separator, so it was skipped without a token.
         while true {
             guard tokens.count < Self.maximumTokenCount else {
                 throw fault("the template has more than \(Self.maximumTokenCount) words and signs")
@@ -102,9 +102,9 @@ struct TemplateLexer {
         return trims
     }
 
-    /// Takes `}}` or ` -}}`.
+    /// Consumes `}}` or ` -}}`.
     ///
-    /// - Returns: Whether the marker says to trim; nil if there is neither.
+    /// - Returns: Whether the delimiter has a trim marker; nil if there is no closing delimiter here.
     private mutating func takeClosing() -> Bool? {
         if starts(with: "}}") {
             position += 2
@@ -160,7 +160,7 @@ struct TemplateLexer {
         }
     }
 
-    /// White space that belongs to ` -}}`.
+    /// Whether the current byte is followed by `-}}`, so that white space here belongs to the closing delimiter.
     private var isBeforeTrimMarker: Bool {
         position + 4 <= bytes.count
             && bytes[(position + 1)..<(position + 4)].elementsEqual("-}}".utf8)

@@ -14,7 +14,7 @@ struct TemplateParser {
     /// The maximum number of actions and parentheses that can be open at one position.
     static let maximumNesting = 100
 
-    /// Parts that `define` and `block` have named.
+    /// The named templates from `define` and `block`.
     private(set) var named: [ByteString: [TemplateNode]] = [:]
     private let tokens: [(token: TemplateToken, line: Int)]
     var position = 0
@@ -144,7 +144,7 @@ struct TemplateParser {
         try parseBody(of: name)
     }
 
-    /// Parses a part with a name, which knows only the variable `$`.
+    /// Parses the body of a named template, in which only the variable `$` is predefined.
     private mutating func parseBody(of name: String) throws(TemplateError) {
         let (outer, outerLoops) = (variables, loops)
         (variables, loops) = (TemplateScope(["$"]), 0)

@@ -25,11 +25,11 @@ enum TemplateToken: Equatable {
     case rightParenthesis
     /// A character without a meaning.
     case other(String)
-    /// The lexer found an error, which counts when the parser gets here.
+    /// The lexer found an error, which is reported when the parser reaches this token.
     case invalid(String)
     case end
 
-    /// The token in messages.
+    /// The token as it is shown in error messages.
     var shown: String {
         switch self {
         case .text(let text), .string(let text): QuotedText.quote(text)
