@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import NIOSSL
 internal import Synchronization
 
-/// The authorities, the certificate and the token for sending alerts.
+/// The trusted CAs, the client certificate and the bearer token for sending alerts.
 ///
 /// Their files are read again before each request. If changed files are invalid, the previous ones stay in use.
 package final class AlertCredentials: Sendable {
@@ -35,13 +35,13 @@ package final class AlertCredentials: Sendable {
         self.logger = logger
     }
 
-    /// The TLS of connections to Alertmanagers and webhooks.
+    /// The TLS configuration for connections to Alertmanagers and webhooks.
     var tls: TLSConfiguration { state.withLock { $0.tls } }
 
     /// The bearer token for Alertmanagers.
     var token: String? { state.withLock { $0.token } }
 
-    /// Reads the files again if there are any.
+    /// Reloads the configured files; if one is invalid, logs the error once and keeps the previous credentials.
     func refresh() {
         do throws(AlertFileError) {
             try state.withLock { state throws(AlertFileError) in
@@ -83,7 +83,7 @@ package final class AlertCredentials: Sendable {
         )
     }
 
-    /// The text of a file in UTF-8; empty without a file.
+    /// Returns the content of a file as UTF-8; empty if `path` is empty.
     private static func read(_ key: String, _ path: String) throws(AlertFileError) -> [UInt8] {
         guard !path.isEmpty else { return [] }
         func refuse(_ reason: String) -> AlertFileError {
@@ -136,7 +136,7 @@ package final class AlertCredentials: Sendable {
         do {
             let key = try NIOSSLPrivateKey(bytes: files.key, format: .pem)
             tls.privateKey = .privateKey(key)
-            // Finds a key that does not belong to the certificate.
+            // Creating a context fails if the key does not match the certificate.
             _ = try NIOSSLContext(configuration: tls)
         } catch {
             throw AlertFileError(

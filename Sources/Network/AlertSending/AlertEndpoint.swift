@@ -1,7 +1,7 @@
 /// Where requests with alerts go.
 struct AlertEndpoint: Sendable {
     var url: AlertReceiverURL
-    /// The server of ``url`` that gets them; nil to connect by its name.
+    /// The resolved server of ``url`` that receives the alerts; nil to connect by the host name in the URL.
     var server: FoundServer?
     /// Whether the receiver is a webhook rather than an Alertmanager.
     var isWebhook = false
@@ -11,7 +11,7 @@ struct AlertEndpoint: Sendable {
     /// The suffix that is appended to the path of the URL.
     private var path: String { isWebhook ? "" : "/api/v2/alerts" }
 
-    /// The whole URL, without a user.
+    /// The request URL, without user name and password.
     var text: String {
         let host = server?.host ?? url.host
         let port = (server?.port ?? url.port).map { ":\($0)" } ?? ""

@@ -23,15 +23,16 @@ package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
     package let password: String?
     private let text: String
 
-    /// The prefixes of Thanos and Mimir; their last one differs from the second only in which resolver looks up the
-    /// addresses.
+    /// The DNS discovery prefixes of Thanos and Mimir.
+    ///
+    /// There, `dnssrvnoa+` differs from `dnssrv+` only in which resolver looks up the addresses.
     private static let prefixes = [
         "dns+": Lookup.addresses, "dnssrv+": .services, "dnssrvnoa+": .services,
     ]
     /// The port of Alertmanagers behind `dns+` if the URL has none.
     private static let alertmanagerPort = 9093
 
-    /// Reads a URL of http or https, perhaps with a prefix; nil for anything else.
+    /// Parses an HTTP or HTTPS URL with an optional prefix such as `dns+`; nil for anything else.
     ///
     /// After a prefix, the scheme can be omitted.
     package init?(_ text: String) {
@@ -57,10 +58,10 @@ package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
     /// The URL as it was written, without the password.
     package var description: String { StoreURL.masked(text) }
 
-    /// A list of URLs without passwords, even if it is invalid; each may have `TENANT=` before it.
+    /// Masks the passwords in a list of URLs, even if the list is invalid; each URL may be preceded by `TENANT=`.
     package static func masked(list: String) -> String {
         let items = list.split(separator: ",").map(String.init)
-        // Without a scheme, or with a comma in it, a password has no known beginning.
+        // If a URL has no scheme or its password contains a comma, the password cannot be located, so mask everything.
         guard items.allSatisfy({ $0.contains("://") || !$0.contains("@") }) else { return "***" }
         return items.map(StoreURL.masked).joined(separator: ",")
     }

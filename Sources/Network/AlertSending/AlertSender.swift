@@ -51,7 +51,7 @@ package final class AlertSender: Service {
             own: settings.tenantAlertmanagers.mapValues { $0.map(set) }
         )
         alertmanagers = sets
-        // Webhooks of one server have the same metrics.
+        // Webhooks with the same origin share their metrics.
         var shared: [ByteString: DeliveryMetrics] = [:]
         webhooks = zip(settings.webhooks, settings.webhookIDs).map { url, id in
             let metrics = shared[bytesOf: url.origin] ?? DeliveryMetrics(("webhook", url.origin))
@@ -72,7 +72,7 @@ package final class AlertSender: Service {
         }
     }
 
-    /// Takes the alerts for all receivers.
+    /// The sink that passes alerts on to the Alertmanagers and webhooks.
     package var sink: any AlertSink { [choice] + webhooks.map(\.receiver) as [any AlertSink] }
 
     /// The time since which some receiver has accepted no alerts, in milliseconds since the Unix epoch; nil if all

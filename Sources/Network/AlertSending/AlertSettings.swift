@@ -3,7 +3,7 @@ package import MetricsModel
 
 /// Where alerts go.
 package struct AlertSettings: Sendable, Equatable {
-    /// URLs without the path of their API.
+    /// The base URLs of the common Alertmanagers, without `/api/v2/alerts`.
     package var alertmanagers: [AlertReceiverURL] = []
     /// The Alertmanagers of individual tenants, which replace the common ones.
     package var tenantAlertmanagers: [TenantID: [AlertReceiverURL]] = [:]
@@ -18,7 +18,7 @@ package struct AlertSettings: Sendable, Equatable {
 
     package init() {}
 
-    /// The IDs of the webhooks for the stored states of alerts, which must not contain their secret URLs.
+    /// Hashes that identify the webhooks in stored alert states, which must not contain the secret URLs.
     package var webhookIDs: [String] {
         webhooks.map { url in
             let bytes = Array((url.origin + url.path).utf8)

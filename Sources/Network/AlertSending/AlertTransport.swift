@@ -13,7 +13,7 @@ struct AlertTransport: Sendable {
     /// Where users reach Engram or Grafana.
     let externalURL: String
 
-    /// Bytes of an error's text that are read.
+    /// The maximum number of bytes that are read from the body of an error response.
     private static let maximumTextSize = 4096
 
     /// Sends the alerts of a receiver until it is gone or the process stops.
@@ -77,7 +77,7 @@ struct AlertTransport: Sendable {
             throw AlertsRefused(status: status, detail: "a web page answers, not an Alertmanager")
         }
         if let location = response.headers.first(name: "location"), (300..<400).contains(status) {
-            // Parameters may repeat the URL of a webhook, which is secret.
+            // Drop the query string, because it may repeat the secret URL of a webhook.
             let target = location.prefix { $0 != "?" }
             throw AlertsRefused(status: status, detail: "a redirect to \(target) is not followed")
         }

@@ -66,7 +66,7 @@ final class AlertmanagerSet: AlertSink {
         withReceivers { $0.deliveryError(of: tenant) }
     }
 
-    /// The Alertmanagers are not replaced during the call.
+    /// Runs `body` with the current receivers under the lock, so that none is replaced during the call.
     private func withReceivers<Value: Sendable>(_ body: ([any AlertSink]) -> Value) -> Value {
         state.withLock { body($0.members.map(\.receiver)) }
     }
@@ -96,7 +96,7 @@ final class AlertmanagerSet: AlertSink {
         }
     }
 
-    /// Looks the name up, and dismisses Alertmanagers that are no longer behind it.
+    /// Resolves the host name, and removes the Alertmanagers that it no longer resolves to.
     ///
     /// - Returns: The newly found Alertmanagers.
     private func newMembers() async throws -> [Member] {
@@ -118,9 +118,10 @@ final class AlertmanagerSet: AlertSink {
         }
     }
 
-    /// The servers behind the name.
+    /// Returns the servers that the host name resolves to.
     ///
-    /// A proxy gets the name instead of an address: it may allow only names, and may be the only one to know them.
+    /// A proxy gets the name instead of an address, because it may allow only names, or be the only
+    /// host that can resolve them.
     private func servers() async throws -> [FoundServer] {
         let byName = FoundServer(host: url.host, port: url.port)
         guard url.lookup == .addresses, isProxied(byName) else {

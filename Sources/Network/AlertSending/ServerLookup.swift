@@ -14,7 +14,7 @@ struct FoundServer: Sendable, Hashable {
 
 /// Finds the servers behind the names in URLs.
 package struct ServerLookup: Sendable {
-    /// The port of a name server on 127.0.0.1 that knows the services; nil for the name servers of the system.
+    /// The port of a name server on 127.0.0.1 for SRV lookups; nil for the name servers of the system.
     var nameServerPort: UInt16?
     /// Finds the IP addresses of a host; may block.
     var resolve: @Sendable (String) throws -> [String] = { try addresses(of: $0) }
@@ -38,7 +38,7 @@ package struct ServerLookup: Sendable {
         }
     }
 
-    /// `localhost` has two addresses, but only one server.
+    /// Whether the host is an IP address or `localhost`, whose two addresses belong to a single server.
     private static func needsNoLookup(_ host: String) -> Bool {
         var address = in6_addr()
         return host.lowercased() == "localhost" || inet_pton(AF_INET, host, &address) == 1
@@ -85,7 +85,7 @@ package struct ServerLookup: Sendable {
                     FoundServer(host: host, address: $0, port: Int(record.port))
                 }
             } catch {
-                // The others can still be reached.
+                // Skip this SRV target; the other targets may still be reachable.
                 failure = error
                 return []
             }
@@ -94,9 +94,9 @@ package struct ServerLookup: Sendable {
         return Array(servers.prefix(Self.maximumCount))
     }
 
-    /// The addresses of one family, because a server often has one of each.
+    /// Returns the host's addresses of one family only, because a single server often has both IPv4 and IPv6.
     ///
-    /// The system puts those first that it reaches best.
+    /// The family of the first result is used, because `getaddrinfo` sorts the most reachable addresses first.
     private static func addresses(of host: String) throws -> [String] {
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)

@@ -35,7 +35,7 @@ struct WebhookContent {
     private static func json(_ alert: AlertNotification) -> JSON {
         [
             "annotations": alert.annotations,
-            // The year 1 while the alert fires.
+            // While the alert fires, this is the zero time (the year 1).
             "endsAt": AlertText.time(alert.isResolved ? alert.endsAt : nil),
             "fingerprint": alert.fingerprint,
             "generatorURL": alert.generatorURL,
