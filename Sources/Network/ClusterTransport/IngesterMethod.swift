@@ -21,20 +21,20 @@ enum IngesterMethod: String, CaseIterable {
     /// Takes a ``SelectMessage`` and returns ``SeriesPieceMessage``s; the last one is marked.
     case streamSeries = "StreamSeries"
     case countedSeries = "CountedSeries"
-    /// Takes a ``SelectMessage`` without matchers, whose range starts at the departure time; returns a list with one
-    /// number.
+    /// Takes a ``SelectMessage`` without matchers, whose range starts at the departure time; returns a list with at
+    /// most one timestamp.
     case wholeSince = "WholeSince"
     /// Takes a ``SelectMessage`` without matchers; returns a list.
     case changes = "Changes"
-    /// Takes a ``SelectMessage`` without matchers, whose label may say that it is about all tenants; returns a list.
+    /// Takes a ``SelectMessage`` without matchers, whose label is `*` for all tenants; returns a list.
     case statistics = "Statistics"
-    /// Takes a ``SelectMessage`` without matchers; returns a list with one number, or none.
+    /// Takes a ``SelectMessage`` without matchers; returns a list with at most one timestamp.
     case newestSent = "NewestSent"
     /// Takes a ``ReplicaReadMessage`` and returns ``ReplicaAnswerMessage``s.
     case read = "Read"
-    /// Takes a ``SelectMessage`` whose label is a heartbeat; returns a list of texts.
+    /// Takes a ``SelectMessage`` whose label is a heartbeat; returns a list of heartbeats.
     case ruleHeartbeats = "RuleHeartbeats"
-    /// Takes a ``SelectMessage`` whose label is a number; returns a list with one number.
+    /// Takes a ``SelectMessage`` whose label is the last seen log stamp; returns a list with one log stamp.
     case logStamp = "LogStamp"
     /// Takes a ``SelectMessage`` whose label is the name of another ingester; returns an empty list.
     case missedWrites = "MissedWrites"
@@ -43,7 +43,7 @@ enum IngesterMethod: String, CaseIterable {
 
     private static let service = "/engram.Ingester/"
 
-    /// Nil if there is no such method.
+    /// Parses the `:path` of a call; nil if there is no such method.
     init?(path: String) {
         guard path.hasPrefix(Self.service) else { return nil }
         self.init(rawValue: String(path.dropFirst(Self.service.count)))
@@ -51,10 +51,10 @@ enum IngesterMethod: String, CaseIterable {
 
     var path: String { Self.service + rawValue }
 
-    /// The name of its spans at both ends, as is usual for gRPC.
+    /// The name of the method's trace spans on client and server, following the gRPC convention.
     var spanName: String { String(path.dropFirst()) }
 
-    /// Whether a query relies on the answer to have all samples that the ingester took.
+    /// Whether a query relies on the response to have all samples that the ingester accepted.
     var readsSamples: Bool {
         switch self {
         case .select, .streamSeries, .series, .labelNames, .labelValues, .exemplars, .countedSeries,
@@ -66,14 +66,13 @@ enum IngesterMethod: String, CaseIterable {
         }
     }
 
-    /// The tenant of a read, for proxies between client and server; if present, it must equal the tenant of the
-    /// message.
+    /// The header that tells proxies the tenant of a read; if present, it must equal the tenant of the message.
     static let tenantHeader = "x-scope-orgid"
 
     /// The header that carries ``SelectRequest/limit``; earlier versions ignore it.
     static let limitHeader = "engram-limit"
 
-    /// Marks a stream of writes that come from no client.
+    /// The header that marks a push stream whose samples Engram has produced itself instead of receiving them.
     static let ownWritesHeader = "engram-own-writes"
     /// Asks for replies with receipts on a push stream.
     static let withdrawalsHeader = "engram-withdrawals"
@@ -91,14 +90,14 @@ enum IngesterMethod: String, CaseIterable {
         headers.add(name: tenantHeader, value: tenant.name)
         if let limit { headers.add(name: limitHeader, value: "\(limit)") }
         for (name, value) in span?.headers.fields ?? [] {
-            // Each value comes once, so it is not worth an entry in the table of headers.
+            // Trace headers differ for each call, so they are not worth an entry in the HPACK table.
             headers.add(name: name.rawValue, value: value, indexing: .nonIndexable)
         }
         return headers
     }
 }
 
-/// The server's side of each method but writes.
+/// The server's side of each method except `write`.
 extension IngesterService {
     func answer(_ read: ReplicaRead, _ call: RPCCall) async throws {
         let count = Atomic<UInt64>(0)

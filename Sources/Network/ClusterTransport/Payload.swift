@@ -24,7 +24,7 @@ struct Payload: Sendable {
         self.bytes = bytes
     }
 
-    /// Any bytes as a message.
+    /// Wraps raw bytes as a message by adding the prefix.
     init(_ message: [UInt8]) {
         var bytes = Self.begin(message.count)
         bytes.writeBytes(message)
@@ -38,7 +38,7 @@ struct Payload: Sendable {
     var kind: UInt8? { bytes.getInteger(at: bytes.readerIndex + Self.prefixSize + 1) }
 
     func decode<Message: WireMessage>(_ type: Message.Type) throws(RPCMessageError) -> Message {
-        // NIO's function does not support typed errors, so that the error is returned as a value.
+        // NIO's function does not support typed errors, so the error is returned as a value.
         try bytes.withUnsafeReadableBytes { bytes in
             let message = UnsafeRawBufferPointer(rebasing: bytes[Self.prefixSize...])
             return Result { () throws(RPCMessageError) in try Message(decoding: message) }

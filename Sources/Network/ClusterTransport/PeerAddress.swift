@@ -35,7 +35,7 @@ struct PeerAddress: Equatable {
         self.host = String(host)
     }
 
-    /// Refuses an address that can only be one of a server: without a host or a port.
+    /// Throws if the host is empty or the port is 0; such an address can be listened on, but not connected to.
     func checkTarget() throws(TransportError) {
         guard !host.isEmpty, port > 0 else { throw .invalidAddress("\(host):\(port)") }
     }

@@ -30,7 +30,8 @@ final class StopSignal: Sendable {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 let waits = state.withLock { state in
-                    // Before this point, cancellation finds no waiter to resume.
+                    // A cancellation handler that ran earlier found no waiter to resume, so check
+                    // for cancellation here.
                     guard !state.isSet, !Task.isCancelled else { return false }
                     state.waiters[number] = continuation
                     return true

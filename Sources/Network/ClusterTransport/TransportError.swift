@@ -6,17 +6,17 @@ package enum TransportError: Error, Equatable, CustomStringConvertible {
     case invalidAddress(String)
     /// There is no connection, and nothing was sent.
     case unavailable(peer: String, cause: String)
-    /// The connection broke before the answer arrived; the call may have been carried out.
+    /// The connection broke before the response arrived; the call may have been carried out.
     case disconnected(peer: String, cause: String)
-    /// The answer did not arrive in time; the call may have been carried out.
+    /// The response did not arrive in time; the call may have been carried out.
     case timedOut(peer: String, after: Duration)
-    /// Older writes have no answer yet, and nothing was sent.
+    /// The write was not sent, because older writes have been waiting too long for their response.
     case slow(peer: String, after: Duration)
     /// The other process answered with an error that is not an ingester's.
     case peerFailed(peer: String, cause: String)
-    /// The answer is invalid.
+    /// The response is invalid.
     case invalidAnswer(peer: String, cause: String)
-    /// The message or the answer would exceed the limit, in bytes.
+    /// The message or the response would exceed the limit, in bytes.
     case tooLarge(peer: String, limit: Int)
     /// The address is on another machine, and calls without TLS are allowed on this machine only.
     case unprotected(peer: String)

@@ -4,29 +4,30 @@ internal import NIOHTTP2
 
 /// Limits and timeouts of the calls between Engram's processes, for clients and servers.
 package struct TransportSettings: Sendable, Equatable {
-    /// Maximum duration of a write, from the call to its answer.
+    /// Maximum duration of a write, from the call to its response.
     package var writeTimeout: Duration = .seconds(10)
-    /// Maximum duration of a read, from the call to the last piece of its answer.
+    /// Maximum duration of a read, from the call to the last piece of its response.
     package var readTimeout: Duration = .seconds(120)
-    /// If the oldest write has no answer after this time, new ones are refused at once.
+    /// If the oldest write has no response after this time, new ones are refused at once.
     ///
-    /// Longer than a busy disk takes, and short enough to limit the writes that wait meanwhile.
+    /// The default is longer than a write to a busy disk takes, and short enough to limit the
+    /// writes that wait meanwhile.
     package var slowAfter: Duration = .seconds(2)
-    /// Maximum number of writes of one client that wait for an answer; others are refused at once.
+    /// Maximum number of writes of one client that wait for a response; others are refused at once.
     ///
-    /// Below the limit of background writes of a distributor, so that one ingester cannot use them all.
+    /// The default is below the limit of background writes of a distributor, so that one ingester cannot use them all.
     package var maximumPendingWrites = 512
-    /// Maximum size of all writes of one client that wait for an answer, in bytes; others are refused at once.
+    /// Maximum size of all writes of one client that wait for a response, in bytes; others are refused at once.
     ///
-    /// A server processes no more of one stream at the same time.
+    /// It also limits the bytes of one stream that a server processes at the same time.
     package var maximumPendingBytes = 64 << 20
     /// Maximum size of a message in bytes, for clients and servers.
     package var maximumMessageSize = 16 << 20
-    /// Maximum size of the answer to a read in bytes, for all pieces together.
+    /// Maximum size of the response to a read in bytes, for all pieces together.
     package var maximumAnswerSize = 512 << 20
-    /// Bytes of an answer that a server may send before the client takes them; a call can buffer twice as many.
+    /// The flow-control window of a response in bytes; a call can buffer twice as much.
     package var answerWindowSize = TransportSettings.windowSize
-    /// Size in bytes at which a piece of an answer is sent.
+    /// Size in bytes at which a piece of a response is sent.
     package var pieceSize = 512 << 10
     /// Maximum number of writes of one stream that a server processes at the same time.
     package var maximumConcurrentWrites = 64
@@ -34,15 +35,15 @@ package struct TransportSettings: Sendable, Equatable {
     package var maximumConcurrentCalls = 256
     /// Maximum number of connections that a server has open; further clients wait.
     package var maximumConnections = Int.max
-    /// Maximum duration of an attempt to connect to one address, and then of the wait for its first answer.
+    /// Maximum duration of an attempt to connect to one address, and then of the wait for its first response.
     var connectTimeout: Duration = .seconds(10)
-    /// The wait before the first attempt to replace a broken connection; it doubles up to the longest one.
+    /// The wait before the first attempt to replace a broken connection; it doubles up to ``longestReconnectDelay``.
     package var shortestReconnectDelay: Duration = .milliseconds(50)
     /// The longest wait between attempts to replace a broken connection.
     package var longestReconnectDelay: Duration = .milliseconds(500)
     /// The idle time after which a process checks whether its peer is alive.
     ///
-    /// If there is no answer after half of this time, the connection counts as broken.
+    /// If there is no response after half of this time, the connection counts as broken.
     package var keepaliveTime: Duration = .seconds(10)
     /// How long running calls may continue after a server was told to stop.
     package var drainTimeout: Duration = .seconds(30)
@@ -55,14 +56,14 @@ package struct TransportSettings: Sendable, Equatable {
 
     package init() {}
 
-    /// Larger frames and windows than the defaults.
+    /// The HTTP/2 frame size in bytes; like `windowSize`, it is larger than the default.
     ///
     /// With frames of 16 KiB, TLS is 10 to 20 times slower; with a window of 64 KiB, every larger message has to wait
     /// for the receiver.
     static let frameSize = 1 << 20
     static let windowSize = 8 << 20
 
-    /// Lets one read of the socket take a whole frame, which is otherwise copied together from many.
+    /// A buffer allocator that lets one socket read hold a whole frame, which avoids assembling it from many buffers.
     static var receiving: some RecvByteBufferAllocator {
         AdaptiveRecvByteBufferAllocator(minimum: 1 << 10, initial: 4 << 10, maximum: frameSize)
     }

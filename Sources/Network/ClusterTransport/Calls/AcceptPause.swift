@@ -1,7 +1,7 @@
 internal import NIOCore
 internal import Telemetry
 
-/// Lets a listener accept no connections while its limit is reached.
+/// Pauses accepting connections while the listener is at its connection limit.
 final class AcceptPause: ChannelDuplexHandler {
     typealias InboundIn = any Channel
     typealias InboundOut = any Channel

@@ -7,11 +7,11 @@ final class CallClient: Sendable {
         var connection = ConnectionState<ClientConnection>()
         /// The connection that is open or being opened.
         var current: ClientConnection?
-        /// Set at the next change.
+        /// The signal that is set at the next change of `connection`.
         var change = StopSignal()
     }
 
-    /// How often a call is made again that the server has not begun.
+    /// The maximum number of attempts for a call that fails before the server has begun to process it.
     private static let maximumAttempts = 5
 
     private let address: String
@@ -20,7 +20,7 @@ final class CallClient: Sendable {
     private let state = Mutex(State())
     private let stopped = StopSignal()
 
-    /// - Parameter address: The text of `peer`.
+    /// - Parameter address: `peer` as `host:port`.
     init(_ peer: PeerAddress, address: String, settings: TransportSettings) {
         self.peer = peer
         self.address = address
@@ -65,7 +65,7 @@ final class CallClient: Sendable {
     /// Makes a call, which ends when the body returns.
     ///
     /// - Parameters:
-    ///   - timeout: How long it may take, with the wait for a connection.
+    ///   - timeout: The maximum duration of the call, including the wait for a connection.
     ///   - message: The only message of the request; nil if the body sends messages and ends the request.
     ///   - isPatient: Whether to wait for a connection even if attempts fail.
     /// - Throws: ``CallError``, ``TransportError/stopped(peer:)``, or an error of the body.

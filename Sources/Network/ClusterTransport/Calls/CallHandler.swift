@@ -16,7 +16,7 @@ final class CallHandler: ChannelDuplexHandler {
     private let role: Role
     private var payloads: PayloadReader
     private var isFlushPending = false
-    /// Ends the call when its time has passed; a timer of the event loop wakes no other thread.
+    /// The timer for the call's deadline; it runs on the event loop, so that no other thread is woken.
     private var deadline: Scheduled<Void>?
 
     /// - Parameter limit: Maximum size of a received message.
@@ -79,8 +79,8 @@ final class CallHandler: ChannelDuplexHandler {
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         var failure = CallError(.unavailable, "\(error)")
-        // A server that ends the connection excludes the streams that it has not begun (RFC 9113, section 6.8). If it had
-        // reset this one, that frame would have come first.
+        // `StreamClosed` means that the server's GOAWAY excluded this stream as unprocessed (RFC 9113, section 6.8). If
+        // the server had reset the stream instead, RST_STREAM would have arrived before this error.
         failure.isUnprocessed = error is NIOHTTP2Errors.StreamClosed
         fail(failure, context)
     }
@@ -91,7 +91,7 @@ final class CallHandler: ChannelDuplexHandler {
         call.end(CallError(.unavailable, connection?.cause ?? "the other end closed it"))
     }
 
-    /// Sends what was written, together with what other tasks are writing.
+    /// Defers the flush on the event loop, so that the writes of several tasks are sent together.
     func flush(context: ChannelHandlerContext) {
         guard !isFlushPending else { return }
         isFlushPending = true
@@ -107,7 +107,7 @@ final class CallHandler: ChannelDuplexHandler {
     ) {
         switch role {
         case .server:
-            // The client gives up then, too (`PROTOCOL-HTTP2`, "Client Cancellation").
+            // The client gives up after the same timeout (`PROTOCOL-HTTP2`, "Client Cancellation").
             if let timeout = CallHeaders.timeout(of: frame.headers) {
                 limit(to: timeout, on: context.eventLoop)
             }
@@ -115,7 +115,7 @@ final class CallHandler: ChannelDuplexHandler {
             if frame.endStream { end() }
         case .client where frame.endStream:
             if let error = CallHeaders.error(in: frame.headers) { return call.end(error) }
-            // An answer without messages may have only these headers.
+            // A response without messages may have only these headers.
             if frame.headers.contains(name: ":status") { call.receive(.headers(frame.headers)) }
             end()
         case .client:
@@ -135,7 +135,7 @@ final class CallHandler: ChannelDuplexHandler {
 
     private func fail(_ error: CallError, _ context: ChannelHandlerContext) {
         call.end(error)
-        // A server still has to answer.
+        // A server keeps the stream open, because it still has to send the status.
         if role == .client { context.close(promise: nil) }
     }
 }

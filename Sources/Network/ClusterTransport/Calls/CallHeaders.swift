@@ -2,12 +2,12 @@ internal import NIOHPACK
 
 /// The headers at the start and at the end of a call (gRPC's `PROTOCOL-HTTP2`, "Requests" and "Responses").
 enum CallHeaders {
-    /// The bytes of a ``RemoteFailure``, sent with the status of a failed call.
+    /// The trailer that carries an encoded ``RemoteFailure``, sent with the status of a failed call.
     static let failure = "engram-failure-bin"
 
     private static let contentType = "application/grpc"
 
-    /// "Request-Headers".
+    /// Builds the headers of a request ("Request-Headers").
     ///
     /// - Parameters:
     ///   - authority: `host:port` of the server.
@@ -34,33 +34,33 @@ enum CallHeaders {
         return headers
     }
 
-    /// How long the client waits for the answer; nil if it does not say.
+    /// How long the client waits for the response; nil if it does not say.
     static func timeout(of request: HPACKHeaders) -> Duration? {
         request.first(name: "grpc-timeout").flatMap(HeaderEncoding.duration(timeout:))
     }
 
-    /// Whether headers begin a request or an answer of gRPC.
+    /// Whether headers begin a request or a response of gRPC.
     ///
     /// A server answers any other request with the HTTP status 415.
     static func areOfGRPC(_ headers: HPACKHeaders) -> Bool {
         headers.first(name: "content-type")?.hasPrefix(contentType) == true
     }
 
-    /// "Response-Headers".
+    /// Builds the initial headers of a response ("Response-Headers").
     static func answer(custom: HPACKHeaders) -> HPACKHeaders {
         var headers: HPACKHeaders = [":status": "200", "content-type": contentType]
         headers.add(contentsOf: custom)
         return headers
     }
 
-    /// "Trailers", or "Trailers-Only" if nothing was sent before.
+    /// Builds the "Trailers" of a response, or "Trailers-Only" if nothing was sent before.
     ///
     /// - Parameter error: Nil for success.
     static func trailers(_ error: CallError?, isWholeAnswer: Bool) -> HPACKHeaders {
         var trailers = isWholeAnswer ? answer(custom: [:]) : [:]
         trailers.add(name: "grpc-status", value: "\(error?.code.rawValue ?? 0)")
         guard let error else { return trailers }
-        // Cut, because receivers accept 16 KiB of headers.
+        // Truncate the message, because receivers accept at most 16 KiB of headers.
         let message = String(error.message.prefix(RemoteFailure.maximumTextSize))
         trailers.add(name: "grpc-message", value: HeaderEncoding.percentEncoded(message))
         if let bytes = error.failure {
@@ -69,7 +69,7 @@ enum CallHeaders {
         return trailers
     }
 
-    /// Why headers are not the beginning of an answer; nil if they are.
+    /// Returns an error if the headers do not begin a gRPC response; otherwise nil.
     static func fault(ofAnswer headers: HPACKHeaders) -> CallError? {
         let status = headers.first(name: ":status") ?? "none"
         guard status == "200" else {

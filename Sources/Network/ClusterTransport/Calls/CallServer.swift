@@ -12,7 +12,7 @@ final class CallServer: Sendable {
         var connections: [ObjectIdentifier: any Channel] = [:]
         /// Whether no more connections are accepted.
         var isLeaving = false
-        /// Tasks that answer a call.
+        /// The number of running tasks that handle calls.
         var taskCount = 0
 
         var hasEnded: Bool { isLeaving && connections.isEmpty && taskCount == 0 }
@@ -63,7 +63,7 @@ final class CallServer: Sendable {
     ///
     /// Cancelling the task closes all connections at once.
     func waitUntilEnded() async {
-        // In a task of its own, the wait continues after a cancellation.
+        // An unstructured task keeps waiting even if the caller is cancelled.
         let wait = Task { await ended.wait() }
         await withTaskCancellationHandler {
             await wait.value

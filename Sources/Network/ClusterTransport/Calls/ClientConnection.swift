@@ -49,7 +49,7 @@ final class ClientConnection: Sendable {
         }
     }
 
-    /// Lets running calls end, and begins no others.
+    /// Refuses new calls, and closes the connection once the running calls have ended.
     func retire(cause: String) {
         let idle = state.withLock { state in
             state.cause = state.cause ?? cause
@@ -79,7 +79,8 @@ final class ClientConnection: Sendable {
         let call = try await withTaskExecutorPreference(loop.map(LoopExecutor.init)) {
             let call = try await begin(headers, message, timeout, on: streams)
             guard message != nil else { return call }
-            // No other thread is woken before the answer is there. The body gets the same error again.
+            // Wait on the event loop, so that no other thread is woken before the response arrives. An error can be
+            // ignored here, because `body` gets it again.
             await withTaskCancellationHandler {
                 _ = try? await call.headers()
             } onCancel: {

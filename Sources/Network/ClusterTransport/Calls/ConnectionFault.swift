@@ -2,7 +2,7 @@ internal import Glibc
 internal import NIOCore
 internal import NIOSSL
 
-/// Tells operators why a connection has failed, without the libraries' own words.
+/// Describes connection errors for operators, in place of the raw error descriptions of NIO and the TLS library.
 enum ConnectionFault {
     static func text(_ error: any Error) -> String {
         switch error {

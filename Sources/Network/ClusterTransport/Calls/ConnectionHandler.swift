@@ -1,7 +1,7 @@
 internal import NIOCore
 internal import NIOHTTP2
 
-/// Follows an HTTP/2 connection, and closes it at its first error; for both ends.
+/// Reports the state of an HTTP/2 connection and closes it at the first connection error, on clients and servers.
 final class ConnectionHandler: ChannelInboundHandler {
     typealias InboundIn = HTTP2Frame
 
@@ -28,7 +28,7 @@ final class ConnectionHandler: ChannelInboundHandler {
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         switch error {
-        // These concern one stream.
+        // These errors affect only one stream, so the connection stays open.
         case is NIOHTTP2Errors.StreamError, is NIOHTTP2Errors.CreatedStreamAfterGoaway: break
         default:
             let text = ConnectionFault.text(error)

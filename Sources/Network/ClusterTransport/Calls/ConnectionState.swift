@@ -20,7 +20,7 @@ struct ConnectionState<Connection> {
 
     private var phase = Phase.connecting
 
-    /// - Parameter isPatient: Whether the call waits however many attempts fail.
+    /// - Parameter isPatient: Whether the call keeps waiting after connection attempts have failed.
     func answer(isPatient: Bool) -> Answer {
         switch phase {
         case .connecting: .wait

@@ -39,9 +39,9 @@ enum HeaderEncoding {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// A number and its unit ("Timeout").
+    /// Encodes a duration as a `grpc-timeout` value: a number and its unit ("Timeout").
     ///
-    /// The document allows eight digits, but earlier versions of Engram read only seven.
+    /// The specification allows eight digits, but earlier versions of Engram read only seven.
     static func timeout(_ duration: Duration) -> String {
         let limit: Int64 = 9_999_999
         let milliseconds = max(1, Int64(duration / .milliseconds(1)))

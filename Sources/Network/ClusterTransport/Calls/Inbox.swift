@@ -34,7 +34,7 @@ struct Inbox<Reader> {
         return (.success(part), wasFull)
     }
 
-    /// - Returns: The reader that gets the part; nil if the part is kept for the next one.
+    /// - Returns: The waiting reader to resume with the part; nil if the part is buffered or the stream has ended.
     mutating func receive(_ part: RPCCall.Part) -> Reader? {
         guard !hasEnded else { return nil }
         if let reader = reader.take() { return reader }
@@ -43,7 +43,7 @@ struct Inbox<Reader> {
         return nil
     }
 
-    /// - Returns: The reader that has to be told; earlier parts have been taken then.
+    /// - Returns: The waiting reader to resume, if any; a reader waits only when no parts are buffered.
     mutating func end(_ error: CallError?) -> Reader? {
         guard !hasEnded else { return nil }
         hasEnded = true
@@ -52,7 +52,7 @@ struct Inbox<Reader> {
     }
 
     mutating func hasRoom() -> Bool {
-        // After the end, the rest is received to be dropped.
+        // After the call has ended, keep reading so that the remaining frames are discarded.
         isFull = size >= capacity && !hasEnded
         return !isFull
     }

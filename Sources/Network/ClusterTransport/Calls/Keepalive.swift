@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// Decides when to ask whether the other end of a connection is alive, and when it counts as dead.
+/// Decides when to ping the peer of a connection, and when the peer counts as dead.
 struct Keepalive {
     enum Step: Equatable {
         /// Nothing to do before this time.
@@ -10,7 +10,7 @@ struct Keepalive {
         case giveUp
     }
 
-    /// The time without received bytes after which a ping is sent; half of it later the other end counts as dead.
+    /// The idle time after which a ping is sent; the peer counts as dead if it stays silent for another `time / 2`.
     let time: TimeAmount
     private var lastHeard = NIODeadline.distantPast
     private var isAsked = false

@@ -2,7 +2,7 @@ internal import NIOCore
 
 /// Closes a connection whose other end is dead, and asks clients to close it when their server is leaving.
 ///
-/// It is between the HTTP/2 handler and the network, where everything passes that the other end sends.
+/// It sits between the network and the HTTP/2 handler, so it sees every byte that the peer sends.
 final class KeepaliveHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -66,7 +66,7 @@ enum RawFrame {
     /// Asks the client to begin no more calls, and to close the connection after those that it has begun.
     ///
     /// No stream is excluded, because the client may begin some before it receives the frame. The HTTP/2 handler would
-    /// refuse these, and end the whole connection at their data.
+    /// refuse excluded streams, and close the whole connection when their DATA frames arrive.
     static let goAway = ByteBuffer(
         bytes: [0, 0, 8, 7, 0, 0, 0, 0, 0] + [0x7f, 0xff, 0xff, 0xff] + [0, 0, 0, 0]
     )

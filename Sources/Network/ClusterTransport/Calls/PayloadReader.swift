@@ -2,8 +2,8 @@ internal import NIOCore
 
 /// Finds the messages in the bytes of a stream, which arrive in pieces of any size.
 ///
-/// A message that arrives in one piece is not copied, any other once. A size over the limit is an error before memory is
-/// taken for it.
+/// A message that arrives in one piece is not copied, and any other message is copied once. A size over the limit is an
+/// error before memory is allocated for it.
 struct PayloadReader {
     /// Maximum size of a message without its prefix.
     let limit: Int
@@ -23,7 +23,7 @@ struct PayloadReader {
             return Payload(bytes: whole)
         }
         while bytes.readableBytes > 0 {
-            // Without the whole prefix, only the prefix is wanted.
+            // Until the prefix is complete, the message size is unknown, so read only the prefix.
             let size = try size(of: partial) ?? Payload.prefixSize
             if partial.capacity < size { partial.reserveCapacity(size) }
             let missing = min(size - partial.readableBytes, bytes.readableBytes)

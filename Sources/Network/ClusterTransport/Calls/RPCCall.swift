@@ -16,11 +16,11 @@ final class RPCCall: Sendable {
 
     private struct State {
         var inbox: Inbox<CheckedContinuation<Part?, any Error>>
-        /// Whether the headers of the answer have been sent; only for servers.
+        /// Whether the headers of the response have been sent; only for servers.
         var hasAnswered = false
         /// Size of the messages that have not left this process.
         var unsentSize = 0
-        /// Frames that go with the next one that is sent.
+        /// Frames that are held back to be sent together with the next frame.
         var held: [HTTP2Frame.FramePayload] = []
         var heldSize = 0
         /// The peer's initial headers, once they have been read.
@@ -42,14 +42,14 @@ final class RPCCall: Sendable {
         state = Mutex(State(inbox: Inbox(capacity: min(window, TransportSettings.frameSize))))
     }
 
-    /// Runs a body on the thread of the connection; it must not compute much, nor may its child tasks.
+    /// Runs `body` on the connection's event loop; neither `body` nor its child tasks may do CPU-heavy work.
     func onLoop<Result: Sendable>(_ body: () async throws -> Result) async rethrows -> Result {
         try await withTaskExecutorPreference(LoopExecutor(channel.eventLoop), operation: body)
     }
 
     // MARK: Receiving
 
-    /// Waits for the headers with which the other end begins.
+    /// Waits for the peer's initial headers.
     func headers() async throws -> HPACKHeaders {
         if let headers = state.withLock({ $0.headers }) { return headers }
         guard case .headers(let headers)? = try await next() else {
@@ -91,12 +91,12 @@ final class RPCCall: Sendable {
         if let error { reader?.resume(throwing: error) } else { reader?.resume(returning: nil) }
     }
 
-    /// Whether more is to be received now; if not, the task asks for it when it has taken enough.
+    /// Whether the inbox has room for more frames; if not, reading resumes once the task has consumed enough.
     func hasRoom() -> Bool { state.withLock { $0.inbox.hasRoom() } }
 
     // MARK: Sending
 
-    /// Sends the headers of an answer.
+    /// Sends the headers of a response.
     ///
     /// - Parameter isUrgent: Whether the client waits for them; otherwise they are sent with the first message.
     func begin(_ headers: HPACKHeaders, isUrgent: Bool) {
@@ -108,9 +108,9 @@ final class RPCCall: Sendable {
         if isUrgent { enqueue(frame) }
     }
 
-    /// Sends a message that may wait for the next ones, or for the end of the answer.
+    /// Sends a message, but may hold it back until more messages follow or the response ends.
     ///
-    /// So a small answer is one packet, and wakes one thread at each end.
+    /// As a result, a small response goes out as one packet and wakes one thread at each end.
     func sendSoon(_ message: Payload) async throws {
         let isHeld = state.withLock { state in
             guard state.heldSize + message.size <= Self.maximumHeldSize else { return false }
@@ -118,14 +118,14 @@ final class RPCCall: Sendable {
             state.heldSize += message.size
             return true
         }
-        // The next piece is made while this one is sent.
+        // The higher limit lets the caller prepare the next message while this message is being sent.
         if !isHeld { try await send(message, waitingAbove: TransportSettings.frameSize) }
     }
 
     /// Sends a message.
     ///
-    /// Returns at once while little is unsent. A larger message waits until it has left this process, so that a slow
-    /// receiver delays the sender.
+    /// Returns at once if at most `limit` bytes are unsent, including this message. Otherwise it waits until the
+    /// message has left this process, so that a slow receiver slows the sender down.
     func send(_ message: Payload, waitingAbove limit: Int = maximumUnsentSize) async throws {
         let size = message.size
         let unsentSize = state.withLock { state in
@@ -142,7 +142,7 @@ final class RPCCall: Sendable {
         try await finish(enqueue(.data(.init(data: .byteBuffer(ByteBuffer()), endStream: true))))
     }
 
-    /// Ends an answer.
+    /// Ends a response.
     ///
     /// - Parameter error: Nil for success.
     func endAnswer(_ error: CallError?) {
@@ -182,7 +182,7 @@ final class RPCCall: Sendable {
         }
     }
 
-    /// Ends the call at once; the other end learns of it, unless both have finished.
+    /// Cancels the call at once, and resets the stream unless both ends have already finished.
     func abandon() {
         end(CallError(.cancelled, "the call was cancelled"))
         if channel.isActive { channel.close(promise: nil) }

@@ -5,15 +5,16 @@ internal import MetricsModel
 struct BatchPart {
     private(set) var batch: WriteBatch
     private let firstRow: Int
-    /// The numbers that its floats, histograms, exemplars and metadata have in the whole batch.
+    /// The ranges of sample numbers that this part's floats, histograms, exemplars and metadata
+    /// have in the whole batch.
     private let numbers: [Range<Int>]
 
-    /// Nil if the batch cannot be divided; each half is copied only when it is read.
+    /// Splits a batch in two, or returns nil if that is impossible; each half is copied only when it is read.
     ///
     /// - Precondition: The batch is consistent.
     static func halves(of whole: WriteBatch) -> (some Sequence<BatchPart>)? {
         let (rows, entries) = (whole.rowCount, whole.metadata.count)
-        // Rounded in opposite directions, so that one row and one entry are separated too.
+        // The midpoints round in opposite directions, so that a batch with one row and one metadata entry is split too.
         let (row, entry) = ((rows + 1) / 2, entries / 2)
         let halves = [(0..<row, 0..<entry), (row..<rows, entry..<entries)].lazy
             .map { BatchPart(of: whole, rows: $0, metadata: $1) }
@@ -49,10 +50,10 @@ struct BatchPart {
             .map { $0.lowerBound + $1..<$0.upperBound + $1 }
     }
 
-    /// Adds the answer to this part to that of the whole batch.
+    /// Merges this part's response into the response for the whole batch, translating row and sample numbers.
     func add(_ answer: WriteAnswer, to whole: inout WriteAnswer) {
         whole.unknownRows += answer.unknownRows.map { $0 &+ UInt32(firstRow) }
-        // Parts are sent in order, and the earliest receipt covers all.
+        // Parts are sent in order, and the earliest receipt covers all parts.
         if firstRow == 0 { whole.receipt = answer.receipt }
         for var refusal in answer.refusals {
             if refusal.row != WriteAnswer.Refusal.noRow { refusal.row &+= UInt32(firstRow) }
@@ -71,9 +72,9 @@ struct BatchPart {
         return .max
     }
 
-    /// Copies the ends of some rows, counted from the first of them.
+    /// Copies the end offsets of `rows`, rebased to the start of the first of these rows.
     ///
-    /// - Returns: The elements of these rows.
+    /// - Returns: The range of these rows' elements in the column of the whole batch.
     private static func copy(
         _ ends: [UInt32],
         _ rows: Range<Int>,

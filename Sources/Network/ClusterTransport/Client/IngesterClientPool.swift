@@ -29,7 +29,7 @@ package final class IngesterClientPool: Sendable {
         var isStopped = false
     }
 
-    /// - Parameter positions: Learns the position of the database from all answers.
+    /// - Parameter positions: Learns the position of the database from all responses.
     package init(
         settings: TransportSettings = .init(),
         positions: (any PositionExchange)? = nil,
@@ -61,7 +61,7 @@ package final class IngesterClientPool: Sendable {
         }
     }
 
-    /// Closes the clients of all other ingesters; their pending calls can still finish.
+    /// Closes the clients of all ingesters that are not in `targets`; their pending calls can still finish.
     package func retain(only targets: Set<Target>) {
         let removed = state.withLock { state in
             let removed = state.clients.filter { !targets.contains($0.key) }

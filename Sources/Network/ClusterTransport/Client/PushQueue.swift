@@ -49,7 +49,7 @@ final class PushQueue: Sendable {
     /// The state of the stream.
     var link: Link { state.withLock { $0.window.link } }
 
-    /// Sends a batch and waits for its answer; one that is too large for a message goes in parts, one after the other.
+    /// Sends a batch and waits for its response; a batch that is too large for one message is sent part by part.
     func write(_ batch: WriteBatch, in trace: TraceMessage? = nil) async throws -> WriteAnswer {
         let (number, refusal) = state.withLock { state in
             (state.window.takeNumber(), state.window.refusal(ofSize: 0, of: batch.tenant, at: .now))
@@ -161,7 +161,7 @@ final class PushQueue: Sendable {
     {
         let now = ContinuousClock.now
         let refusal: (any Error)? = change { state in
-            // Before this point, cancellation finds nothing to end.
+            // A cancellation handler that ran earlier found no pending write to fail, so check for cancellation here.
             if Task.isCancelled { return CancellationError() }
             if let refusal = state.window.refusal(ofSize: payload.size, of: tenant, at: now) {
                 return refusal
@@ -184,7 +184,7 @@ final class PushQueue: Sendable {
         for waiter in waiters { waiter.resume(throwing: error) }
     }
 
-    /// Changes the state, and then wakes the sending task and those that wait for the end, if there is reason to.
+    /// Changes the state, then wakes the sending task if it has work, and sets `drained` if the queue has drained.
     @discardableResult
     private func change<Result: Sendable>(
         _ body: @Sendable (inout State) -> Result

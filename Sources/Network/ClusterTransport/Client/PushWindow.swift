@@ -3,8 +3,8 @@ internal import MetricsModel
 
 /// Decides which writes of a client are accepted, sent, answered and given up.
 ///
-/// Numbers only grow, and every write has the same timeout, so that writes are sent and expire in the order of their
-/// numbers. Invariant: each waiter that was admitted is returned exactly once.
+/// Sequence numbers only grow, and every write has the same timeout, so that writes are sent and expire in the order of
+/// their numbers. Invariant: each waiter that was admitted is returned exactly once.
 struct PushWindow<Waiter> {
     /// The state of the stream.
     enum Link: Equatable {
@@ -26,7 +26,7 @@ struct PushWindow<Waiter> {
         var tenant: TenantID
         var size: Int
         var deadline: ContinuousClock.Instant
-        /// Nil after it was sent.
+        /// The encoded batch; nil once it has been sent.
         var payload: Payload?
     }
 
@@ -36,7 +36,7 @@ struct PushWindow<Waiter> {
     private var nextNumber: UInt64 = 0
     private var nextToSend: UInt64 = 0
     private var nextToExpire: UInt64 = 0
-    /// Whether a write has expired and none was answered since; then only one write at a time is sent, as a test.
+    /// Whether a write has expired and none was answered since; then only one write at a time is sent, as a probe.
     private var isOnTrial = false
     private var answeredAt: ContinuousClock.Instant?
 
@@ -50,16 +50,16 @@ struct PushWindow<Waiter> {
 
     var pendingCount: Int { pending.count }
 
-    /// Reserves the number of the next write.
+    /// Reserves the sequence number of the next write.
     mutating func takeNumber() -> UInt64 {
         defer { nextNumber += 1 }
         return nextNumber
     }
 
-    /// Why a write of this size would be refused now.
+    /// Returns the error that a write of this size would be refused with now; nil if it can be admitted.
     ///
-    /// If the server does not answer, writes would only wait. Each would hold the memory of its request, and count
-    /// against the limit of background writes.
+    /// Writes to an unresponsive server are refused, because each waiting write would hold the memory of its request
+    /// and count against the limit of background writes.
     func refusal(
         ofSize size: Int,
         of tenant: TenantID,
@@ -104,7 +104,7 @@ struct PushWindow<Waiter> {
         return pending.values.contains { $0.tenant == tenant && $0.deadline <= oldDeadline }
     }
 
-    /// Admits a write with a number from ``takeNumber()``, after ``refusal(ofSize:of:at:)`` has returned nil.
+    /// Admits a write with a sequence number from ``takeNumber()``, after ``refusal(ofSize:of:at:)`` has returned nil.
     mutating func admit(
         _ waiter: Waiter,
         number: UInt64,
@@ -120,7 +120,7 @@ struct PushWindow<Waiter> {
             payload: payload
         )
         pendingBytes += payload.size
-        // Two callers may take their numbers in one order and be admitted in the other.
+        // Two callers may take their sequence numbers in one order and be admitted in the other.
         nextToSend = min(nextToSend, number)
         nextToExpire = min(nextToExpire, number)
     }
@@ -146,15 +146,15 @@ struct PushWindow<Waiter> {
 
     /// Ends a write that was answered.
     ///
-    /// - Returns: nil if it has ended before.
+    /// - Returns: The write's waiter; nil if the write has already ended.
     mutating func answered(_ number: UInt64, at now: ContinuousClock.Instant) -> Waiter? {
         (isOnTrial, answeredAt) = (false, now)
         return finish(number)
     }
 
-    /// Ends a write whose caller was cancelled.
+    /// Removes a pending write, for example because its caller was cancelled.
     ///
-    /// - Returns: nil if it has ended before.
+    /// - Returns: The write's waiter; nil if the write has already ended.
     mutating func finish(_ number: UInt64) -> Waiter? {
         guard let ended = pending.removeValue(forKey: number) else { return nil }
         pendingBytes -= ended.size
@@ -175,16 +175,16 @@ struct PushWindow<Waiter> {
     /// When the oldest write expires; nil if none is pending.
     var nextDeadline: ContinuousClock.Instant? { oldest.flatMap { pending[$0] }?.deadline }
 
-    /// The number of the oldest pending write.
+    /// The sequence number of the oldest pending write.
     ///
-    /// Only few numbers before it can be taken and not admitted yet.
+    /// The search is short, because only a few earlier sequence numbers can be reserved but not yet admitted.
     private var oldest: UInt64? {
         pending.isEmpty ? nil : (nextToExpire..<nextNumber).first { pending[$0] != nil }
     }
 
     /// Starts to open the stream.
     ///
-    /// - Returns: false if the client has been stopped and nothing is left to send.
+    /// - Returns: false if the client has been stopped.
     mutating func beginConnecting() -> Bool {
         switch link {
         case .stopped: return false
@@ -194,7 +194,7 @@ struct PushWindow<Waiter> {
         return true
     }
 
-    /// The server has accepted the stream.
+    /// Records that the server has accepted the stream.
     mutating func connected() {
         isOnTrial = false
         if link != .stopped { link = .connected }
@@ -211,7 +211,7 @@ struct PushWindow<Waiter> {
     mutating func lose(cause: String) -> [Waiter] {
         switch link {
         case .stopped: break
-        // A second call changes nothing.
+        // A second call updates only the cause.
         case .down(_, let wasOpen): link = .down(cause: cause, wasOpen: wasOpen)
         case .connected, .closing: link = .down(cause: cause, wasOpen: true)
         case .connecting, .retrying: link = .down(cause: cause, wasOpen: false)

@@ -1,7 +1,7 @@
 package import ClusterInterface
 package import MetricsModel
 
-/// The client's side of each ``IngesterMethod`` but writes.
+/// The client's side of each ``IngesterMethod`` except `write`.
 extension RemoteIngesterClient {
     package func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
         try await read(.select, SelectMessage(request))
@@ -14,7 +14,7 @@ extension RemoteIngesterClient {
         do {
             try await stream(request, take)
         } catch let error as CallError where error.code == .unimplemented {
-            // An ingester of an earlier version; it refuses before it sends anything.
+            // An ingester of an earlier version refuses the method before it sends any series, so falling back is safe.
             try await streamList(request, take)
         }
     }
@@ -26,7 +26,7 @@ extension RemoteIngesterClient {
         do {
             return try await stream(read, take)
         } catch let error as CallError where error.code == .unimplemented {
-            // An ingester of an earlier version.
+            // Ingesters of earlier versions do not have this method.
             return .unsupported
         }
     }
@@ -60,7 +60,7 @@ extension RemoteIngesterClient {
         do {
             return try await read(.countedSeries, SelectMessage(request))
         } catch TransportError.notSupported {
-            // Every version knows this call; its answer lacks only the facts about chunks.
+            // Fall back to listing label sets, which every version supports; only the chunk statistics are missing.
             return try await countedByLabelSets(request)
         }
     }
@@ -95,7 +95,7 @@ extension RemoteIngesterClient {
             let answer: [String] = try await read(.newestSent, SelectMessage(request))
             return answer.first.flatMap { Int64($0) }
         } catch TransportError.notSupported {
-            // An ingester of an earlier version does not know.
+            // Ingesters of earlier versions do not have this method.
             return nil
         }
     }

@@ -44,7 +44,7 @@ extension RemoteIngesterClient {
         }
     }
 
-    /// Passes on the pieces of the method `Read`; the receiver limits their size.
+    /// Passes on the pieces of the method `Read`; `take` has to limit their size.
     ///
     /// - Throws: ``CallError`` if the ingester does not know the method.
     func stream(
@@ -118,7 +118,7 @@ extension RemoteIngesterClient {
             guard size <= limit else { throw TransportError.tooLarge(peer: address, limit: limit) }
             try AnswerMemory.charge(payload.size)
             let piece = try payload.decode(ListMessage<Item>.self).items
-            // Most items have an allocation of their own.
+            // Most items have their own heap allocation, so charge 32 extra bytes for each.
             try AnswerMemory.charge(piece.count * (MemoryLayout<Item>.stride + 32))
             items.appendPiece(piece)
         }
@@ -147,7 +147,7 @@ extension RemoteIngesterClient {
         let cause = error.message
         switch error.code {
         case .unimplemented where method == .streamSeries || method == .read: return error
-        // An ingester cancels only reads whose time has passed.
+        // An ingester cancels a read only after its deadline, so both codes mean a timeout.
         case .deadlineExceeded, .cancelled:
             return TransportError.timedOut(peer: address, after: settings.readTimeout)
         case .unavailable: return TransportError.unavailable(peer: address, cause: cause)

@@ -27,7 +27,7 @@ package final class RemoteIngesterClient: IngesterClient {
 
     /// - Parameters:
     ///   - identity: The ingester that has to answer; nil for whichever has the address.
-    ///   - positions: Learns the ingester's position of the database, before the caller gets an answer.
+    ///   - positions: Learns the ingester's position of the database, before the caller gets a response.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
     package init(
         address: String,
@@ -75,7 +75,7 @@ package final class RemoteIngesterClient: IngesterClient {
 
     package var unreachableCause: String? {
         switch pushes.link {
-        // The stream knows only why it was lost, and not what keeps it from being opened again.
+        // Prefer the latest connection error: the stream's cause does not say why reconnecting fails.
         case .down(let cause, _), .retrying(let cause): client.failure?.message ?? cause
         case .connecting, .connected, .closing, .stopped: nil
         }
@@ -108,7 +108,8 @@ package final class RemoteIngesterClient: IngesterClient {
 
     /// Returns when the stream has ended: whether it was open, and why it ended.
     private func pushThroughOneStream() async -> (opened: Bool, cause: String) {
-        // Writes wait for the first attempt, so that it has to fail quickly. Nobody waits for later attempts.
+        // Writes wait for the first attempt, so it has to fail quickly. During retries they fail at once, so a retry
+        // may wait for a connection.
         let isRetry = if case .retrying = pushes.link { true } else { false }
         takesTraces.store(false, ordering: .relaxed)
         var headers = headers
@@ -122,7 +123,7 @@ package final class RemoteIngesterClient: IngesterClient {
                 await call.onLoop {
                     async let _ = self.send(on: call)
                     let result = await self.receive(call)
-                    // Otherwise the sending task may wait for a server that takes nothing any more.
+                    // Otherwise the sending task may wait for a server that has stopped reading.
                     call.abandon()
                     return result
                 }
@@ -144,7 +145,7 @@ package final class RemoteIngesterClient: IngesterClient {
             }
             try await call.endRequest()
         } catch {
-            // The receiving task gets the cause.
+            // The receiving task sees the failure too, and reports its cause.
         }
     }
 
@@ -171,7 +172,7 @@ package final class RemoteIngesterClient: IngesterClient {
         } catch {
             cause = Self.cause(of: error)
         }
-        // Before the sending task ends, so that writes fail without delay.
+        // Fail the pending writes now, without waiting for the sending task to end.
         pushes.lose(cause: cause)
         logger.info("ingester disconnected", metadata: ["error": "\(cause)"])
         return (true, cause)

@@ -56,7 +56,7 @@ package final class RemoteQuerierClient: QuerierClient {
             guard result.count + payload.size <= limit else {
                 throw TransportError.tooLarge(peer: address, limit: limit)
             }
-            // The array is copied when it grows, and when it is decoded.
+            // Charge twice the size, because the array is copied when it grows and when it is decoded.
             try AnswerMemory.charge(2 * payload.size)
             result += try payload.decode(QueryPartMessage.self).bytes
         }

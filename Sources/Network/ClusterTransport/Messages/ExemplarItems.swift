@@ -3,7 +3,7 @@ internal import MetricsModel
 
 extension SelectedExemplars: ListItem {
     static let listKind: UInt8 = 8
-    /// Two sizes and a count.
+    /// The bytes of three fields: the size of the labels, the exemplar count and the size of the exemplars.
     static let leastSize = 12
 
     var encodedSize: Int { labels.encodedSize + 8 + exemplars.encoded.count }
@@ -54,7 +54,7 @@ extension SelectedExemplars: ListItem {
 
 extension SeenMetadata: ListItem {
     static let listKind: UInt8 = 9
-    /// The time, a count of one, a size and the entry.
+    /// The bytes of `lastSeen`, the entry count (always 1), the size field and the smallest entry.
     static let leastSize = 8 + 8 + MetadataBytes.minimumSize
 
     var encodedSize: Int { 8 + MetadataEntries([metadata]).size }

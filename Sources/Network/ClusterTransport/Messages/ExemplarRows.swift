@@ -3,8 +3,8 @@ internal import MetricsModel
 
 /// The exemplars of a batch, which follow its histograms in a ``PushMessage``.
 ///
-/// Exemplars u32 · size of their bytes u32 · one past each row's last exemplar u32 · ``ExemplarBytes``, each with the
-/// timestamp of the previous one as its base (0 for the first).
+/// Layout: exemplar count u32 · size of their bytes u32 · one past each row's last exemplar u32 · ``ExemplarBytes``,
+/// each with the timestamp of the previous one as its base (0 for the first).
 struct ExemplarRows {
     private let batch: WriteBatch
     private let bytes: [UInt8]
@@ -91,7 +91,7 @@ extension [Exemplar] {
 }
 
 extension RPCReader {
-    /// Reads what ``Swift/Array/encoded`` has written; the caller has checked that this many can fit.
+    /// Reads what ``Swift/Array/encoded`` has written; the caller has checked that `count` exemplars can fit.
     mutating func exemplars(_ count: Int, size: Int) throws(RPCMessageError) -> [Exemplar] {
         let bytes = try bytes(size)
         var exemplars: [Exemplar] = []
@@ -113,7 +113,7 @@ extension RPCReader {
 }
 
 extension [UInt8] {
-    /// Reads a value that has its own size.
+    /// Decodes a variable-length value at `position`, and returns it with its length in bytes.
     fileprivate func stored<Value>(
         at position: Int,
         _ read: (UnsafeRawBufferPointer) throws(StoredBytesError) -> (Value, Int)

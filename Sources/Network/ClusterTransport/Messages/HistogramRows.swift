@@ -3,8 +3,8 @@ internal import MetricsModel
 
 /// The histograms of a batch, which follow its floats in a ``PushMessage``.
 ///
-/// Histograms u32 · size of their bytes u32 · one past each row's last histogram u32 · timestamps i64 · start
-/// timestamps i64, if the message's flags say so · ``HistogramBytes``.
+/// Layout: histogram count u32 · size of their bytes u32 · one past each row's last histogram u32 · timestamps i64 ·
+/// start timestamps i64, if the message's flags say so · ``HistogramBytes``.
 struct HistogramRows {
     private let batch: WriteBatch
     private let bytes: [UInt8]

@@ -4,7 +4,7 @@ internal import NIOHPACK
 /// The headers by which a call names the ingester that it is for.
 extension IngesterIdentity {
     private static let clusterHeader = "engram-cluster"
-    /// Binary, because a name may have any characters.
+    /// The header for the instance name; it is binary, because a name may contain any characters.
     private static let instanceHeader = "engram-instance-bin"
     private static let logHeader = "engram-log"
 
@@ -16,7 +16,7 @@ extension IngesterIdentity {
         ]
     }
 
-    /// Nil if the call names no ingester.
+    /// Reads the identity from the headers of a call; nil if they name no ingester.
     init?(_ headers: HPACKHeaders) {
         guard let instance = headers.first(name: Self.instanceHeader) else { return nil }
         self.init(

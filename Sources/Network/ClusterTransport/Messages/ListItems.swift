@@ -39,7 +39,7 @@ extension SelectedSeries: ListItem {
     static let listKind: UInt8 = 5
     static let leastSize = 8
 
-    /// First and last time, number of samples, and number of bytes.
+    /// The bytes of a chunk's header: minimum and maximum time, sample count and data size.
     private static let chunkHeaderSize = 24
 
     var encodedSize: Int {
@@ -73,7 +73,7 @@ extension SelectedSeries: ListItem {
         return true
     }
 
-    /// The bytes of the chunk are checked when it is decoded.
+    /// Reads a chunk and validates its header; its data is validated later, when it is decoded.
     private static func chunk(from reader: inout RPCReader) throws(RPCMessageError) -> EncodedChunk
     {
         let minTime = try reader.integer(Int64.self)

@@ -1,4 +1,4 @@
-/// A piece of an answer that is a list; long answers have many pieces.
+/// A piece of a response that is a list; long responses have many pieces.
 struct ListMessage<Item: ListItem>: WireMessage {
     static var kind: UInt8 { Item.listKind }
 
@@ -20,7 +20,7 @@ struct ListMessage<Item: ListItem>: WireMessage {
     }
 }
 
-/// An element of such a list.
+/// An element of a ``ListMessage``.
 protocol ListItem: Sendable {
     /// The kind of messages with these elements.
     static var listKind: UInt8 { get }
@@ -37,9 +37,9 @@ protocol ListItem: Sendable {
     /// Splits the element into several of about `size` bytes each.
     func split(into size: Int) -> [Self]
 
-    /// Appends the content of an element that continues this one.
+    /// Appends the content of `next` if both elements are parts of one split element.
     ///
-    /// - Returns: false if it does not continue this one.
+    /// - Returns: false if `next` does not continue this element.
     mutating func join(_ next: Self) -> Bool
 }
 

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import NIOHPACK
 
-/// The header by which an answer tells the position of the database.
+/// Writes and reads the response header that carries the position of the database.
 extension PositionExchange {
     private static var header: String { "engram-database" }
 

@@ -5,7 +5,7 @@ internal import NIOHPACK
 /// Each message has its version, too. With this header, a call between incompatible versions fails before any message
 /// is sent.
 enum ProtocolVersion {
-    /// Header of requests and answers.
+    /// Header of requests and responses.
     static let header = "engram-rpc-version"
 
     /// The headers with the version of this process.
@@ -13,8 +13,8 @@ enum ProtocolVersion {
 
     /// Why two processes cannot communicate; nil if they can.
     ///
-    /// - Parameter peer: The headers of the other process. Without this one it has version 1, which did not send it at
-    ///   first.
+    /// - Parameter peer: The headers of the other process. A missing version header means version 1, whose first builds
+    ///   did not send it.
     static func mismatch(_ peer: HPACKHeaders) -> String? {
         guard let said = peer.first(name: header) else { return nil }
         guard let version = Int(said), WireHeader.readable.contains(version) else {

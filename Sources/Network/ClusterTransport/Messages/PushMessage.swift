@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// A batch on the push stream, with a number that its answer repeats.
+/// A batch on the push stream, with a sequence number that its response repeats.
 ///
 /// The columns are written as they are in memory, so that writing and reading are copies. Columns that are not
 /// needed are omitted: the ends of samples if every row has one sample, and the ends of keys if no row has a key.
@@ -10,7 +10,7 @@ internal import MetricsModel
 struct PushMessage: WireMessage {
     static let kind: UInt8 = 1
 
-    /// Unique on its stream.
+    /// The sequence number, which is unique on its stream.
     let sequence: UInt64
     let batch: WriteBatch
     private let layout: BatchLayout
@@ -33,8 +33,10 @@ struct PushMessage: WireMessage {
         hasSampleEnds | hasKeys | hasStarts | hasHistograms | hasHistogramStarts | hasExemplars
         | hasMetadata
 
-    /// Sequence, flags, width of timestamps, size of the tenant's name, purpose, counts of rows and samples, size of
-    /// keys, base.
+    /// The size of the fixed fields in bytes.
+    ///
+    /// They are: sequence number, flags, timestamp width, size of the tenant's name, purpose, row count, sample count,
+    /// size of the keys and base timestamp.
     private static let fixedSize = 8 + 4 + 12 + 8
 
     init(sequence: UInt64, batch: WriteBatch) {
@@ -126,8 +128,8 @@ struct PushMessage: WireMessage {
             guard keySize == 0 else { throw .invalidField("keySize", found: UInt64(keySize)) }
             batch.keyEnds = [UInt32](repeating: 0, count: rowCount)
         }
-        // The values still to be read take eight bytes each, so that the allocated memory is in proportion to the
-        // message.
+        // Each sample still needs its timestamp and an eight-byte value. Checking this first keeps the allocated memory
+        // in proportion to the message size.
         try reader.check(sampleCount, itemsOfAtLeast: Int(width) + 8)
         batch.timestamps = try Self.timestamps(
             from: &reader,
@@ -142,7 +144,7 @@ struct PushMessage: WireMessage {
         self.init(sequence: sequence, batch: batch)
     }
 
-    /// Reads the columns that follow plain floats.
+    /// Reads the optional sections after the float values: start timestamps, histograms, exemplars and metadata.
     private static func readOthers(
         from reader: inout RPCReader,
         flags: UInt8,

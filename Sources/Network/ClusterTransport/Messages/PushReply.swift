@@ -2,9 +2,9 @@ internal import ClusterInterface
 
 /// A message from the server on the push stream.
 enum PushReply: WireMessage, Equatable {
-    /// The batch with this number is stored, except for what the answer names.
+    /// The batch with this sequence number is stored, except for the unknown rows and refusals in the `WriteAnswer`.
     case answer(sequence: UInt64, WriteAnswer)
-    /// The batch with this number may not be stored.
+    /// The batch with this sequence number failed, and might not have been stored.
     case failure(sequence: UInt64, RemoteFailure)
     /// The server is leaving: the client must send no more on this stream and close it. Everything that was sent is
     /// still answered.
@@ -13,7 +13,7 @@ enum PushReply: WireMessage, Equatable {
     static let kind: UInt8 = 2
 
     private static let refusalSize = 9
-    /// The status, the sequence and the two counts of an answer.
+    /// The bytes of the status, the sequence number, and the counts of unknown rows and refusals.
     private static let fixedSize = 1 + 8 + 8
 
     var bodySize: Int {
@@ -61,8 +61,8 @@ enum PushReply: WireMessage, Equatable {
             self = .failure(sequence: sequence, try RemoteFailure(from: &reader))
         case 2: self = .goodbye
         case 4... where reader.isNewer:
-            // All replies except the goodbye name a batch. The batch has to be sent again, because this reply is not
-            // known.
+            // Every reply except `goodbye` has a sequence number. An unknown status counts as a failure, so that the
+            // batch is sent again.
             let sequence = try reader.integer(UInt64.self)
             self = .failure(sequence: sequence, .other("a reply with the unknown status \(status)"))
         default: throw .invalidField("status", found: UInt64(status))
@@ -81,8 +81,7 @@ enum PushReply: WireMessage, Equatable {
             let row = try reader.integer(UInt32.self)
             let sample = try reader.integer(UInt32.self)
             let code = try reader.integer(UInt8.self)
-            // Reasons that are not known are refusals, too: if the reply could not be read, the request would be sent
-            // forever.
+            // An unknown reason code still counts as a refusal; rejecting the reply would cause endless retries.
             answer.refusals.append(
                 .init(row: row, sample: sample, reason: RefusalReason(code: code))
             )

@@ -1,4 +1,4 @@
-/// A piece of the bytes of a part of a query, or of its result.
+/// A slice of an encoded query part, or of its encoded result.
 struct QueryPartMessage: WireMessage, Equatable {
     static let kind: UInt8 = 17
 

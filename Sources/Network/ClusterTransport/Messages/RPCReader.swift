@@ -43,7 +43,7 @@ struct RPCReader {
         [UInt8](try take(count))
     }
 
-    /// An array of fixed-size values, as they are in memory.
+    /// Reads an array of fixed-size values, as they are in memory.
     mutating func column<Value: BitwiseCopyable>(
         _ count: Int,
         of type: Value.Type = Value.self

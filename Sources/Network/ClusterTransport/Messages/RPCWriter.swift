@@ -17,12 +17,12 @@ struct RPCWriter {
         take(source.count).copyBytes(from: source)
     }
 
-    /// An array of fixed-size values, as they are in memory.
+    /// Writes an array of fixed-size values, as they are in memory.
     mutating func column<Value: BitwiseCopyable>(_ values: [Value]) {
         values.withUnsafeBytes { take($0.count).copyMemory(from: $0) }
     }
 
-    /// Writes each value in fewer bytes; the caller has checked that all fit.
+    /// Writes each value as its difference from `base` in a narrower type; the caller has checked that all of them fit.
     mutating func column<Narrow: FixedWidthInteger & BitwiseCopyable>(
         _ values: [Int64],
         from base: Int64,
@@ -38,10 +38,10 @@ struct RPCWriter {
         }
     }
 
-    /// Writes 16 bytes for each, with the high half first.
+    /// Writes 16 bytes for each fingerprint, with the high half first.
     mutating func fingerprints(_ fingerprints: [Fingerprint]) { column(fingerprints) }
 
-    /// A text with its size before it.
+    /// Writes a string as its byte count (u32) followed by its UTF-8 bytes.
     mutating func text(_ text: String) {
         integer(UInt32(text.utf8.count))
         bytes(text.utf8)

@@ -8,7 +8,7 @@ enum RemoteFailure: WireMessage, Equatable {
 
     static let kind: UInt8 = 3
 
-    /// Longer texts are cut, because errors are also sent in headers.
+    /// The maximum size of an error text in bytes; longer texts are truncated, because errors are also sent in headers.
     static let maximumTextSize = 512
 
     init(_ error: any Error) {
@@ -56,7 +56,7 @@ enum RemoteFailure: WireMessage, Equatable {
 
     private static func cut(_ text: String) -> String {
         guard text.utf8.count > maximumTextSize else { return text }
-        // If the cut splits a character, U+FFFD replaces its rest. It has three bytes, and no longer rest can remain.
+        // If the cut splits a character, the three bytes of U+FFFD replace the one to three bytes left of it.
         return String(decoding: text.utf8.prefix(maximumTextSize), as: UTF8.self)
     }
 }

@@ -1,10 +1,10 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// A message of the answer to the method `Read`.
+/// A message of the response to the method `Read`.
 enum ReplicaAnswerMessage: WireMessage, Equatable {
     case piece(ReplicaPiece)
-    /// The last message, with the number of those before it.
+    /// The last message, with the number of pieces that were sent before it.
     case end(ReplicaReadEnd, pieceCount: UInt64)
 
     static let kind: UInt8 = 16

@@ -9,7 +9,7 @@ struct ReplicaReadMessage: WireMessage, Equatable {
 
     init(_ read: ReplicaRead) { self.read = read }
 
-    /// The content as the message has it.
+    /// The wire fields that encode `read.content`.
     private var fields: (content: UInt8, detail: ReplicaRead.Detail, labels: [String]) {
         switch read.content {
         case .samples(let detail): (0, detail, [])

@@ -24,7 +24,7 @@ struct SelectMessage: WireMessage, Equatable {
 
     /// A request for statistics.
     ///
-    /// - Parameter tenant: nil for all tenants; the message then names one as every message does, and it has no meaning.
+    /// - Parameter tenant: nil for all tenants; the message then carries a placeholder tenant.
     init(statisticsOf tenant: TenantID?) {
         let request = SelectRequest(tenant: tenant ?? .anonymous, matchers: [], range: .all)
         self.init(request, label: tenant == nil ? Self.allTenants : "")
@@ -38,7 +38,7 @@ struct SelectMessage: WireMessage, Equatable {
         MetadataRequest(tenant: request.tenant, metric: label.isEmpty ? nil : label)
     }
 
-    /// An operation and two sizes.
+    /// The minimum size of a matcher in bytes: its operation and the size fields of its name and value.
     private static let leastMatcherSize = 9
 
     var bodySize: Int {

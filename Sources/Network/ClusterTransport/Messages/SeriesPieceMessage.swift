@@ -1,12 +1,12 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// A piece of an answer with series in order of their fingerprints.
+/// A piece of a response with series in order of their fingerprints.
 struct SeriesPieceMessage: WireMessage, Equatable {
     static let kind: UInt8 = 11
 
     var series: PackedSeries
-    /// Whether this is the last piece; if a stream ends without it, the answer is incomplete.
+    /// Whether this is the last piece; if a stream ends without it, the response is incomplete.
     var isLast: Bool
     /// Number of items in this piece and all pieces before it.
     var total: UInt64
@@ -59,7 +59,7 @@ extension PackedSeries {
     }
 }
 
-/// Checks that no piece of an answer is missing.
+/// Checks that no piece of a response is missing.
 struct SeriesPieceCount {
     private var total: UInt64 = 0
     private(set) var isComplete = false

@@ -1,9 +1,9 @@
 internal import NIOHPACK
 internal import Telemetry
 
-/// The trace of the next batch on the push stream, whose headers cannot have that of each write.
+/// The trace context of the next batch on the push stream, whose headers cannot carry a context for each write.
 ///
-/// Earlier versions refuse it, so it is only sent to a server whose response has ``header``.
+/// Earlier versions refuse this message, so it is sent only to a server whose response has ``header``.
 struct TraceMessage: WireMessage {
     static let kind: UInt8 = 14
     /// The header by which a server says that it records traces.

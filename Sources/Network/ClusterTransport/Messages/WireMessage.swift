@@ -9,7 +9,7 @@ protocol WireMessage: Sendable {
 
     func write(into writer: inout RPCWriter)
 
-    /// Reads the body; the caller checks the header and the end.
+    /// Reads the body; the caller checks the header and trailing bytes.
     init(from reader: inout RPCReader) throws(RPCMessageError)
 }
 
@@ -17,7 +17,7 @@ protocol WireMessage: Sendable {
 enum WireHeader {
     /// The version that is written.
     static let version: UInt8 = 1
-    /// The versions that can be read: this one and its neighbours, for rolling upgrades.
+    /// The versions that can be read: the previous, the current and the next one, for rolling upgrades.
     ///
     /// The first version is 1.
     static let readable = max(1, Int(version) - 1)...Int(version) + 1

@@ -4,7 +4,7 @@
 package struct CertificateEnd: Sendable, Equatable {
     package let path: String
     package let notAfter: Int64
-    /// When to begin with warnings: 14 days before the end, or after three quarters of a short life.
+    /// When warnings begin: 14 days before expiry, or after three quarters of the validity period if that is later.
     ///
     /// Automatic renewal happens earlier than that.
     package let noticeAt: Int64

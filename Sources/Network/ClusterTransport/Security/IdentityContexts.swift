@@ -4,9 +4,9 @@ internal import NIOSSL
 struct IdentityContexts: Sendable {
     let server: NIOSSLContext
     let client: NIOSSLContext
-    /// When the first certificate of this process expires, in seconds since 1970.
+    /// The earliest expiry time in this process's certificate chain, in seconds since 1970.
     let notAfter: Int64
-    /// For each file with certificates, the one that has to be replaced first.
+    /// For each certificate file, the expiry of the certificate that has to be replaced first.
     let ends: [CertificateEnd]
     /// The serial number of this process' certificate, in hexadecimal digits.
     let serialNumber: String
@@ -57,7 +57,7 @@ struct IdentityContexts: Sendable {
         }
     }
 
-    /// Both sides are Engram, so that versions before TLS 1.3 are not needed.
+    /// Requires TLS 1.3 and HTTP/2; both ends are Engram, so older versions are not needed.
     private static func common(_ configuration: TLSConfiguration) -> TLSConfiguration {
         var configuration = configuration
         configuration.minimumTLSVersion = .tlsv13
@@ -79,7 +79,7 @@ struct IdentityContexts: Sendable {
         )
     }
 
-    /// Clients are of many kinds, so TLS 1.2 is enough.
+    /// Returns the configuration of the HTTP server, which also accepts TLS 1.2 because its clients vary widely.
     private static func servingHTTP(
         _ chain: [NIOSSLCertificate],
         _ key: NIOSSLPrivateKey,
@@ -93,7 +93,7 @@ struct IdentityContexts: Sendable {
         configuration.applicationProtocols = ["h2", "http/1.1"]
         if !roots.isEmpty {
             configuration.trustRoots = .certificates(roots)
-            // Clients are known by their authority, not by a name.
+            // A client certificate must come from a trusted CA, but may have any name.
             configuration.certificateVerification = .noHostnameVerification
         }
         return configuration

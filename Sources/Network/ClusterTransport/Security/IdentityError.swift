@@ -7,7 +7,7 @@ package enum IdentityError: Error, Equatable, CustomStringConvertible {
     case invalid(IdentityFiles.Part, path: String, reason: String)
     /// The key does not belong to the certificate.
     case mismatch(certificate: String, key: String, reason: String)
-    /// The certificate, or one of its issuers in the file, ended before `now`; both in seconds since 1970.
+    /// The certificate, or one of its issuers in the file, expired before `now`; both times are in seconds since 1970.
     case expired(path: String, notAfter: Int64, now: Int64)
 
     package var part: IdentityFiles.Part {

@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// The paths of a process' certificate, its key, and the trusted authorities.
 package struct IdentityFiles: Sendable, Equatable {
-    /// Certificates in PEM: that of the process first, then those between it and an authority.
+    /// The certificate chain in PEM: the certificate of the process first, then the intermediate certificates.
     package var certificate: String
     /// The private key of the first certificate, in PEM, without a passphrase.
     package var key: String
@@ -58,7 +58,7 @@ package struct IdentityFiles: Sendable, Equatable {
                 throw .unreadable(part, path: path, reason: Self.lastError)
             }
             guard count > 0 else {
-                // Only comments can have other characters than ASCII, so that their encoding does not matter.
+                // In PEM only comments can be non-ASCII, so the raw bytes are usable if decoding fails.
                 return (try? FileText.decode(bytes)).map { Array($0.utf8) } ?? bytes
             }
             bytes.append(contentsOf: buffer[..<count])

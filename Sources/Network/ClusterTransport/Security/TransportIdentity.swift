@@ -66,10 +66,10 @@ package final class TransportIdentity: Sendable {
         )
     }
 
-    /// When the first certificate of this process expires, in seconds since 1970.
+    /// The earliest expiry time in this process's certificate chain, in seconds since 1970.
     package var notAfter: Int64 { state.withLock { $0.contexts.notAfter } }
 
-    /// For each file with certificates, the one that has to be replaced first.
+    /// For each certificate file, the expiry of the certificate that has to be replaced first.
     package var ends: [CertificateEnd] { state.withLock { $0.contexts.ends } }
 
     /// The serial number of this process' certificate, in hexadecimal digits.
@@ -77,7 +77,7 @@ package final class TransportIdentity: Sendable {
 
     /// Checks the files for changes; called repeatedly by one task.
     ///
-    /// Compares the whole content, so that a change behind a symbolic link is found, and one within a tick of the file
+    /// Compares the whole content, so that it also detects changes behind a symbolic link or within a tick of the file
     /// system's clock. If key and certificate do not match, this is reported at the second check.
     package func look(now: Int64) -> Look {
         let found = Result { () throws(IdentityError) in try files.read() }

@@ -70,7 +70,7 @@ package enum TransportSecurity: Sendable, Equatable {
 
 /// The certificate of the server that was called has another name.
 struct WrongNameError: Error, CustomStringConvertible {
-    /// nil if an IP address was called.
+    /// The expected host name; nil if an IP address was called.
     let name: String?
 
     var description: String {

@@ -3,10 +3,10 @@ internal import NIOHPACK
 
 /// Answers the calls of one gRPC service.
 protocol CallService: Sendable {
-    /// Sends all of an answer but its status.
+    /// Handles a call and sends the whole response, except for the final status.
     func answer(_ call: RPCCall, _ headers: HPACKHeaders) async throws
 
-    /// The status for an error of the work.
+    /// Converts an error that was thrown while handling a call into a gRPC status.
     static func status(of error: any Error) -> CallError
 }
 

@@ -6,13 +6,13 @@ package final class IngesterServer: Sendable {
     package let server: RPCServer
 
     /// - Parameters:
-    ///   - ingester: Does the work.
+    ///   - ingester: The ingester that handles the calls.
     ///   - admission: Refuses calls for other ingesters, and reads of lost samples; nil admits all.
-    ///   - positions: Knows the position of the database, which each answer tells.
+    ///   - positions: Provides the position of the database, which is sent with each response.
     ///   - executors: Where the calls for a tenant run, so that they do not hold up other tenants; nil for the default
     ///     executor.
     ///   - shortWorkExecutors: Where small writes run; nil for the thread of their connection.
-    ///   - accounts: Makes the account for one answer, which lasts until the answer was sent.
+    ///   - accounts: Makes the memory account for one response, which lasts until the response was sent.
     ///   - address: `host:port`. The host is an address of this machine, or empty for all; port 0 chooses a free port.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
     package init(

@@ -8,11 +8,11 @@ struct IngesterService: CallService {
     let ingester: any IngesterClient
     var admission: (any CallAdmission)?
     var positions: (any PositionExchange)?
-    /// Where the calls for a tenant run.
+    /// Returns the executor for the calls of a tenant.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
-    /// Where small writes run; nil for the thread of their connection.
+    /// Returns the executor for a tenant's small writes; nil for the event loop of their connection.
     var shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
-    /// Makes the account for one answer.
+    /// Makes the memory account for one response.
     var accounts: @Sendable (TenantID) -> AnswerMemory.Account = { _ in { _ in } }
     let settings: TransportSettings
     /// Set when clients have to stop sending writes.
@@ -26,7 +26,7 @@ struct IngesterService: CallService {
         if let mismatch = ProtocolVersion.mismatch(headers) {
             throw CallError(.failedPrecondition, mismatch)
         }
-        // Earlier versions name no ingester.
+        // Clients of earlier versions send no identity headers, so their calls skip this check.
         if let called = IngesterIdentity(headers),
             let mismatch = admission?.identity.mismatch(with: called, isWrite: method == .write)
         {
@@ -91,7 +91,7 @@ struct IngesterService: CallService {
         }
     }
 
-    /// Sends a list in pieces; each waits until the client has taken most of those before.
+    /// Sends a list in pieces; each piece waits until the client has read most of the earlier pieces.
     func send(_ items: [some ListItem], _ call: RPCCall) async throws {
         for piece in items.pieces(ofSize: settings.pieceSize) {
             try Task.checkCancellation()

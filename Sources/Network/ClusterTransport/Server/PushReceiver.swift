@@ -11,18 +11,18 @@ struct PushReceiver: Sendable {
     let takesTraces: Bool
     /// Whether the client can read replies with receipts.
     let sendsReceipts: Bool
-    /// Where the batches of a tenant are stored.
+    /// Returns the executor that processes a tenant's large batches.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
     /// The executors for small batches; nil for the thread of the connection, which saves waking two other threads.
     let shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)?
     /// Maximum number of batches of this stream that are processed at the same time; no more are read meanwhile.
     let maximumConcurrentWrites: Int
-    /// The maximum total size in bytes of those batches; a single batch may be larger.
+    /// The maximum total size in bytes of the batches being processed; a single batch may be larger.
     let maximumSize: Int
     /// Set when the client has to stop sending.
     let draining: StopSignal
 
-    /// The bytes of a batch that is stored within about a millisecond.
+    /// The maximum size in bytes of a small batch, which can be stored within about a millisecond.
     private static let smallSize = 128 << 10
 
     /// Answers each batch, in any order, until the client ends the request.

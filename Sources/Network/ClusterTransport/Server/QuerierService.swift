@@ -3,13 +3,13 @@ internal import MetricsModel
 internal import NIOHPACK
 internal import Telemetry
 
-/// Passes the calls of other queriers on to this one.
+/// Passes the calls of other queriers on to the local querier.
 struct QuerierService: CallService {
-    /// Takes one ``QueryPartMessage``, and returns the result in several.
+    /// The path of the only method, which accepts one ``QueryPartMessage`` and returns the result in several.
     static let path = "/engram.Querier/Compute"
-    /// The name of its spans at both ends.
+    /// The name of the method's trace spans on client and server.
     static let spanName = String(path.dropFirst())
-    /// The key of the querier that is called.
+    /// The header that carries the secret key of the querier that is called.
     static let keyHeader = "engram-querier-key"
 
     let querier: any QuerierClient
