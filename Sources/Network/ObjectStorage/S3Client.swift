@@ -18,7 +18,7 @@ package struct S3Client: ObjectStore {
 
     /// The maximum size of a key in bytes, with the prefix.
     private static let maximumKeySize = 1024
-    /// Deletions of one call that are in flight.
+    /// The maximum number of DELETE requests in flight for one call of `delete`.
     private static let concurrentDeletions = 8
 
     /// Checks the settings and their files, and sends nothing; nil if they name no bucket.
@@ -58,7 +58,7 @@ package struct S3Client: ObjectStore {
 
     package func put(_ bytes: [UInt8], as key: String) async throws {
         var headers = objectHeaders
-        // Some services check only this sum, and buckets with Object Lock demand it.
+        // Some services check only this checksum, and buckets with Object Lock demand it.
         if let sum = Digests.md5(bytes) { headers.append(("content-md5", sum)) }
         let request = S3Request(.put, key: try whole(key), headers: headers, body: bytes)
         try await session.perform(request, size: bytes.count) { try await $0.confirmStored() }
@@ -69,7 +69,7 @@ package struct S3Client: ObjectStore {
         range: Range<Int>,
         for tenant: TenantID?
     ) async throws -> [UInt8] {
-        // A server would ignore such a range, and send the whole object.
+        // A server would ignore an empty or negative range, and send the whole object.
         guard !range.isEmpty, range.lowerBound >= 0 else {
             throw ObjectStoreError(
                 .refused,

@@ -101,7 +101,7 @@ final class S3Session: Sendable {
     ) async throws -> Value {
         let metrics = metrics[request.operation]
         do {
-            // A request counts as in flight while it waits for a retry, so a bucket that throttles gets fewer.
+            // A request counts as in flight while it waits for a retry, so a bucket that throttles gets fewer requests.
             let value = try await limiter.run(for: tenant) {
                 try await retry(request, size: size, isQuery: tenant != nil, read: read)
             }
@@ -173,7 +173,7 @@ final class S3Session: Sendable {
     }
 
     private static func prepareAfterFault(_ request: inout HTTPClientRequest, body: [UInt8]) {
-        // The connection may lead to a broken server, and the pool would choose it again.
+        // Close the connection afterwards: it may lead to a broken server, and the pool would reuse it.
         request.headers.add(name: "connection", value: "close")
         if body.count >= DelayedBody.minimumSize {
             request.body = .stream(DelayedBody(body), length: .known(Int64(body.count)))

@@ -68,7 +68,7 @@ actor CredentialCache {
         renewal.record(.failure(failure), at: clock.now)
     }
 
-    /// Unlike `Task.value`, it returns when the waiting task is cancelled.
+    /// Waits for a task to finish; unlike `Task.value`, it returns early if the waiting task is cancelled.
     private static func wait(for task: Task<Void, Never>) async {
         let (ended, continuation) = AsyncStream.makeStream(of: Never.self)
         Task {

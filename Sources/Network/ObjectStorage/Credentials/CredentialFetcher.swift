@@ -11,7 +11,7 @@ struct CredentialFetcher: Sendable {
 
     private static let maximumResponseSize = 64 << 10
 
-    /// Checks the files of the source, and asks no server.
+    /// Validates the files of the source without contacting a server.
     ///
     /// - Parameter transport: Makes the transport for an origin, with or without the proxies of the environment.
     init(
@@ -36,7 +36,7 @@ struct CredentialFetcher: Sendable {
                 let service = ServiceURL(String(url.revealed.prefix { $0 != "?" }))
             else { throw S3SetupError("\(source.name) is not a URL") }
             _ = try authorization?.read()
-            // The agent is on this machine, where no proxy reaches it.
+            // The container's credential agent is on this machine, where a proxy could not reach it, so use no proxy.
             let transport = try transport("\(service.scheme)://\(service.authority)", false)
             fetch = { try await Self.askAgent(at: url, authorization, over: transport) }
         }

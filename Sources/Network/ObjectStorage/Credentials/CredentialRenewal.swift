@@ -2,9 +2,9 @@
 ///
 /// Times are milliseconds since the Unix epoch.
 struct CredentialRenewal {
-    /// How long before their end credentials are renewed, unless that is more than half of their life.
+    /// How long before expiry credentials are renewed, but never earlier than halfway through their lifetime.
     private static let lead: Int64 = 15 * 60_000
-    /// How often credentials without a known end are read again.
+    /// How often credentials without a known expiry time are read again.
     private static let interval: Int64 = 10_000
     /// Shortest time between two fetches.
     private static let pause: Int64 = 1000
@@ -39,7 +39,7 @@ struct CredentialRenewal {
                 (validUntil, nextFetch) = (.max, now + Self.interval)
                 return
             }
-            // If the credentials seem to have expired, our clock may be wrong; the bucket decides.
+            // Credentials that seem expired stay usable briefly: our clock may be wrong, so let the bucket decide.
             validUntil = max(end, now + Self.interval)
             nextFetch = max(end - Self.lead, (now + validUntil) / 2)
         }

@@ -2,7 +2,7 @@
 ///
 /// The metadata service of a virtual machine is never asked.
 enum CredentialSource: Sendable, Equatable {
-    /// A text of the configuration, or the content of a file.
+    /// A literal value from the configuration, or the content of a file.
     enum Value: Sendable, Equatable {
         case text(Secret)
         case file(NamedFile)
@@ -21,7 +21,7 @@ enum CredentialSource: Sendable, Equatable {
     case webIdentity(role: String, session: String, token: NamedFile, sts: ServiceURL)
     case container(url: Secret, authorization: Value?)
 
-    /// The first source that is set: keys of the configuration, then variables in the order of the tools of AWS.
+    /// Chooses the first source that is set: configuration keys, then environment variables in the order of AWS tools.
     init(_ settings: S3Settings, _ variables: AWSVariables, region: String) throws(S3SetupError) {
         let profile = settings.profile.nonEmpty ?? variables["AWS_PROFILE"]
         let named = variables.file(

@@ -20,7 +20,7 @@ enum ProfileFile {
         }
         guard let fields else { throw file.error("it has no profile [\(profile)]") }
         func value(_ name: String) -> String? { fields.last { $0.name == name }?.value }
-        // The static keys in such a profile would have other permissions than its author expects.
+        // Refuse such a profile, because its static keys would have different permissions than its author expects.
         for name in ["role_arn", "credential_process"] where value(name) != nil {
             throw file.error("\(name) in the profile [\(profile)] is not supported")
         }

@@ -4,7 +4,7 @@ struct S3Credentials: Sendable, Equatable {
     let secret: Secret
     /// The session token of temporary credentials.
     let token: Secret?
-    /// The expiry time in milliseconds since the Unix epoch; nil if the end is not known.
+    /// The expiry time in milliseconds since the Unix epoch; nil if it is not known.
     let expiration: Int64?
 
     /// - Parameters:

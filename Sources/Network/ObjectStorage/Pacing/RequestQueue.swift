@@ -10,7 +10,7 @@ struct RequestQueue<Request> {
     private var runningInBackground = 0
     /// The waiting requests of each tenant; no list is empty.
     private var waiting: [TenantID?: ArraySlice<Request>] = [:]
-    /// The keys of ``waiting``; the first is next.
+    /// The keys of ``waiting`` in round-robin order; the first tenant is served next.
     private var order: ArraySlice<TenantID?> = []
 
     init(limit: Int) { self.limit = limit }
@@ -36,7 +36,7 @@ struct RequestQueue<Request> {
     mutating func end(for tenant: TenantID?) -> Request? {
         count(-1, for: tenant)
         guard let index = order.firstIndex(where: mayRun) else { return nil }
-        // Only background work can be passed over, and it stays first.
+        // Only background work can be skipped; the swap keeps it at the front of the order.
         order.swapAt(index, order.startIndex)
         let next = order.removeFirst()
         let request = waiting[next]?.popFirst()

@@ -12,7 +12,7 @@ struct Retries {
         case renewCredentials
     }
 
-    /// The maximum number of attempts that end in a fault, in silence or in throttling.
+    /// The maximum number of attempts that end in a fault, in a timeout or in throttling.
     private static let maximumAttempts = 3
     private static let maximumRedirects = 3
     private static let maximumWait = Duration.seconds(20)
@@ -24,7 +24,7 @@ struct Retries {
 
     /// - Parameters:
     ///   - jitter: A random number from 0 to 1.
-    ///   - now: Milliseconds of a clock that does not go back.
+    ///   - now: Milliseconds of a monotonic clock.
     mutating func step(
         after reason: AttemptFailure.Reason,
         budget: inout RetryBudget,
@@ -63,7 +63,7 @@ struct RetryBudget {
 
     mutating func recordSuccess() { left = min(Self.capacity, left + 200) }
 
-    /// - Parameter now: Milliseconds of a clock that does not go back.
+    /// - Parameter now: Milliseconds of a monotonic clock.
     mutating func take(at now: Int64) -> Bool {
         left = min(Self.capacity, left + max(0, now - (updated ?? now)))
         updated = max(now, updated ?? now)

@@ -1,7 +1,7 @@
 /// Tells whether the bucket has stopped answering, so that queries need not wait for the full time limits.
 ///
-/// Requests still go out, and the first response ends the silence. It also ends after a while, so that a bucket that is
-/// only slow gets the full time again. Times are milliseconds of a clock that does not go back.
+/// Requests still go out, and the first response ends the silence. It also ends after a minute, so that a bucket that
+/// is only slow gets the full time again. Times are milliseconds of a monotonic clock.
 struct Silence {
     private static let duration: Int64 = 60_000
 

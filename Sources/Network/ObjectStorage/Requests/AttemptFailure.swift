@@ -30,7 +30,7 @@ struct AttemptFailure: Error, Equatable {
         self.cause = cause
     }
 
-    /// Reads a response that is an error by its status or its body.
+    /// Classifies an error response by its HTTP status and the S3 error code in its body.
     init(status: Int, headers: HTTPHeaders, error: XMLElement?) {
         let code = error?["Code"]?.text.trimmed ?? ""
         let words = [code, error?["Message"]?.text.trimmed ?? ""].filter { !$0.isEmpty }

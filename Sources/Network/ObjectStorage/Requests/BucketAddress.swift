@@ -7,12 +7,12 @@ struct BucketAddress: Sendable, Equatable {
     private(set) var authority: String
     /// The path before the slash and the key; empty if the bucket is in the host.
     let path: String
-    /// Redirects may lead to this host and to those below it.
+    /// Redirects may lead only to this host and its subdomains.
     private let domain: String
 
     /// - Parameter endpoint: nil for AWS.
     init(bucket: String, endpoint: ServiceURL?, region: String, usesFIPS: Bool = false) {
-        // The certificates of AWS cover one part of a name, without dots.
+        // The wildcard certificates of AWS cover one DNS label, so a bucket name with dots has to go into the path.
         let fitsInHost = bucket.wholeMatch(of: /[a-z0-9\-]{3,63}/) != nil
         let service =
             endpoint

@@ -1,12 +1,12 @@
 internal import NIOCore
 
-/// The body of a request that follows its head after a pause.
+/// A request body that is sent only after a pause following the headers.
 ///
 /// A server that refuses a large request closes the connection, and a client that is still sending may see only that.
 /// The pause lets the response arrive first. `Expect: 100-continue` is meant for this, but the HTTP client does not
 /// wait for it.
 struct DelayedBody: AsyncSequence, AsyncIteratorProtocol, Sendable {
-    /// Smaller bodies fit into the buffers of a connection.
+    /// The minimum size in bytes of a delayed body; smaller bodies fit into the socket buffers.
     static let minimumSize = 64 << 10
     private static let pause = Duration.seconds(1)
     private static let pieceSize = 1 << 20

@@ -22,10 +22,10 @@ struct S3Request: Sendable {
     /// The object key with the prefix; nil for the bucket itself.
     let key: String?
     let query: [Field]
-    /// All are signed; names are in lower case.
+    /// The additional headers, with lower-case names; all of them are signed.
     let headers: [Field]
     let body: [UInt8]
-    /// Computed once for all attempts.
+    /// The SHA-256 hash of the body in hexadecimal, computed once for all attempts.
     private let bodyHash: String
 
     init(

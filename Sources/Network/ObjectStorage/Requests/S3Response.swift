@@ -18,7 +18,7 @@ struct S3Response {
     /// Checks the response to a PUT.
     func confirmStored() async throws {
         _ = try await document(upTo: Self.maximumErrorSize)
-        // Any web server may answer with 200.
+        // Any web server may respond with 200, so require the `ETag` that S3 sends.
         guard response.headers.contains(name: "etag") else { throw Self.notS3 }
     }
 
@@ -36,7 +36,7 @@ struct S3Response {
         }
     }
 
-    /// Exactly the bytes of the range.
+    /// Returns the body of a range request, and throws unless it has exactly the requested bytes.
     func bytes(in range: Range<Int>) async throws -> [UInt8] {
         guard status == 200 || status == 206 else { throw await failure() }
         let (sent, size) = try sentRange()
@@ -74,7 +74,7 @@ struct S3Response {
         do {
             root = try await document(upTo: Self.maximumListSize)
         } catch let failure as AttemptFailure where failure.reason == .missing {
-            // The service has taken the name of the bucket for a key.
+            // The service has interpreted the bucket name as an object key.
             throw AttemptFailure(
                 .refusal,
                 "the bucket cannot be listed; objects.endpoint must not end with its name (\(failure.cause))"
@@ -93,7 +93,7 @@ struct S3Response {
                 let size = entry["Size"].flatMap({ Int($0.text.trimmed) }), size >= 0
             else { throw AttemptFailure(.fault, "the list has an entry that is not valid") }
             let name = String(decoding: key.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
-            // Consoles make an empty object for a folder.
+            // Skip the empty object that web consoles create for the prefix as a folder.
             if !name.isEmpty { page.objects.append(ObjectPage.Object(key: name, size: size)) }
         }
         guard list["IsTruncated"]?.text.trimmed.lowercased() == "true" else { return page }
@@ -108,7 +108,7 @@ struct S3Response {
         return page
     }
 
-    /// The whole body; nil if it is larger.
+    /// Returns the whole body; nil if it has more than `limit` bytes.
     func body(upTo limit: Int, reserving capacity: Int = 0) async throws -> [UInt8]? {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(capacity)
@@ -124,7 +124,7 @@ struct S3Response {
         "the response is not one of S3; check objects.endpoint"
     )
 
-    /// The body of a response that tells of success; nil if it is not XML.
+    /// Parses the body of a successful response, or throws for an error response; nil if the body is not XML.
     private func document(upTo limit: Int) async throws -> XMLElement? {
         guard 200..<300 ~= status else { throw await failure() }
         let root = try await body(upTo: limit).flatMap(XMLElement.init(document:))
@@ -145,7 +145,7 @@ struct S3Response {
         }
     }
 
-    /// The bytes that the head announces, and the size of the object if it is known.
+    /// The byte range that the response headers announce, and the size of the object if it is known.
     private func sentRange() throws(AttemptFailure) -> (range: Range<Int>, size: Int?) {
         if let text = response.headers.first(name: "content-range") {
             let numbers = text.split { " -/".contains($0) }.dropFirst().map { Int($0) }

@@ -2,7 +2,7 @@ internal import Foundation
 
 /// Times as S3 and STS write them; numbers are milliseconds since the Unix epoch.
 enum S3TimeText {
-    /// `20260115T120000Z`.
+    /// Formats a time as `20260115T120000Z`.
     static func stamp(_ milliseconds: Int64) -> String {
         let date = Date(timeIntervalSince1970: Double(milliseconds / 1000))
         return Date.ISO8601FormatStyle(dateSeparator: .omitted, timeSeparator: .omitted).format(

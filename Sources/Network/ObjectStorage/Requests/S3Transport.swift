@@ -26,7 +26,7 @@ final class S3Transport: Sendable {
         deinit { client.shutdown { _ in } }
     }
 
-    /// Milliseconds between two looks at the files of the authorities.
+    /// The interval between checks of the CA files for changes, in milliseconds.
     private static let reloadInterval: Int64 = 10_000
 
     private let origin: String
@@ -38,7 +38,7 @@ final class S3Transport: Sendable {
 
     /// - Parameters:
     ///   - origin: `SCHEME://HOST:PORT`.
-    ///   - proxies: The environment that names them.
+    ///   - proxies: The environment with the proxy variables.
     init(
         origin: String,
         connections: Int,
@@ -62,7 +62,7 @@ final class S3Transport: Sendable {
         // With HTTP/2, all transfers would share one connection.
         configuration.httpVersion = .http1Only
         configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = connections
-        // S3 closes idle connections after 20 s, and a request that meets this fails.
+        // Close idle connections before S3 does after 20 s, because a request that races with that close fails.
         configuration.connectionPool.idleTimeout = .seconds(15)
         self.origin = origin
         self.limits = limits
@@ -74,7 +74,7 @@ final class S3Transport: Sendable {
 
     /// - Parameters:
     ///   - size: The maximum number of bytes that are sent or received.
-    ///   - firstByte: Longest wait for the head of the response, if it is less than for any progress.
+    ///   - firstByte: The timeout for the response headers, if it is shorter than the progress timeout.
     /// - Throws: ``AttemptFailure`` or `CancellationError`.
     func send<Value: Sendable>(
         _ request: HTTPClientRequest,

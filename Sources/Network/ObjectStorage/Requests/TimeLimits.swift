@@ -10,16 +10,16 @@ struct TimeLimits: Sendable {
     /// The timeout for the whole of a small request.
     var whole = Duration.seconds(60)
 
-    /// Bytes a second, below which a transfer counts as stalled.
+    /// The speed in bytes per second below which a transfer counts as stalled.
     private static let minimumSpeed = 64 << 10
 
-    /// The time limits for the services that issue credentials: queries may be waiting for them.
+    /// Shorter time limits for the services that issue credentials, because queries may be waiting for them.
     var forCredentials: TimeLimits {
         var limits = self
         (limits.progress, limits.whole) = (firstByte, firstByte)
         return limits
     }
 
-    /// The timeout for a whole transfer of a size, which ends a response that arrives a byte at a time.
+    /// The total timeout for a transfer of `size` bytes; it also ends a response that arrives a byte at a time.
     func whole(forSize size: Int) -> Duration { whole + .seconds(size / Self.minimumSpeed) }
 }

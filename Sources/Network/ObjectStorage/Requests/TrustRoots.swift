@@ -12,7 +12,7 @@ struct TrustRoots: Sendable {
             key: "objects.tlsTrustRootsFile",
             variable: "AWS_CA_BUNDLE"
         )
-        // This variable is for all programs, and so is no reason to refuse the start.
+        // `SSL_CERT_FILE` applies to all programs, so an invalid file is ignored instead of failing the start.
         let general = variables.file("SSL_CERT_FILE").flatMap { (try? Self(files: [$0]))?.files }
         try self.init(files: (own.map { [$0] } ?? []) + (general ?? []))
     }

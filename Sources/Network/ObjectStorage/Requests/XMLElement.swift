@@ -55,7 +55,7 @@ struct XMLElement: Sendable, Equatable {
 
     var text: String { String(decoding: content, as: UTF8.self) }
 
-    /// The first child of a name.
+    /// The first child with the given name.
     subscript(name: String) -> XMLElement? { children.first { $0.name == name } }
 
     private static func name(in tag: ArraySlice<UInt8>) -> String {
@@ -98,7 +98,7 @@ extension ArraySlice<UInt8> {
         return true
     }
 
-    /// Removes all up to the end of a mark, and returns what was before the mark; nil if there is no mark.
+    /// Consumes the bytes through the first `mark`, and returns the bytes before it; nil if `mark` does not occur.
     fileprivate mutating func take(through mark: String) -> ArraySlice<UInt8>? {
         let mark = Array(mark.utf8)
         var index = startIndex

@@ -11,7 +11,7 @@ struct AWSVariables {
 
     var usesFIPS: Bool { self["AWS_USE_FIPS_ENDPOINT"]?.lowercased() == "true" }
 
-    /// Where the agent of a container answers; that of ECS has a fixed address.
+    /// The URL of the container's credential agent; the ECS agent has a fixed address.
     var containerURL: String? {
         self["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"].map {
             "http://169.254.170.2/" + $0.drop { $0 == "/" }
@@ -43,7 +43,7 @@ struct AWSVariables {
         return nil
     }
 
-    /// A file that a key of the configuration names, or else a variable.
+    /// Returns the file at the configured `path`, or, if `path` is empty, the file that the environment variable names.
     func file(_ path: String, key: String, variable: String) -> NamedFile? {
         path.isEmpty ? file(variable) : NamedFile(path: path, namedBy: key)
     }

@@ -1,13 +1,13 @@
 /// A bucket and a prefix of its keys: `s3://bucket/prefix`.
 package struct BucketURL: Sendable, Equatable, CustomStringConvertible {
     let bucket: String
-    /// Ends with a slash, unless it is empty.
+    /// The key prefix; it ends with a slash unless it is empty.
     let prefix: String
 
-    /// Leaves room for keys, which have up to 1024 bytes with the prefix.
+    /// The maximum size of the prefix in bytes; it leaves room within the limit of 1024 bytes for a whole key.
     private static let maximumPrefixSize = 512
 
-    /// Slashes at the end and repeated ones do not count; percent signs are not decoded.
+    /// Parses an `s3://` URL; trailing and repeated slashes are ignored, and percent escapes are not decoded.
     package init?(_ text: String) {
         guard text.prefix(5).lowercased() == "s3://" else { return nil }
         let parts = text.utf8.dropFirst(5).split(separator: UInt8(ascii: "/"))
@@ -18,7 +18,7 @@ package struct BucketURL: Sendable, Equatable, CustomStringConvertible {
         else { return nil }
         self.bucket = bucket
         prefix = parts.dropFirst().map { $0 + "/" }.joined()
-        // `?` would begin options in other programs, and `@` would end a password.
+        // Refuse URL syntax in the prefix: other programs read `?` as the start of options and `@` as a password's end.
         guard prefix.utf8.count <= Self.maximumPrefixSize,
             prefix.utf8.allSatisfy({ $0 >= 0x20 && !"?#@".utf8.contains($0) })
         else { return nil }

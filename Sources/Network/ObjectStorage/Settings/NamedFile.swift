@@ -10,7 +10,7 @@ struct NamedFile: Sendable, Equatable {
 
     var exists: Bool { access(path, F_OK) == 0 }
 
-    /// The text as it is now, without white space around it; never empty.
+    /// Reads the file and returns its text without surrounding white space; throws if it is empty.
     func read() throws(S3SetupError) -> String {
         guard access(path, R_OK) == 0 else {
             throw error(String(cString: strerror(errno)).lowercased())

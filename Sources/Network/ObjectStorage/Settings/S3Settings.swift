@@ -27,7 +27,7 @@ package struct S3Settings: Sendable, Equatable {
 
 /// The settings or the environment do not allow any request to the bucket.
 package struct S3SetupError: Error, Equatable, CustomStringConvertible {
-    /// Names the key or the variable.
+    /// The error message, which names the configuration key or environment variable.
     package let description: String
 
     init(_ description: String) { self.description = description }

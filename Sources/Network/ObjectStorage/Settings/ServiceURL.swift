@@ -6,16 +6,16 @@ package struct ServiceURL: Sendable, Equatable, CustomStringConvertible {
     let scheme: String
     /// The host in lower case; an IPv6 address has brackets.
     let host: String
-    /// nil for the usual port of the scheme.
+    /// nil for the default port of the scheme.
     let port: Int?
-    /// Encoded as for a signature, without a slash at its end.
+    /// The path, percent-encoded as request signing requires, without a trailing slash.
     let path: String
     /// Whether the name of the bucket goes in front of the host.
     let hasBucketInHost: Bool
 
     private static let placeholder = "{bucket}."
 
-    /// Reads a URL without user and query; without a scheme, it is one of `https`.
+    /// Parses a URL that has no credentials and no query string; the scheme defaults to `https`.
     package init?(_ text: String) {
         let written = text.contains("://") ? text : "https://" + text
         let plain = written.replacing("://" + Self.placeholder, with: "://", maxReplacements: 1)
@@ -42,7 +42,7 @@ package struct ServiceURL: Sendable, Equatable, CustomStringConvertible {
             ("us-isof-", "csp.hci.ic.gov"),
         ]
         let domain = partitions.first { region.hasPrefix($0.0) }?.1 ?? "amazonaws.com"
-        // The ordinary endpoints of STS in GovCloud are those for FIPS.
+        // In GovCloud the regular STS endpoints are the FIPS endpoints, so they get no `-fips` suffix.
         let isApart = usesFIPS && !(service == "sts" && region.hasPrefix("us-gov-"))
         host = "\(service)\(isApart ? "-fips" : "").\(region).\(domain)"
         port = nil
@@ -50,7 +50,7 @@ package struct ServiceURL: Sendable, Equatable, CustomStringConvertible {
         self.hasBucketInHost = hasBucketInHost
     }
 
-    /// The host, with the port if that is not the usual one.
+    /// The host, with the port if that is not the default one.
     var authority: String { host + (port.map { ":\($0)" } ?? "") }
 
     package var description: String {
