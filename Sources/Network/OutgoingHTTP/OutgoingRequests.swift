@@ -51,7 +51,7 @@ package struct OutgoingRequests: Sendable {
         }
     }
 
-    /// `no_proxy` may name the host or its address.
+    /// Returns the proxy for a URL, or nil for a direct connection; `no_proxy` may name the host or its IP address.
     private func proxy(
         for url: URLComponents?,
         address: String?
@@ -67,7 +67,7 @@ package struct OutgoingRequests: Sendable {
         environment["SSL_CERT_FILE"].flatMap { access($0, R_OK) == 0 ? $0 : nil }
     }
 
-    /// The error in words for operators; errors of the caller stay as they are.
+    /// Rewrites known HTTP client and TLS errors as messages for operators; other errors are returned unchanged.
     private func explained(_ error: any Error) -> any Error {
         switch error {
         case let error as HTTPClientError where error == .connectTimeout:
@@ -110,7 +110,7 @@ package struct OutgoingRequests: Sendable {
                     group.addTask {
                         try await read(client.execute(request, deadline: .distantFuture))
                     }
-                    // The deadline of `execute` would end with the head of the response.
+                    // A separate timer is needed, because the deadline of `execute` does not cover the response body.
                     group.addTask {
                         try await Task.sleep(for: limit)
                         throw HTTPClientError.deadlineExceeded

@@ -3,7 +3,7 @@ package import AsyncHTTPClient
 internal import Foundation
 
 /// The proxies that the environment names, read as curl reads them: `http_proxy`, `https_proxy`, `all_proxy` and
-/// `no_proxy`, in small or capital letters.
+/// `no_proxy`, in lower or upper case.
 package struct ProxyVariables {
     private let variables: [String: String]
 
@@ -21,7 +21,7 @@ package struct ProxyVariables {
         else { return nil }
         let url = URLComponents(string: text.contains("://") ? text : "http://" + text)
         guard let url, let host = url.host, !host.isEmpty else {
-            // The text may hold a password, and servers log this error.
+            // The error omits the variable's value, because it may hold a password and servers log this error.
             throw OutgoingRequests.Failure(
                 "the proxy of \(server.scheme)_proxy or all_proxy is not a URL"
             )

@@ -6,7 +6,7 @@ package struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     /// The host, without the brackets of an IPv6 address.
     package let host: String
     package let port: Int
-    /// What stands before `/api/v1` in paths, without a slash at its end.
+    /// The path prefix before `/api/v1`, without a trailing slash.
     package private(set) var prefix: String
     /// Whether the URL had no path.
     private var isPrefixAssumed: Bool
@@ -14,7 +14,7 @@ package struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     package let user: String?
     package let password: String?
 
-    /// The single process on this machine.
+    /// The default address of a single-process server on this machine.
     package static let local = ServerURL(scheme: "http", host: "127.0.0.1", port: 9009)
 
     private init(scheme: String, host: String, port: Int) {
@@ -29,7 +29,7 @@ package struct ServerURL: Sendable, Equatable, CustomStringConvertible {
 
     private static let standardPrefix = "/prometheus"
 
-    /// Reads a URL of http or https; nil for anything else.
+    /// Parses an HTTP or HTTPS URL; nil for anything else.
     ///
     /// Without a path, the prefix is `/prometheus`.
     package init?(_ text: String) {
@@ -68,7 +68,7 @@ package struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     /// The URL without credentials.
     package var description: String { "\(scheme)://\(authority)\(prefix)" }
 
-    /// Percent escapes for all but letters, digits and `-._~`.
+    /// Percent-encodes everything except letters, digits and `-._~`.
     package static func escaped(_ text: String) -> String {
         text.addingPercentEncoding(withAllowedCharacters: unreserved) ?? ""
     }
