@@ -5,7 +5,7 @@ internal import Querying
 
 /// How a request identifies its caller and its tenant.
 package enum Authentication: Sendable {
-    /// Everything belongs to one tenant; the header is not read.
+    /// Everything belongs to one tenant; `X-Scope-OrgID` is not read.
     case none(TenantID)
     /// `X-Scope-OrgID` names the tenant; a trusted proxy in front has checked it.
     case header
@@ -23,9 +23,10 @@ package enum Authentication: Sendable {
         return named
     }
 
-    /// The request with the tenants from its path copied into the header.
+    /// Returns the request with the tenants from its path copied into `X-Scope-OrgID`.
     ///
-    /// So the same rules hold for both. A proxy that sets the header cannot be bypassed, because both have to agree.
+    /// This way the same rules apply to path and header. A proxy that sets the header cannot be bypassed, because path
+    /// and header have to agree.
     func naming(_ request: Request, _ context: APIContext) throws -> Request {
         if case .none = self { return request }
         guard let field = Self.field, let part = context.parameters.get("tenant") else {
@@ -40,7 +41,8 @@ package enum Authentication: Sendable {
         return Request(head: head, body: request.body)
     }
 
-    /// nil unless the header has a pattern, and the route takes several tenants.
+    /// Returns the tenant pattern in `X-Scope-OrgID`; nil if there is none or the route does not
+    /// accept several tenants.
     func pattern(of request: Request, for access: Route.Access) throws -> TenantPattern? {
         if case .none = self { return nil }
         guard access == .tenants || access == .optionalTenants,
@@ -49,7 +51,7 @@ package enum Authentication: Sendable {
         return try TenantPattern(value)
     }
 
-    /// The tenants that the header names; nil without the header.
+    /// The tenants that `X-Scope-OrgID` names; nil if the header is missing or empty.
     static func namedTenants(
         _ request: Request,
         for access: Route.Access

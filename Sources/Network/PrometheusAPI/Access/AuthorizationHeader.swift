@@ -10,7 +10,7 @@ enum AuthorizationHeader {
         guard parts.count == 2 else { return nil }
         let credentials = String(parts[1].drop { $0 == " " })
         switch parts[0].lowercased() {
-        // Clients of InfluxDB say "Token".
+        // InfluxDB clients use the scheme `Token`.
         case "bearer", "token": return credentials
         case "basic":
             guard let bytes = decoded(credentials),

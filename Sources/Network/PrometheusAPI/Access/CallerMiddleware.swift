@@ -5,7 +5,7 @@ internal import Querying
 
 /// Identifies the caller and the tenants, and puts both into the context of the request.
 ///
-/// Nothing else reads what identifies a client.
+/// Later middleware and handlers get the client's identity from that context.
 struct CallerMiddleware: RouterMiddleware {
     let authentication: Authentication
     /// Whether a request may read the data of several tenants.

@@ -16,7 +16,7 @@ struct CrossOriginReads: RouterMiddleware {
         }
         var response: Response
         if request.method == .options, request.headers[.accessControlRequestMethod] != nil {
-            // The browser asks whether it may send a request that is not simple.
+            // This is a CORS preflight request.
             response = Response(status: .noContent)
             response.headers[.accessControlAllowMethods] = "GET, HEAD, POST"
             response.headers[.accessControlAllowHeaders] =
@@ -32,7 +32,7 @@ struct CrossOriginReads: RouterMiddleware {
 
     private var allowsAll: Bool { origins.contains("*") }
 
-    /// The origin to name in the response; nil if its pages may not read it.
+    /// The value for `Access-Control-Allow-Origin`; nil if the origin is not allowed.
     private func allowed(_ origin: String?) -> String? {
         guard let origin else { return nil }
         if allowsAll { return "*" }

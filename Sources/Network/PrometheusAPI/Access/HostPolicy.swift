@@ -3,17 +3,17 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
 
-/// Keeps pages of other sites from reading a server that only this machine can reach.
+/// Protects against DNS rebinding, by which a foreign web page could read a server that only this machine can reach.
 ///
-/// A page can have a name that points to its own server first, and then to this one. The browser takes both for the same
-/// site, so the page could read every response. But the browser still sends the name in `Host`.
+/// The page's host name first resolves to its own server and then to Engram. The browser treats both as the same
+/// origin, so the page could read every response. But the browser still sends the foreign name in `Host`.
 package struct HostPolicy: Sendable {
     private let names: [String]
     private let isLocal: Bool
     private let machine: String
 
     /// - Parameters:
-    ///   - names: The names of this server, in lower case; `*` is any name, and `*.` in front any name below a domain.
+    ///   - names: The names of this server, in lower case; `*` is any name, and `*.DOMAIN` any subdomain.
     ///   - isLocal: Whether the server listens on loopback only.
     package init(names: [String] = [], isLocal: Bool) {
         self.init(names: names, isLocal: isLocal, machine: Self.machineName)
@@ -31,9 +31,9 @@ package struct HostPolicy: Sendable {
 
     /// Whether the server answers for a host.
     ///
-    /// Without a list of names, only names that a foreign page could have are refused. They have a dot, because others are
-    /// not in the public DNS, and the port of this server, because the browser has connected to it. A proxy passes on its own
-    /// port.
+    /// Without a list of names, only names that a foreign page could have are refused. Such a `Host` contains a dot, as
+    /// every public DNS name does, and this server's port, because the browser connects directly. Requests through a
+    /// proxy carry the proxy's port, and are allowed.
     ///
     /// - Parameters:
     ///   - authority: The value of `Host`; nil if there is none.
@@ -48,7 +48,7 @@ package struct HostPolicy: Sendable {
         return !host.contains(".") || (named ?? 80) != port || host == machine
     }
 
-    /// The host in lower case without a last dot, and the port if there is one.
+    /// The host in lower case without a trailing dot, and the port if there is one.
     private static func parts(of authority: String) -> (host: String, port: Int?) {
         let text = authority.lowercased()
         guard !text.hasPrefix("[") else { return (text, nil) }

@@ -9,7 +9,7 @@ internal import Telemetry
 
 /// Notes which tenants requests name while all data belong to one tenant (`auth.mode` is `none`).
 ///
-/// Data that were stored together cannot be separated later, so operators have to hear of it.
+/// Data that were stored together cannot be separated later, so operators have to be warned.
 package final class IgnoredTenants: Sendable {
     /// The maximum number of names that are remembered and logged.
     static let maximumCount = 100
@@ -23,10 +23,10 @@ package final class IgnoredTenants: Sendable {
 
     package init(logger: Logger) { self.logger = logger }
 
-    /// The names so far, sorted.
+    /// The ignored tenant names seen so far, sorted.
     package var names: [String] { known.withLock { $0.map(\.name) }.sorted() }
 
-    /// Notes what a request names, and logs each name once.
+    /// Records the tenants that a request names, and logs each name once.
     ///
     /// - Parameter used: The tenant that all data belong to.
     /// - Returns: The names that are ignored; nil if there are none.
@@ -34,7 +34,7 @@ package final class IgnoredTenants: Sendable {
         let named =
             context.parameters.get("tenant").map(FormParameters.decode(pathPart:))
             ?? Authentication.field.flatMap { request.headers[$0] }
-        // Almost always it is one name, which is known by now.
+        // Fast path: almost every request names a single tenant that is already recorded.
         if let tenant = named.flatMap({ try? TenantID($0) }),
             known.withLock({ $0.contains(tenant) })
         {
@@ -60,7 +60,7 @@ package final class IgnoredTenants: Sendable {
     }
 }
 
-/// Says in each answer that the tenant of its request is ignored.
+/// Adds `X-Engram-Warning` to each response whose request names an ignored tenant.
 struct IgnoredTenantMiddleware: RouterMiddleware {
     let ignored: IgnoredTenants
     /// The tenant that all data belong to.

@@ -9,14 +9,14 @@ package actor KnownTenants {
     private let catalog: any BlockCatalog
     private let statistics: TenantStatisticsAPI
     private var listing: Task<[TenantID], any Error>?
-    /// nil while the list is being made.
+    /// When the last listing finished; nil before the first listing and while one is running.
     private var listedAt: ContinuousClock.Instant?
 
     package init(catalog: any BlockCatalog, statistics: TenantStatisticsAPI) {
         (self.catalog, self.statistics) = (catalog, statistics)
     }
 
-    /// All tenants, or those of the ingesters that answer if the whole list cannot be made.
+    /// Returns all tenants; if the full listing fails, returns only the tenants of the ingesters that respond.
     package func found() async -> [TenantID] {
         if let all = try? await all() { return all }
         return await statistics.statistics(nil).tenants.map(\.tenant)
@@ -24,7 +24,7 @@ package actor KnownTenants {
 
     func all() async throws -> [TenantID] {
         if let listedAt, .now - listedAt > Self.maximumAge { (listing, self.listedAt) = (nil, nil) }
-        // It is not structured, because other requests wait for it when the first one has gone.
+        // The task is unstructured, because other requests still need its result if the first request is cancelled.
         let task = listing ?? Task { try await list() }
         listing = task
         return try await task.value

@@ -1,9 +1,9 @@
 internal import HTTPTypes
 
-/// Keeps pages of other sites from changing anything.
+/// Protects against cross-site request forgery: pages of other origins must not change anything.
 ///
-/// A browser sends a request to any address that a page names, also to one that only the person in front of it can
-/// reach. It says where the request comes from, and pages cannot change these headers.
+/// A browser sends a request to any address that a page names, even one that only its user can reach. It reports the
+/// source of the request in `Sec-Fetch-Site` and `Origin`, and pages cannot change these headers.
 enum SitePolicy {
     /// Why a request that changes state is refused; nil if it may continue.
     static func refusal(of request: HTTPRequest) -> APIError? {
@@ -20,7 +20,7 @@ enum SitePolicy {
         if let site = fetchSite.flatMap({ request.headerFields[$0] }) {
             return site != "same-origin" && site != "none"
         }
-        // Browsers leave the first header out for plain HTTP to other hosts.
+        // Browsers omit `Sec-Fetch-Site` for plain HTTP to other hosts, so fall back to `Origin`.
         guard let origin = request.headerFields[.origin] else { return false }
         let host = origin.firstRange(of: "://").map { origin[$0.upperBound...] }
         return host?.lowercased() != request.authority?.lowercased()
@@ -28,8 +28,8 @@ enum SitePolicy {
 
     /// Whether a program sent a GET request on purpose.
     ///
-    /// Browsers send GET for each link that someone follows, and for links and pictures that no one has
-    /// looked at. Their user agents all begin with the same word. Programs that check links send HEAD.
+    /// Browsers send GET for each link that someone follows, and for links and pictures that no one has looked at.
+    /// Their user agents all begin with `Mozilla/`. Programs that check links send HEAD.
     static func isDeliberate(_ request: HTTPRequest) -> Bool {
         request.method == .get && request.headerFields[.userAgent]?.hasPrefix("Mozilla/") != true
     }

@@ -2,9 +2,9 @@ internal import Glibc
 internal import MetricsModel
 internal import Querying
 
-/// Tenants as in `~team-*|infra`; no tenant's name can begin with the tilde.
+/// A wildcard pattern for tenants, such as `~team-*|infra`; no tenant name can begin with the tilde.
 ///
-/// It is no regular expression, so that its cost is small whatever a client sends.
+/// It is not a regular expression, so that matching is cheap whatever a client sends.
 struct TenantPattern {
     private static let maximumSize = 256
     private static let matchesPerSlice = 256
@@ -27,7 +27,7 @@ struct TenantPattern {
 
     func tenants(among known: [TenantID], visible: [LabelMatcher]) async throws -> TenantSet {
         var found: [TenantID] = []
-        // No tenant is known yet whose time slices could be used, so the work lets other requests pass.
+        // The tenant is not known yet, so its time slices cannot be used; yield regularly to let other requests run.
         let sliceSize = Self.matchesPerSlice / max(1, alternatives.count)
         for (index, tenant) in known.enumerated() {
             if index > 0, index.isMultiple(of: sliceSize) {

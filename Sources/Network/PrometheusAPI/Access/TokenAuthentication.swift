@@ -9,11 +9,11 @@ internal import Synchronization
 package final class TokenAuthentication: Sendable {
     private let directory: any AccessTokenDirectory
     private let mesh: MeshAccess
-    /// How long a request with a wrong token waits for its answer.
+    /// How long a request with a wrong token waits for its response.
     private let pause: Duration
     private let waiting = Atomic(0)
 
-    /// The maximum number of requests that wait at the same time; further ones are refused at once.
+    /// The maximum number of requests that wait out `pause` at the same time; further ones are refused at once.
     private static let maximumWaiting = 1000
 
     private static let forwardedCertificate = HTTPField.Name("x-forwarded-client-cert")
@@ -128,9 +128,9 @@ extension AccessRefusal {
         }
     }
 
-    /// Adds what clients need to try again in the right way; browsers then ask for the token.
+    /// Adds `WWW-Authenticate` or `Retry-After`; the Basic challenge makes browsers prompt for the token.
     ///
-    /// - Parameter hasSignIn: Whether the client asks for the token itself, so that the browser need not.
+    /// - Parameter hasSignIn: Whether the page has its own sign-in form, so that the Basic challenge is omitted.
     func addHeaders(to response: inout Response, hasSignIn: Bool) {
         if status == .unauthorized {
             response.headers[.wwwAuthenticate] =

@@ -19,10 +19,10 @@ package struct CatalogAPI: Sendable {
     static let maximumDays: Int64 = 400
     /// The maximum number of tenants in one response.
     static let maximumTenants = 10_000
-    /// Days that are shown without `start`, the last one included.
+    /// The number of days that are shown if `start` is missing, including the last day.
     static let standardDays: Int64 = 7
 
-    /// - Parameter spoolDirectory: Keeps long answers while clients read them.
+    /// - Parameter spoolDirectory: The directory that holds long responses while clients read them.
     package init(
         catalog: any BlockCatalog,
         spoolDirectory: String? = nil,

@@ -20,10 +20,10 @@ package struct DeletionAPI: Sendable {
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
 
-    /// Deletion requests in one answer.
+    /// The maximum number of deletion requests in one response.
     private static let maximumListed = 1000
 
-    /// - Parameter query: Counts what a deletion request would delete.
+    /// - Parameter query: The query API, whose querier counts what a deletion request would delete.
     package init(_ query: QueryAPI, store: any DeletionStore) {
         querier = query.querier
         now = query.now
@@ -58,7 +58,7 @@ package struct DeletionAPI: Sendable {
             ),
             route(
                 [.post],
-                // The names of Cortex and Mimir.
+                // The paths that Cortex and Mimir use.
                 ["/purger/delete_tenant", "/compactor/delete_tenant"],
                 "Deletes all samples that the tenant has now, and ends its rules.",
                 answers: [200: "the request is stored; queries no longer see the samples"],
@@ -150,7 +150,7 @@ package struct DeletionAPI: Sendable {
         return Response(status: .ok)
     }
 
-    /// Returns once every querier knows the deletion.
+    /// Stores a deletion request, and waits until the catalog caches have expired so that every querier knows it.
     private func order(
         _ selectors: [String],
         of tenant: TenantID,

@@ -76,7 +76,7 @@ package struct IngesterAPI: Sendable {
                 answers: [200: "the mode that is in force"]
             ) { Self.mode(try await FormParameters(of: $0, $1), control) },
             Route(
-                // Hooks of Kubernetes can send only GET.
+                // GET is accepted because Kubernetes lifecycle hooks cannot send POST.
                 [.post, .get],
                 ["/ingester/shutdown", "/shutdown"],
                 for: .operators,

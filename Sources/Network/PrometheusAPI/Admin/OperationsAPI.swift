@@ -13,7 +13,7 @@ package struct OperationsAPI: Sendable {
         case defaults
     }
 
-    /// The sources of the answers, called for each request.
+    /// The sources of the responses, called for each request.
     package struct Sources: Sendable {
         /// The metrics of the process in the text format of Prometheus.
         package var metrics: @Sendable () -> String
@@ -23,7 +23,7 @@ package struct OperationsAPI: Sendable {
         package var readiness: @Sendable () -> (isReady: Bool, body: String)
         /// The configuration as YAML, with masked secrets.
         package var configuration: @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String
-        /// The limits of single tenants as YAML, or those of all others.
+        /// The per-tenant overrides as YAML, or the default limits.
         package var overrides: @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String
 
         package init(
@@ -62,7 +62,7 @@ package struct OperationsAPI: Sendable {
                 return .text(body, status: isReady ? .ok : .serviceUnavailable)
             },
             route(
-                // Prometheus' name, and that of VictoriaMetrics.
+                // `/-/healthy` is the path of Prometheus, and `/health` the path of VictoriaMetrics.
                 ["/live"] + Self.paths("/-/healthy") + Self.paths("/health"),
                 for: .anyone,
                 "Tells that the process runs.",
@@ -114,7 +114,7 @@ package struct OperationsAPI: Sendable {
     }
 
     private func metrics(accepting fields: [String]) -> Response {
-        // A client that prefers protobuf gets the text that it likes best.
+        // A client that prefers protobuf gets the text format that it ranks highest.
         let types: [Substring] = fields.joined(separator: ",").split(separator: ",")
         let texts = types.filter { !$0.contains("protobuf") }
         let format = ExpositionFormat(accept: texts.map(String.init))
@@ -143,7 +143,7 @@ package struct OperationsAPI: Sendable {
         }
     }
 
-    /// A path below every prefix, because clients append it to the URL that they have for queries.
+    /// Returns `path` under every API prefix, because clients append it to their base URL for queries.
     private static func paths(_ path: String) -> [String] { Route.prefixes.map { $0 + path } }
 
     private func route(

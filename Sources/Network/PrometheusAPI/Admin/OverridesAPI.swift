@@ -20,7 +20,7 @@ package struct OverridesAPI: Sendable {
 
     package init(editor: any OverridesEditing) { self.editor = editor }
 
-    /// ``LimitsAPI`` shows what is in force.
+    /// The routes for changes and their history; ``LimitsAPI`` serves the limits in force.
     var routes: [Route] {
         let comment = Route.Parameter(
             "comment",
@@ -148,7 +148,8 @@ package struct OverridesAPI: Sendable {
 
     static func tag(_ version: Int64) -> String { "\"\(version)\"" }
 
-    /// The author of a change; a client with a token can write any header, so the name of its token comes first.
+    /// The author of a change; a client with a token can put any name into `X-Engram-Author`, so
+    /// the name of its token comes first.
     private static func author(of request: Request, _ context: APIContext) throws -> String {
         let named = try text(authorField.flatMap { request.headers[$0] }, "X-Engram-Author")
         guard let caller = context.caller else { return named }
@@ -181,7 +182,7 @@ package struct OverridesAPI: Sendable {
         return number
     }
 
-    /// The version that a change expects; nil for any.
+    /// The version in `If-Match`; nil if the header is missing or `*`.
     private static func expectedVersion(_ request: Request) throws -> Int64? {
         guard let text = request.headers[.ifMatch], text != "*" else { return nil }
         let digits = text.drop { $0 == "\"" }.prefix { $0 != "\"" }

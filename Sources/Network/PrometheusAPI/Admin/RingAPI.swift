@@ -7,9 +7,9 @@ internal import JSONCoding
 
 /// Shows the ring of ingesters, and removes dead ones.
 package struct RingAPI: Sendable {
-    /// Removes an ingester from the ring: its name, and whether samples may be missing then.
+    /// Removes an ingester from the ring; with `force`, even if samples may be missing afterwards.
     ///
-    /// Returns why samples may be missing now, and throws ``ForgetRefusal``.
+    /// Returns the reason why samples may now be missing, or nil. Throws ``ForgetRefusal``.
     package typealias Forget = @Sendable (_ instance: String, _ force: Bool) async throws -> String?
 
     private let members: @Sendable () async -> [ShownMember]

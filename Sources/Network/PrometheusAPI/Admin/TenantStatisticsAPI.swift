@@ -10,8 +10,8 @@ package struct TenantStatisticsAPI: Sendable {
     let statistics: @Sendable (TenantID?) async -> ClusterStatistics
 
     /// - Parameters:
-    ///   - replicationFactor: Copies of each series in the numbers.
-    ///   - statistics: Adds up what the ingesters have of one tenant, or of all if it is nil.
+    ///   - replicationFactor: How many times each series is counted in the sums.
+    ///   - statistics: Adds up the ingesters' statistics for one tenant, or for all tenants if passed nil.
     package init(
         replicationFactor: Int,
         statistics: @escaping @Sendable (TenantID?) async -> ClusterStatistics
@@ -70,9 +70,10 @@ package struct TenantStatisticsAPI: Sendable {
 }
 
 extension TenantStatistics {
-    /// The members that Cortex has.
+    /// The statistics with the JSON fields of Cortex.
     ///
-    /// Ingesters do not tell samples of rules from others, and hold no blocks.
+    /// `RuleIngestionRate` and `loadedBlocks` are always 0, because ingesters do not count rule samples separately and
+    /// hold no blocks.
     fileprivate var json: JSON {
         [
             "ingestionRate": JSON.float(sampleRate),

@@ -1,19 +1,19 @@
 internal import NIOCore
 
-/// How the body of an answer is compressed.
+/// How the body of a response is compressed.
 enum ContentCoding: String {
     case gzip
     case zstd
 
-    /// Smaller bodies fit into one packet and are not compressed.
+    /// The minimum size in bytes of a body that is compressed; smaller bodies fit into one packet.
     static let threshold = 1024
 
     /// The coding that the client prefers; nil if it prefers none.
     ///
-    /// If it has no preference, zstd, which is much cheaper. `*` means gzip, which every client knows.
+    /// With equal weights zstd wins, because it is much cheaper. `*` means gzip, which every client knows.
     /// - Parameters:
     ///   - fields: The values of `Accept-Encoding` (RFC 9110, section 12.5.3).
-    ///   - knowsZstd: Whether the answer can have that coding.
+    ///   - knowsZstd: Whether the response can be compressed with zstd.
     static func preferred(in fields: [String], knowsZstd: Bool = true) -> ContentCoding? {
         let weights = weights(in: fields)
         let identity = weights["identity"] ?? 0
@@ -26,7 +26,7 @@ enum ContentCoding: String {
     /// Bytes that are compressed between two checks for cancellation; gzip takes about 10 ms for them.
     static let partSize = 1 << 20
 
-    /// Compresses at the fastest level, because each answer is sent only once.
+    /// Compresses at the fastest level, because each response is sent only once.
     ///
     /// - Parameter check: Called after each ``partSize`` bytes; an error that it throws ends the work.
     func compress(_ bytes: ByteBuffer, check: () throws -> Void = {}) throws -> ByteBuffer {
@@ -51,7 +51,7 @@ enum ContentCoding: String {
     }
 }
 
-/// A compression library failed, which happens only without memory.
+/// A compression library failed, which happens only when memory runs out.
 struct CompressionError: Error {
     let coding: ContentCoding
     /// The library's error code.

@@ -17,7 +17,7 @@ extension FormParameters {
         add(urlEncoded: query)
     }
 
-    /// The maximum number of parameters; each takes far more memory than text.
+    /// The maximum number of parameters; each takes far more memory than its encoded form.
     private static let maximumCount = 100_000
 
     private static func body(of request: Request, _ context: APIContext) async throws -> ByteBuffer

@@ -21,7 +21,7 @@ struct FormParameters {
     ///
     /// A wrong escape is kept as text.
     mutating func add(urlEncoded text: some StringProtocol) {
-        // By bytes: a combining mark after a separator would hide it from a split by characters.
+        // Split by bytes: a combining mark after a separator would hide it from a split by characters.
         for pair in text.utf8.split(separator: UInt8(ascii: "&")) {
             let end = pair.firstIndex(of: UInt8(ascii: "=")) ?? pair.endIndex
             pairs.append((Self.decode(pair[..<end]), Self.decode(pair[end...].dropFirst())))

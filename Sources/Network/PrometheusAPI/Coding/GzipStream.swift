@@ -8,7 +8,7 @@ final class GzipStream {
     /// zlib's default.
     private static let memoryLevel: Int32 = 8
 
-    /// zlib keeps a pointer to it, so it must not move.
+    /// The zlib state, allocated on the heap because zlib keeps a pointer to it.
     private let stream: UnsafeMutablePointer<z_stream>
 
     /// Compresses at the fastest level.
@@ -44,7 +44,7 @@ final class GzipStream {
         check: () throws -> Void
     ) throws -> ByteBuffer {
         let stream = try GzipStream(isSmallest: isSmallest)
-        // Room for the worst case, so that nothing is copied. Memory that is not written costs nothing.
+        // Reserve room for the worst case, so that nothing is copied. Memory that is not written costs nothing.
         let bound = Int(deflateBound(stream.stream, UInt(bytes.readableBytes)))
         var result = ByteBufferAllocator().buffer(capacity: bound)
         try bytes.withUnsafeReadableBytes { input in
@@ -84,7 +84,7 @@ final class GzipStream {
                 return Int(size - stream.pointee.avail_out)
             }
         } while status == Z_OK && (isLast || stream.pointee.avail_out == 0)
-        // The last call may have had nothing to write.
+        // `Z_BUF_ERROR` only means that the last call of `deflate` had nothing to write.
         guard status == Z_STREAM_END || !isLast && (status == Z_OK || status == Z_BUF_ERROR) else {
             throw CompressionError(coding: .gzip, code: Int(status))
         }

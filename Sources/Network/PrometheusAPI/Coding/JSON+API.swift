@@ -2,7 +2,7 @@ internal import JSONCoding
 internal import MetricsModel
 internal import NIOCore
 
-/// Values in the forms of Prometheus' API, for answers that are small; ``JSONBuffer`` writes the large ones.
+/// Values in the forms of Prometheus' API, for responses that are small; ``JSONBuffer`` writes the large ones.
 extension JSON {
     /// Milliseconds as seconds; null for nil.
     static func timestamp(_ milliseconds: Int64?) -> JSON {
@@ -28,7 +28,7 @@ extension JSONBuffer {
         raw(json: json.text(escaping: Self.isUnsafe))
     }
 
-    /// The answer to a request that has succeeded.
+    /// The response to a request that has succeeded.
     static func success(_ data: JSON, warnings: [String] = []) -> JSONBuffer {
         let answer: JSON = ["status": "success", "data": data]
         return JSONBuffer(warnings.isEmpty ? answer : answer.appending(["warnings": warnings.json]))

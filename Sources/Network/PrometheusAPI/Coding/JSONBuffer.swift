@@ -5,9 +5,9 @@ internal import TextFormats
 /// Writes JSON text straight into a byte buffer; the caller places commas and brackets.
 package struct JSONBuffer {
     package private(set) var bytes: ByteBuffer
-    /// The bytes that escapes have added and that are not charged yet; nil once the request has been refused for them.
+    /// The bytes that escaping has added and that are not charged to the request yet; nil once a charge was refused.
     ///
-    /// Callers charge for their texts, which escapes can make six times as long.
+    /// Callers charge only for the unescaped strings, which escaping can make six times as long.
     private var escapeSize: Int? = 0
 
     private static let escapeStep = 256 << 10
@@ -20,7 +20,7 @@ package struct JSONBuffer {
         bytes.writeStaticString(text)
     }
 
-    /// Text that is JSON already.
+    /// Appends text that is already valid JSON.
     package mutating func raw(json text: String) { bytes.writeString(text) }
 
     package mutating func raw(ascii byte: UInt8) { bytes.writeInteger(byte) }
@@ -30,7 +30,7 @@ package struct JSONBuffer {
         text.withUTF8 { string($0) }
     }
 
-    /// A quoted string.
+    /// Writes a quoted string.
     ///
     /// Control characters, quotes, backslashes and characters with a meaning in HTML are escaped. Bytes that are not
     /// UTF-8 become U+FFFD.
@@ -55,9 +55,9 @@ package struct JSONBuffer {
         scalar == "<" || scalar == ">" || scalar == "&" || scalar == "\u{7f}"
     }
 
-    /// An object of label names and values, in order of name.
+    /// Writes an object of label names and values, in order of name.
     package mutating func labels(_ labels: Labels) {
-        // A plain label takes at most as many bytes here as in the key: its name, its value and six more.
+        // A label without escapes needs its name, its value and six more bytes in JSON, and no less in the series key.
         let size = labels.key.count + 2
         let written = bytes.writeWithUnsafeMutableBytes(minimumWritableBytes: size) {
             PlainText.write(labels, to: $0)
@@ -78,7 +78,7 @@ package struct JSONBuffer {
         raw("}")
     }
 
-    /// Milliseconds as seconds, with three decimals unless they are zero.
+    /// Writes milliseconds as seconds, with three decimals unless they are zero.
     package mutating func timestamp(_ milliseconds: Int64) {
         if milliseconds < 0 { raw("-") }
         let magnitude = milliseconds.magnitude
@@ -95,7 +95,7 @@ package struct JSONBuffer {
         points(timestamps, values) {}
     }
 
-    /// A list of points, written in parts of ten thousand.
+    /// Writes a list of points in parts of ten thousand.
     ///
     /// - Parameter check: Called before each part; an error that it throws ends the writing.
     package mutating func points(
@@ -148,17 +148,17 @@ package struct JSONBuffer {
 
     package mutating func boolean(_ value: Bool) { raw(value ? "true" : "false") }
 
-    /// A JSON number or `null`; NaN and infinities are strings such as `"NaN"`.
+    /// Writes a JSON number or `null`; NaN and infinities are strings such as `"NaN"`.
     package mutating func number(_ value: Double?) {
         guard let value else { return raw("null") }
         guard value.isFinite else { return self.value(value) }
         bytes.writeString(FloatText.api(value))
     }
 
-    /// A duration as a number of seconds.
+    /// Writes a duration as a number of seconds.
     package mutating func seconds(_ duration: Duration) { number(duration / .seconds(1)) }
 
-    /// An array of what the closure writes for each element.
+    /// Writes an array, calling `write` for each element.
     package mutating func list<Element>(
         _ elements: some Sequence<Element>,
         _ write: (inout JSONBuffer, Element) -> Void
@@ -173,7 +173,7 @@ package struct JSONBuffer {
         raw("]")
     }
 
-    /// An object with what the closure writes for each value.
+    /// Writes an object, calling `write` for each value.
     package mutating func object<Value>(
         _ members: some Sequence<(String, Value)>,
         _ write: (inout JSONBuffer, Value) -> Void
@@ -190,13 +190,13 @@ package struct JSONBuffer {
         raw("}")
     }
 
-    /// A sample's value as the quoted text that Prometheus sends.
+    /// Writes a sample's value as the quoted text that Prometheus sends.
     package mutating func value(_ value: Double) {
         raw(ascii: UInt8(ascii: "\""))
         if value.magnitude < 9_007_199_254_740_992, value == value.rounded(.towardZero),
             value != 0 || value.sign == .plus
         {
-            // Most samples are integers, whose digits need no search.
+            // Fast path: most samples are integers, which need no search for the shortest decimal representation.
             if value < 0 { raw("-") }
             integer(UInt64(value.magnitude))
         } else {

@@ -7,7 +7,7 @@ enum MultipartForm {
     ) -> [(name: String, value: String)]? {
         let newline = Array("\r\n".utf8)
         let delimiter = newline + Array("--\(boundary)".utf8)
-        // The first delimiter may have no line before it.
+        // Prepend a line break, because the first delimiter may be at the very start of the body.
         var rest = (newline + body)[...]
         guard split(&rest, at: delimiter) != nil else { return nil }
         var fields: [(name: String, value: String)] = []

@@ -5,7 +5,7 @@ struct ParameterizedValue {
     /// The parameters, by name in lower case.
     private(set) var parameters: [String: String] = [:]
 
-    /// Semicolons inside quotes are not expected.
+    /// Parses a header value; semicolons inside quotes are not supported.
     init(_ text: String) {
         let parts = text.split(separator: ";").map(Self.trimmed)
         value = parts.first?.lowercased() ?? ""

@@ -10,7 +10,7 @@ enum PlainText {
     /// Writes plain text in quotes.
     ///
     /// - Precondition: The memory has room for the text and two bytes more.
-    /// - Returns: How many bytes it took.
+    /// - Returns: The number of bytes written.
     @discardableResult @inline(__always)
     static func quote(
         _ text: UnsafeBufferPointer<UInt8>,
@@ -25,10 +25,10 @@ enum PlainText {
 
     /// Writes an object of label names and values.
     ///
-    /// - Returns: How many bytes it took; 0 if a name or value is not plain or the memory is too small.
+    /// - Returns: The number of bytes written; 0 if a name or value is not plain or the memory is too small.
     static func write(_ labels: Labels, to target: UnsafeMutableRawBufferPointer) -> Int {
         labels.key.withUnsafeBufferPointer { key in
-            // A label has six bytes beside its name and value here, and at least as many in the key.
+            // A label needs six bytes besides its name and value in JSON, and at least as many in the series key.
             guard target.count >= key.count + 2 else { return 0 }
             var cursor = LabelCursor(key)
             var offset = 1
@@ -43,10 +43,10 @@ enum PlainText {
                 quotes += 4
             }
             target[0] = UInt8(ascii: "{")
-            // The bracket replaces the last comma.
+            // The closing brace replaces the last comma.
             let end = max(offset - 1, 1)
             target[end] = UInt8(ascii: "}")
-            // One look at the whole object is quicker than one at each of its short texts.
+            // Scanning the whole object once is faster than scanning each short name and value.
             return specialCount(.init(rebasing: target[...end])) == quotes ? end + 1 : 0
         }
     }

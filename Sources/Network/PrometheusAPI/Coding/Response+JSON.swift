@@ -23,7 +23,7 @@ extension Response {
         )
     }
 
-    /// The answer to a request that fails, for clients that do not expect JSON.
+    /// The response to a request that fails, for clients that do not expect JSON.
     static func text(failure error: any Error) -> Response {
         let error = APIError(error)
         return .text(error.message + "\n", status: error.status)

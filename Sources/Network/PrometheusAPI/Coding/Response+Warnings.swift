@@ -7,7 +7,7 @@ extension Response {
     /// Adds a header for each warning, for formats that have no place for one.
     mutating func addHeaders(forWarnings warnings: [String]) {
         guard let name = Self.warning else { return }
-        // The type replaces bytes that a header must not have.
+        // `HTTPField` replaces bytes that are not allowed in a header value.
         for text in warnings { headers.append(HTTPField(name: name, value: text)) }
     }
 }

@@ -11,17 +11,17 @@ protocol ExpositionWriter {
 
     /// Adds a sample with the labels of ``ExpositionFormat/labels(of:)``.
     ///
-    /// Samples have to come by the name of their metric, and those of a metric by their kind, floats first.
+    /// Samples have to be sorted by metric name, and within a metric by kind, floats first.
     mutating func add(_ sample: NewestSample)
-    /// Writes the end.
+    /// Completes the output after the last sample.
     mutating func finish()
 }
 
-/// Writes the answer of `/federate` while samples are read.
+/// Writes the response of `/federate` while samples are read.
 final class ExpositionAnswer: Sendable {
     enum Result {
         case short(ByteBuffer)
-        /// A part of the answer is in a file, compressed if that was wanted.
+        /// A part of the response is in a file, compressed if that was wanted.
         case long(AnswerSpool)
     }
 
@@ -29,7 +29,7 @@ final class ExpositionAnswer: Sendable {
         var writer: any ExpositionWriter
         var spool: AnswerSpool
         var gzip: GzipStream?
-        /// Bytes before compression that are in the spool.
+        /// The uncompressed size in bytes of the output that was moved to the spool.
         var size = 0
     }
 
@@ -37,7 +37,7 @@ final class ExpositionAnswer: Sendable {
     private let checkSize: @Sendable (Int) throws -> Void
 
     /// - Parameters:
-    ///   - isCompressed: Whether to compress a long answer with gzip.
+    ///   - isCompressed: Whether to compress a long response with gzip.
     ///   - checkSize: Throws if the given size in bytes exceeds the limit for the response.
     init(
         _ format: ExpositionFormat,
@@ -72,7 +72,7 @@ final class ExpositionAnswer: Sendable {
         }
     }
 
-    /// Says which of the added samples the answer lacks.
+    /// Warnings about added samples that the format could not express.
     var warnings: [String] {
         let count = state.withLock { $0.writer.omittedCount }
         guard count > 0 else { return [] }

@@ -7,12 +7,12 @@ internal import TextFormats
 extension ExpositionFormat {
     /// The labels of a sample's series as they are exposed, with the name of the metric.
     ///
-    /// If the name of a label is taken after it was escaped, underscores are appended until it is free.
+    /// If an escaped label name collides with another name, underscores are appended until it is unique.
     func labels(of sample: NewestSample) -> Labels {
         var isClassic = false
         if case .histogram(let histogram) = sample.value { isClassic = histogram.usesCustomBounds }
         guard isClassic || !allowsAnyName else { return sample.labels }
-        // The buckets of a classic histogram get `le`, from the text or from the client.
+        // An existing `le` label of a classic histogram is renamed, because the text writer or the client adds `le`.
         func stays(_ name: String) -> Bool {
             !(isClassic && name == "le")
                 && (allowsAnyName || MetricsSyntax.isPlain(name, as: .label))

@@ -8,7 +8,7 @@ struct ExpositionFormat: Equatable {
     }
 
     var kind = Kind.text
-    /// Whether names may have any characters; without that, some become underscores.
+    /// Whether names may have any characters; if false, characters outside the legacy set become underscores.
     var allowsAnyName = false
 
     /// - Parameter fields: The values of `Accept` (RFC 9110, section 12.5.1).

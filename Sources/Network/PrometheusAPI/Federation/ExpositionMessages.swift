@@ -20,7 +20,7 @@ struct ExpositionMessages: ExpositionWriter {
     private var family = MessageWriter()
     private var last: (name: ByteString, kind: Kind, isClassic: Bool)?
 
-    /// A metric with more bytes gets a further message, so that no message gets too large for clients.
+    /// The size in bytes beyond which a metric continues in a new message, so that no message is too large for clients.
     private static let maximumSize = 1 << 20
 
     init() {}
@@ -33,7 +33,7 @@ struct ExpositionMessages: ExpositionWriter {
             case .float: .untyped
             case .histogram(let value): value.resetHint == .gauge ? .gaugeHistogram : .histogram
             }
-        // After a classic histogram, Prometheus takes the rest of a family for classic ones too.
+        // Classic histograms get their own family: after one, Prometheus reads the rest of a family as classic too.
         var isClassic = false
         if case .histogram(let value) = sample.value { isClassic = value.usesCustomBounds }
         let next = (ByteString(name), kind, isClassic)
@@ -43,11 +43,11 @@ struct ExpositionMessages: ExpositionWriter {
             family.varint(3, kind.rawValue)
             last = next
         }
-        // A series key has the bytes of the field `label`.
+        // A series key is already encoded as the repeated protobuf field `label`.
         let labels = sample.labels.setting(Labels.metricName, to: "")
         family.message(4) { metric in
             metric.raw(labels.key)
-            // Otherwise the client would add its own `instance`.
+            // Write an empty `instance`; otherwise the client would add its own.
             if labels.value(of: "instance") == nil {
                 metric.message(1) { $0.bytes(1, "instance".utf8) }
             }

@@ -13,7 +13,7 @@ struct ExpositionText: ExpositionWriter {
     private let format: ExpositionFormat
     /// The metric of the last samples.
     private var metric: ByteString?
-    /// The histograms so far whose `_bucket`, `_count` or `_sum` may still come as the name of another metric.
+    /// The names of written histograms whose `_bucket`, `_count` or `_sum` name may still follow as a separate metric.
     private var histograms: [String] = []
 
     init(_ format: ExpositionFormat) { self.format = format }
@@ -70,7 +70,7 @@ struct ExpositionText: ExpositionWriter {
             )
         }
         if let bound { bytes.writeString("le=\"\(bound)\",") }
-        // Otherwise the client would add its own `instance`.
+        // Write an empty `instance`; otherwise the client would add its own.
         if sample.labels.value(of: "instance") == nil { bytes.writeString("instance=\"\",") }
         // The closing brace replaces the last comma.
         bytes.moveWriterIndex(to: bytes.writerIndex - 1)

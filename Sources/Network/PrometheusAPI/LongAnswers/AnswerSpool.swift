@@ -3,9 +3,9 @@ internal import Hummingbird
 internal import NIOCore
 internal import Scheduling
 
-/// Bytes of a long answer: the last ones in memory, and all before them in a file.
+/// Buffers a long response: the newest bytes in memory, and all earlier bytes in a temporary file.
 ///
-/// A client can read them as slowly as it wants, and costs no more memory than ``memorySize``.
+/// However slowly a client reads, the buffer needs no more memory than ``memorySize``.
 struct AnswerSpool: Sendable {
     /// The maximum number of response bytes kept in memory.
     static let memorySize = 1 << 20
@@ -14,14 +14,14 @@ struct AnswerSpool: Sendable {
 
     private let directories: [String]
     private let memory: RequestMemory
-    /// Holds the bytes in memory, and a part that is on its way to the client.
+    /// The memory claim for the buffered bytes and for the part that is being sent to the client.
     private let claim: MemoryClaim
     private var file: SpoolFile?
     /// Bytes in the file.
     private var stored = 0
     private var last = ByteBuffer()
 
-    /// - Parameter directories: Where the file can be, the best one first.
+    /// - Parameter directories: The candidate directories for the file, in order of preference.
     init(in directories: [String], _ memory: RequestMemory) {
         self.directories = directories
         self.memory = memory
@@ -33,7 +33,7 @@ struct AnswerSpool: Sendable {
         [preferred, FileManager.default.temporaryDirectory.path].compactMap(\.self)
     }
 
-    /// A body that does not stay in memory if it is long, unless no file can be written.
+    /// Makes a response body; a long body moves to a file, or stays in memory if no file can be written.
     ///
     /// - Throws: ``MemoryShortage`` if too many responses of the tenant wait for their clients.
     static func body(
@@ -84,7 +84,7 @@ struct AnswerSpool: Sendable {
     ///
     /// - Parameters:
     ///   - insertions: By ascending offset.
-    ///   - connection: Where the client reads; nil in tests.
+    ///   - connection: The channel to the client; nil in tests.
     func body(
         inserting insertions: [(offset: Int, bytes: [UInt8])] = [],
         to connection: (any Channel)?
@@ -98,7 +98,7 @@ struct AnswerSpool: Sendable {
                 while offset < next {
                     let part = try spool.part(of: offset..<next)
                     try await writer.write(part)
-                    // The writer waits for a slow client only once the event loop has seen what was written before.
+                    // Wait for the event loop: backpressure applies only once it has processed the earlier writes.
                     try await connection?.eventLoop.submit {}.get()
                     offset += part.readableBytes
                 }
@@ -115,7 +115,7 @@ struct AnswerSpool: Sendable {
         let last: ByteBuffer
         let claim: MemoryClaim
 
-        /// Bytes from an offset on, as many as one write to the client should have.
+        /// Returns the first bytes of `range`, as many as one write to the client should have.
         func part(of range: Range<Int>) throws -> ByteBuffer {
             guard range.lowerBound < stored, let file else {
                 let start = last.readerIndex + range.lowerBound - stored

@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// The uncompressed body of an answer.
+/// The uncompressed body of a response.
 struct AnswerText: Sendable {
     let bytes: ByteBuffer
     /// The `Content-Type`.

@@ -2,12 +2,12 @@ internal import NIOCore
 internal import Querying
 internal import Synchronization
 
-/// A file for what the querier cannot have in memory at the same time.
+/// A temporary file for series data that the querier cannot hold in memory all at once.
 final class ReadSpool: ScratchFile {
     private let file: SpoolFile
     private let size = Mutex(0)
 
-    /// - Parameter directories: Where the file can be, the best one first.
+    /// - Parameter directories: The candidate directories for the file, in order of preference.
     init(in directories: [String], _ memory: RequestMemory) throws(QueryError) {
         do throws(SpoolFile.Failure) {
             file = try SpoolFile(in: directories, claim: memory.spoolClaim)

@@ -3,7 +3,7 @@ internal import NIOCore
 internal import Scheduling
 internal import Synchronization
 
-/// A file without a name, which disappears with this object or the process.
+/// An unlinked temporary file, which disappears with this object or the process.
 final class SpoolFile: Sendable {
     /// No file can be written.
     struct Failure: Error, CustomStringConvertible {
@@ -17,7 +17,7 @@ final class SpoolFile: Sendable {
     private let size = Atomic(0)
 
     /// - Parameters:
-    ///   - directories: The first one that takes a file is used.
+    ///   - directories: The first directory in which a file can be created is used.
     ///   - claim: The claim that is charged for the bytes of the file.
     init(in directories: [String], claim: MemoryClaim) throws(Failure) {
         self.claim = claim
@@ -53,7 +53,7 @@ final class SpoolFile: Sendable {
         }
     }
 
-    /// - Throws: Also if the file has fewer bytes.
+    /// - Throws: ``Failure`` if reading fails or the file is shorter than the range.
     func read(_ range: Range<Int>) throws -> ByteBuffer {
         var buffer = ByteBufferAllocator().buffer(capacity: range.count)
         while buffer.readableBytes < range.count {

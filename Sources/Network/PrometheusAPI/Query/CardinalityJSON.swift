@@ -16,7 +16,7 @@ enum CardinalityJSON {
         json.integer(Int64(statistics.labelPairCount))
         json.raw(",\"chunkCount\":")
         json.integer(Int64(statistics.chunkCount))
-        // As in Prometheus: without samples, the first time is after the last one.
+        // As in Prometheus: without samples, `minTime` is greater than `maxTime`.
         let isEmpty = statistics.range.isEmpty
         json.raw(",\"minTime\":")
         json.integer(isEmpty ? .max : statistics.range.start)

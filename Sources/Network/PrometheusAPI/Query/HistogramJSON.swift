@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Writes native histograms as values of an answer.
+/// Writes native histograms as values of a response.
 enum HistogramJSON {
     /// `{"count":"10","sum":"3.5","buckets":[[0,"0.5","1","8"]]}`, ascending, without empty buckets.
     static func write(_ histogram: Histogram, to json: inout JSONBuffer) {

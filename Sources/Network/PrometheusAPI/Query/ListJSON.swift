@@ -1,4 +1,4 @@
-/// Writes an answer that is a list, cut off at the client's limit.
+/// Writes a response that is a list, cut off at the client's limit.
 enum ListJSON {
     /// - Parameters:
     ///   - warnings: Warnings that the list may be incomplete.
@@ -28,7 +28,7 @@ enum ListJSON {
         return json
     }
 
-    /// Names or values.
+    /// Writes a list of strings, such as label names or label values.
     static func write(
         _ strings: [String],
         limit: Int,

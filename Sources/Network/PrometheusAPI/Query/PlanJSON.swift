@@ -3,7 +3,7 @@ internal import PromQL
 
 /// Writes the plan of a query, alone or with the work that the query did.
 enum PlanJSON {
-    /// The answer to a request that only asks for the plan.
+    /// The response to a request that only asks for the plan.
     static func answer(_ tree: PlanTree) -> JSONBuffer {
         var json = JSONBuffer(capacity: 4096)
         json.raw("{\"status\":\"success\",\"data\":{\"resultType\":\"explain\",\"explain\":")
@@ -14,7 +14,7 @@ enum PlanJSON {
         return json
     }
 
-    /// `{"plan":{…},"fetches":[…]}`; with a trace, the member `actual` of both has the work that was done.
+    /// Writes `{"plan":{…},"fetches":[…]}`; with a trace, plan nodes and fetches report their work in `actual`.
     static func write(_ tree: PlanTree, _ trace: QueryTrace?, to json: inout JSONBuffer) {
         json.raw("{\"plan\":")
         node(tree.root, trace, &json)
@@ -107,7 +107,7 @@ enum PlanJSON {
         }
     }
 
-    /// The first and the last time; nothing for an empty range.
+    /// Writes the inclusive bounds `from` and `through`; nothing for an empty range.
     private static func range(_ range: TimeRange, _ json: inout JSONBuffer) {
         guard !range.isEmpty else { return }
         json.raw(",\"from\":")
@@ -131,7 +131,7 @@ enum PlanJSON {
         json.raw("}")
     }
 
-    /// `samples` is null if it is unknown how many the ingesters hold.
+    /// Writes `estimate`; its `samples` is null if the number of samples in ingesters is unknown.
     private static func estimate(_ estimate: FetchEstimate, _ json: inout JSONBuffer) {
         json.raw(",\"estimate\":{\"series\":")
         json.integer(Int64(estimate.seriesCount))

@@ -7,7 +7,7 @@ internal import Querying
 extension QueryAPI {
     /// The maximum number of entries of a list; ``QueryingSettings`` limits how much is counted.
     static let maximumListed = 1_000_000
-    /// The range without `start` in milliseconds: the last day.
+    /// The length of the counted range if `start` is missing, in milliseconds: one day.
     static let countedSpan: Int64 = 86_400_000
     /// The default range for `count_method=active`: a series is active for 20 minutes after a sample, as in Mimir.
     static let activeSpan: Int64 = 1_200_000
@@ -200,7 +200,7 @@ extension QueryParameterReader {
         return TimeRange(start: start, end: end == .max ? .max : end + 1)
     }
 
-    /// A number in bounds.
+    /// Reads an integer parameter that must be within `range`; returns the default if it is missing.
     func count(
         _ name: String,
         in range: ClosedRange<Int>,

@@ -20,7 +20,7 @@ extension QueryAPI {
         let selectors = try expression(context, parameters).selectors
         var json = JSONBuffer()
         json.raw("{\"status\":\"success\"")
-        // As in Prometheus, there is no list without a selector.
+        // As in Prometheus, `data` is omitted if the expression has no selector.
         if !selectors.isEmpty {
             let range = TimeRange(start: start, end: end == .max ? .max : end + 1)
             let found = try await querier.lists.exemplars(

@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Querying
 
-/// The limits of tenants on the times and the answers of their requests.
+/// Per-tenant limits on the time range, the resolution and the response size of requests.
 extension QueryAPI {
     /// - Throws: An error with status 422 if a range query is too long.
     func checkLength(_ start: Int64, _ end: Int64, _ tenants: TenantSet) throws(APIError) {
@@ -41,7 +41,7 @@ extension QueryAPI {
         return grouped(number / 1000) + "," + String(repeating: "0", count: 3 - rest.count) + rest
     }
 
-    /// The range of a request for series or labels, shortened to the last part that the tenants may search.
+    /// The range of a request for series or labels, shortened to its most recent `max_query_length`.
     func range(_ parameters: QueryParameterReader, _ context: APIContext) throws -> TimeRange {
         var range = try parameters.range()
         let tenants = try context.tenants

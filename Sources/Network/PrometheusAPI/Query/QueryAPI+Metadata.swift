@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import Querying
 
 extension QueryAPI {
-    /// The range without `start` in milliseconds.
+    /// The length of the range if `start` is missing, in milliseconds: one day.
     private static let metadataRange: Int64 = 86_400_000
 
     /// The metadata that clients sent: `{"name": [{"type": …, "help": …, "unit": …}]}`.
@@ -24,7 +24,8 @@ extension QueryAPI {
             metric: parameters.text("metric"),
             in: range
         )
-        // As in Prometheus, a limit of 0 metrics shows none, but a limit of 0 entries shows all. Negative limits show all.
+        // As in Prometheus, `limit=0` shows nothing, but `limit_per_metric=0` shows all entries.
+        // Negative limits show all.
         let shown = limit.map { $0 < 0 ? found[...] : found.prefix($0) } ?? found[...]
         var json = JSONBuffer(capacity: 64 + shown.reduce(0) { $0 + 128 * $1.entries.count })
         json.raw("{\"status\":\"success\",\"data\":{")

@@ -104,7 +104,7 @@ extension QueryAPI {
         ]
     }
 
-    /// Parameters of both kinds of queries.
+    /// The parameters that instant and range queries share.
     private static let evaluation: [Route.Parameter] = [
         .init("timeout", "a duration that shortens `querier.timeout`"),
         .init("lookback_delta", "a duration in place of `querier.lookbackDelta`"),
@@ -116,7 +116,7 @@ extension QueryAPI {
         .partialResponse,
     ]
 
-    /// A route below every prefix.
+    /// Makes a route that is served under every API prefix.
     ///
     /// - Parameter answer: A description of the JSON response.
     func route(
@@ -140,7 +140,7 @@ extension QueryAPI {
         ) { try await self.answer($0, $1, handler) }
     }
 
-    /// A path below every prefix that Prometheus, Cortex and Mimir have.
+    /// Returns the paths of an endpoint under the API prefixes of Prometheus, Cortex and Mimir.
     static func paths(_ name: String) -> [String] { prefixes.map { "\($0)/\(name)" } }
 }
 

@@ -80,7 +80,7 @@ extension QueryAPI {
         ) { try await self.answer($0, $1, handler) }
     }
 
-    /// Whether a query belongs to tenants that the caller named.
+    /// Returns a predicate that tests whether a query belongs to tenants that the caller named.
     private static func own(
         _ context: APIContext
     ) throws(TenantError) -> @Sendable (TenantSet) -> Bool {

@@ -3,7 +3,7 @@ internal import JSONCoding
 
 /// Targets as Prometheus shows them.
 extension QueryAPI {
-    /// Clients for all versions of Prometheus ask for targets, and an error would stop some of them.
+    /// Routes that return empty lists, because Prometheus clients ask for targets and some would stop at an error.
     var targetRoutes: [Route] {
         [
             empty(

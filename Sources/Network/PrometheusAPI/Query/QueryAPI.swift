@@ -11,14 +11,14 @@ package import Traffic
 /// The query part of Prometheus' HTTP API, under the prefixes of Prometheus, Cortex and Mimir.
 package struct QueryAPI: Sendable {
     let querier: Querier
-    /// Knows which features of PromQL are on for a tenant.
+    /// The per-tenant limits, including which PromQL features are enabled.
     let limits: LimitsTable
     let version: String
     /// Milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64
     /// When the API was made, in milliseconds since the Unix epoch.
     let startTime: Int64
-    /// Where long answers are while clients read them, the best directory first.
+    /// The directories that hold long responses while clients read them, in order of preference.
     let spoolDirectories: [String]
 
     /// Whether the server has the configuration API of rules.
@@ -26,15 +26,15 @@ package struct QueryAPI: Sendable {
     /// See the key `ui.traceService`.
     package var traceService = "{app}.{namespace}"
     package var traceServers = TraceServers()
-    /// Lists the objectives of a tenant.
+    /// Lists the service level objectives of a tenant.
     package var objectives:
         @Sendable (TenantID) async throws -> [(namespace: String, objective: Objective)] = { _ in []
         }
 
     static let prefixes = Route.prefixes.map { "\($0)/api/v1" }
 
-    /// - Parameter spoolDirectory: Keeps long answers while clients read them; without it, the system's directory for
-    ///   temporary files does.
+    /// - Parameter spoolDirectory: The directory that holds long responses while clients read them; nil for the
+    ///   system's temporary directory.
     package init(
         querier: Querier,
         limits: LimitsTable,
@@ -54,7 +54,7 @@ package struct QueryAPI: Sendable {
     typealias TextHandler =
         @Sendable (Request, APIContext, QueryParameterReader) async throws -> AnswerText
 
-    /// Runs a handler whose answer is JSON; see ``answer(_:_:with:)``.
+    /// Runs a handler whose response is JSON; see ``answer(_:_:with:)``.
     func answer(
         _ request: Request,
         _ context: APIContext,
@@ -100,7 +100,7 @@ package struct QueryAPI: Sendable {
         return try await client.whilePresent(on: context.executor, named)
     }
 
-    /// The answer in the coding that the client prefers.
+    /// Makes the response, compressed with the content coding that the client prefers.
     func compressed(
         _ text: AnswerText,
         _ request: Request,
@@ -110,7 +110,7 @@ package struct QueryAPI: Sendable {
         let tenants = context.requestedTenants ?? TenantSet(.anonymous)
         try checkSize(bytes.readableBytes, tenants)
         try context.memory.checkText()
-        // The text stays until it is compressed and spooled.
+        // Charge for a long body, because it stays in memory until it is compressed and spooled.
         if bytes.readableBytes > AnswerSpool.memorySize {
             try context.memory.keepText(bytes.readableBytes)
         }
@@ -196,10 +196,10 @@ package struct QueryAPI: Sendable {
         }
         return try await querier.query(
             query,
-            // A sample takes three fifths as much in the result as in its text.
+            // A sample needs 3/5 as much memory in the result as in JSON, so both together need 8/5 of the JSON size.
             size: { ResultJSON.capacity($0, limit: limit) / 5 * 8 },
             write: { [memory = context.memory] result, check in
-                // A large result is written on a thread without the task of the request.
+                // Set the task-local value again, because a large result is written outside the request's task.
                 try RequestMemory.$current.withValue(memory) {
                     try ResultJSON.write(result, limit: limit, statistics: statistics, check: check)
                 }
@@ -288,6 +288,6 @@ extension QueryOrigin {
 
     private static let dashboardHeader = HTTPField.Name("X-Dashboard-Uid")
     private static let panelHeader = HTTPField.Name("X-Panel-Id")
-    /// The web interface sends it when a page reads metrics that no one has asked for.
+    /// The header that the web interface sends when a page reads metrics that the user has not asked for.
     private static let overviewHeader = HTTPField.Name("X-Engram-Overview")
 }

@@ -44,7 +44,7 @@ struct QueryParameterReader {
         }
     }
 
-    /// `partial_response=1`: collects warnings about what is missing in the answer; nil without the parameter.
+    /// `partial_response=1`: collects warnings about what is missing in the response; nil without the parameter.
     func partialAnswer() throws -> PartialAnswer? {
         try flag("partial_response") ? PartialAnswer() : nil
     }

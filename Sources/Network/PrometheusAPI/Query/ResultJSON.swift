@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Writes the answer to a query, straight from the columns of the result.
+/// Writes the response to a query, straight from the columns of the result.
 enum ResultJSON {
     /// - Parameters:
     ///   - limit: The maximum number of series in the response; 0 is no limit.
@@ -67,7 +67,7 @@ enum ResultJSON {
         json.raw("}")
     }
 
-    /// A key with an empty list is omitted.
+    /// Writes one series of a matrix; `values` and `histograms` are omitted if they are empty.
     private static func matrixSeries(
         _ series: QueryResult.ResultSeries,
         _ json: inout JSONBuffer,
@@ -125,7 +125,7 @@ enum ResultJSON {
         }
     }
 
-    /// Texts of one kind that are shown; the others are counted.
+    /// The maximum number of warnings, and of infos, in a response; further ones are only counted.
     private static let maximumNotes = 10
 
     /// Appends a member with a list of texts, unless there are none.
@@ -146,7 +146,7 @@ enum ResultJSON {
         json.raw("]")
     }
 
-    /// About how many bytes the answer has: 27 for a float, and 60 for each bucket of a histogram.
+    /// About how many bytes the response has: 27 for a float, and 60 for each bucket of a histogram.
     static func capacity(_ result: QueryResult, limit: Int) -> Int {
         func size(of histogram: Histogram) -> Int {
             80 + 60 * (histogram.positive.counts.count + histogram.negative.counts.count)

@@ -1,6 +1,6 @@
 internal import PromQL
 
-/// Writes the cost of a query as the member `stats` of an answer.
+/// Writes the cost of a query as the member `stats` of a response.
 enum StatisticsJSON {
     /// The level of detail of the written statistics.
     enum Detail {
@@ -60,7 +60,7 @@ enum StatisticsJSON {
         json.seconds(timings.execTotal)
     }
 
-    /// A key with `[[time,count],…]`; nothing if the steps were not counted.
+    /// Writes `key` with the value `[[time,count],…]`; nothing if the steps were not counted.
     private static func steps(
         _ key: StaticString,
         _ steps: [QueryStatistics.StepCount],

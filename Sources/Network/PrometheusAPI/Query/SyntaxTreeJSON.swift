@@ -173,7 +173,7 @@ struct SyntaxTreeJSON {
         json.raw("}}")
     }
 
-    /// A duration and its expression, whose value is 0 here because it is known only when the query runs.
+    /// Writes a duration and its expression; with an expression the duration is 0, as it is known only at evaluation.
     private mutating func duration(
         _ key: StaticString,
         _ expressionKey: StaticString,

@@ -62,7 +62,7 @@ enum TimeParameter {
             return part.reduce(0) { $0 * 10 + Int64($1 - UInt8(ascii: "0")) }
         }
 
-        /// Milliseconds of any number of decimals, cut off after the third.
+        /// Reads the decimals of a second as milliseconds; digits after the third are dropped.
         mutating func fraction() -> Int64? {
             let part = text.prefix(while: Self.isDigit)
             guard !part.isEmpty else { return nil }
@@ -75,7 +75,7 @@ enum TimeParameter {
             return value
         }
 
-        /// Minutes east of UTC.
+        /// Reads the time zone offset, in minutes east of UTC.
         mutating func zone() -> Int64? {
             if takeAny("Zz") { return 0 }
             let isNegative = text.first == UInt8(ascii: "-")

@@ -3,8 +3,9 @@ internal import MetricsModel
 extension HistogramColumns {
     /// Adds an empty bucket if a histogram lacks the last populated bucket of the previous one.
     ///
-    /// Prometheus finds a reset by comparing buckets. Of those beyond the last one of the new histogram it looks only at
-    /// the first, and misses the reset if that one was empty. Its own storage pads histograms in the same way.
+    /// Prometheus finds a reset by comparing buckets. Among the old buckets beyond the end of the
+    /// new histogram it checks only the first, and misses the reset if that bucket was empty. Its
+    /// own storage pads histograms in the same way.
     mutating func exposeResets() {
         for index in values.indices.dropFirst() {
             let (last, next) = (values[index - 1], values[index])
@@ -23,7 +24,7 @@ extension HistogramColumns {
 extension Histogram.Buckets {
     /// These buckets, padded with an empty one if they end before the last populated bucket of `others`.
     ///
-    /// - Parameter shift: By how much the schema of the others is higher.
+    /// - Parameter shift: The schema of `others` minus the schema of these buckets.
     fileprivate func reaching(_ others: Self, shift: Int) -> Self {
         guard let populated = others.counts.lastIndex(where: { $0 != 0 }) else { return self }
         let index = Int32(((Int64(others.indexes[populated]) - 1) >> shift) + 1)

@@ -89,7 +89,7 @@ private final class ExportAnswer: Sendable {
 
     init(_ spool: AnswerSpool) { self.spool = Mutex(spool) }
 
-    /// - Returns: The bytes of all lines so far.
+    /// - Returns: The total size in bytes of all lines so far.
     func add(_ labels: Labels, _ samples: SampleColumns) throws -> Int {
         var (writer, line) = (JSONLinesWriter(), SampleColumns())
         func endLine() throws {

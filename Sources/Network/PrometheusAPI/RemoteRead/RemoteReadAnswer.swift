@@ -6,20 +6,20 @@ internal import NIOCore
 internal import RemoteWrite
 internal import Synchronization
 
-/// Writes the answer to remote read while series are read.
+/// Writes the response to remote read while series are read.
 final class RemoteReadAnswer: Sendable {
     private struct State {
         var spool: AnswerSpool
-        /// Uncompressed bytes of the last series.
+        /// The encoded series that have not been compressed yet.
         var pending: [UInt8] = []
-        /// Uncompressed bytes of the series of the current query.
+        /// The uncompressed size in bytes of the series of the current query.
         var querySize = 0
         /// Where the current query begins in the spool.
         var queryStart = 0
         var queryCount = 0
         /// The bytes that precede the series of each query.
         var beginnings: [(offset: Int, bytes: [UInt8])] = []
-        /// Uncompressed bytes of all queries that have ended.
+        /// The uncompressed size in bytes of all queries that have ended.
         var size = 0
     }
 
@@ -28,12 +28,12 @@ final class RemoteReadAnswer: Sendable {
     private let checkSize: @Sendable (Int) throws -> Void
     private let state: Mutex<State>
 
-    /// Bytes that are compressed together.
+    /// The number of pending bytes at which they are compressed as one part.
     private static let partSize = 256 << 10
-    /// The maximum size in bytes of the chunks in a message, unless a single chunk has more.
+    /// The maximum size in bytes of the chunks in a message, unless a single chunk is larger.
     ///
-    /// A Prometheus takes the chunks of each message for a series of its own. So nearly all series should fit into one, and
-    /// messages of 50 MB are the largest that it accepts.
+    /// Prometheus treats each message as a separate series, so nearly every series should fit into one message. It
+    /// accepts messages of at most 50 MB.
     private static let maximumFrameSize = 16 << 20
 
     /// - Parameters:
@@ -93,7 +93,7 @@ final class RemoteReadAnswer: Sendable {
         return frames
     }
 
-    /// Ends the current query; each query needs it, also one without series.
+    /// Ends the current query; it must be called for every query, even one without series.
     func endQuery() throws {
         try state.withLock { state in
             state.queryCount += 1

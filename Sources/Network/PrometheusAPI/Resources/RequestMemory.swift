@@ -6,7 +6,7 @@ internal import PromQL
 internal import Scheduling
 internal import Synchronization
 
-/// Charges the tenant of a request for what the request holds, until its handler has returned.
+/// Charges the tenant of a request for the memory that the request uses, until its handler has returned.
 final class RequestMemory: Sendable {
     /// The number of copies of a body in memory: as received, as text and as decoded values.
     private static let copiesOfBody = 3
@@ -27,14 +27,15 @@ final class RequestMemory: Sendable {
         self.ledger = ledger
     }
 
-    /// Takes bytes before they are allocated.
+    /// Charges the tenant for bytes before they are allocated.
     func take(_ bytes: Int, for use: MemoryUse) throws(MemoryShortage) {
         try claim(for: use).take(bytes)
     }
 
-    /// Charges for the whole text of the response, whose read has given its memory back.
+    /// Charges for the whole response body, after the query has released its own memory.
     ///
-    /// The text exists already, so it may have half of the room beyond the limit; the rest is for other tenants.
+    /// The body already exists, so it may exceed the limit by an eighth. That is half of the headroom above the limit;
+    /// the rest is for other tenants.
     func keepText(_ size: Int) throws(MemoryShortage) {
         do { try text.cover(size) } catch {
             guard error.refusal != .crowded, error.needed - error.limit <= error.limit / 8 else {
@@ -44,15 +45,15 @@ final class RequestMemory: Sendable {
         }
     }
 
-    /// Forgets a text that will not be sent.
+    /// Releases the charge for a response body that will not be sent, and clears any recorded refusal.
     func dropText() {
         text.set(0)
         textRefusal.withLock { $0 = nil }
     }
 
-    /// Takes bytes for a writer that cannot throw.
+    /// Charges for bytes of the response body on behalf of a writer that cannot throw.
     ///
-    /// - Returns: False if it has to omit the rest; ``checkText()`` then throws.
+    /// - Returns: False if the charge is refused and the writer has to omit the rest; ``checkText()`` then throws.
     func takeForText(_ bytes: Int) -> Bool {
         do {
             try text.take(bytes)
@@ -73,7 +74,7 @@ final class RequestMemory: Sendable {
         if size > 8 << 10 { try take(Self.copiesOfBody * size, for: .requests) }
     }
 
-    /// Receives a body; however many clients stop in the middle of theirs, they hold no more than the limit.
+    /// Receives a request body and charges for each part, so that stalled uploads stay within the memory limit.
     ///
     /// - Returns: nil if the body has more bytes than `limit`.
     func body(of request: Request, limit: Int) async throws -> ByteBuffer? {
@@ -97,10 +98,10 @@ final class RequestMemory: Sendable {
         return EvaluationControl(memory: memory, isCancelled: { Task.isCancelled })
     }
 
-    /// The claim of all files of the request; it lasts as long as any of them.
+    /// The claim for all spool files of the request; it lives until the last file is closed.
     var spoolClaim: MemoryClaim { claim(for: .spool) }
 
-    /// Whether the body of the response is an ``AnswerSpool``, which is charged by itself.
+    /// Whether the body of the response is an ``AnswerSpool``, which has its own memory claim.
     var isResponseSpooled: Bool {
         get { hasSpool.load(ordering: .relaxed) }
         set { hasSpool.store(newValue, ordering: .relaxed) }

@@ -7,14 +7,14 @@ internal import Scheduling
 
 /// Runs the handler of every route on the threads of its tenant, and charges the tenant for its request and response.
 ///
-/// So no route has to think of either. It follows the ``CallerMiddleware``.
+/// Routes therefore need not handle scheduling or this accounting. It runs after the ``CallerMiddleware``.
 struct ResourceMiddleware: RouterMiddleware {
     let resources: TenantResources
-    /// Where long responses are while clients read them, the best directory first.
+    /// The directories that hold long responses while clients read them, in order of preference.
     let spoolDirectories: [String]
     let route: Route
 
-    /// Shorter responses fit into the buffer of a socket.
+    /// The size in bytes above which a response goes into an ``AnswerSpool``; shorter ones fit into a socket buffer.
     private static let longResponseSize = 64 << 10
 
     func handle(
@@ -36,7 +36,7 @@ struct ResourceMiddleware: RouterMiddleware {
                 try await next(request, context)
             }
             try context.memory.checkText()
-            // The long responses of other routes are files of the web interface, which all clients share.
+            // Public routes are exempt: their long responses are web interface files, which all clients share.
             if route.access != .anyone, !context.memory.isResponseSpooled,
                 response.body.contentLength ?? 0 > Self.longResponseSize
             {
@@ -49,7 +49,7 @@ struct ResourceMiddleware: RouterMiddleware {
     }
 }
 
-/// Takes the bytes out of a body.
+/// Collects the bytes of a response body into one buffer.
 private final class BodyCollector: ResponseBodyWriter {
     private(set) var bytes = ByteBuffer()
 

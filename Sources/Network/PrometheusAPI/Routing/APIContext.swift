@@ -11,14 +11,14 @@ package struct APIContext: RequestContext {
     let client: ClientPresence?
     /// The caller that presented the access token; nil without one.
     ///
-    /// ``CallerMiddleware`` sets this and the next property.
+    /// ``CallerMiddleware`` sets this property and `requestedTenants`.
     var caller: Caller?
     /// The tenants whose data the request is about; nil if it names no tenant, or its route needs none.
     var requestedTenants: TenantSet?
     /// The parameters that the route declares; nil outside of a route.
     var declaredParameters: [Route.Parameter]?
 
-    /// Charges for the request; ``ResourceMiddleware`` sets this and the next property.
+    /// The memory account of the request; ``ResourceMiddleware`` sets this property and `executor`.
     var memory = APIContext.noMemory
     /// Where the tasks of the request run; nil for the default executor.
     var executor: (any TaskExecutor)?
@@ -32,7 +32,7 @@ package struct APIContext: RequestContext {
         client = ClientPresence.current ?? ClientPresence(ofStream: source.channel)
     }
 
-    /// Bytes of a form; remote write has a limit of its own.
+    /// The maximum size of a form in bytes; remote write has a limit of its own.
     package var maxUploadSize: Int { 4 << 20 }
 
     /// The connection, or the stream of HTTP/2; nil without one, as in tests of routes.
@@ -40,7 +40,7 @@ package struct APIContext: RequestContext {
 
     /// The address at the other end of the connection, for logs.
     var peer: String {
-        // A socket for both address families shows an IPv4 address as an IPv6 one.
+        // A dual-stack socket reports an IPv4 peer as an IPv4-mapped IPv6 address.
         let address = channel.remoteAddress?.ipAddress ?? "unknown"
         return address.contains(".") ? String(address.trimmingPrefix("::ffff:")) : address
     }

@@ -111,7 +111,7 @@ struct APIError: Error {
     }
 
     private init(shortage: MemoryShortage) {
-        // Sending a query again helps only if it competes with other requests.
+        // Retrying a query helps only if other requests caused the shortage.
         let isHopeless = shortage.use == .queries && shortage.refusal == .limit
         self.init(
             isHopeless ? .execution : .tooManyRequests,
@@ -119,7 +119,7 @@ struct APIError: Error {
         )
     }
 
-    /// A request that is not HTTP, or larger than the server takes.
+    /// The error for a request that is not valid HTTP, or whose URL and headers are too large.
     private init(unreadable error: HTTPParserError) {
         switch error {
         case .headerOverflow:

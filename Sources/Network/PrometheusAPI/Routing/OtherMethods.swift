@@ -1,10 +1,10 @@
 internal import HTTPTypes
 internal import Hummingbird
 
-/// Answers 405 if a path does not take the method of a request.
+/// Responds with 405 if a path does not accept the method of a request.
 ///
-/// It looks at the routes only for requests that the router has no answer to. Routes for all other methods would be
-/// thousands, which take a third of the time of a start.
+/// It searches the routes only for requests that the router did not match. Registering all other methods instead would
+/// add thousands of routes, which would take a third of the startup time.
 struct OtherMethods: RouterMiddleware {
     typealias Context = APIContext
 
@@ -31,7 +31,7 @@ struct OtherMethods: RouterMiddleware {
         return response
     }
 
-    /// Whether a path has the form of a route's path: `{name}` stands for one part, `**` for the rest.
+    /// Whether a path has the form of a route's path: `{name}` stands for one segment, `**` for the rest.
     static func matches(_ path: String, _ form: String) -> Bool {
         var parts = path.split(separator: "/")[...]
         for expected in form.split(separator: "/") {

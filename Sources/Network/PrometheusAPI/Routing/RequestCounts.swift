@@ -10,7 +10,7 @@ internal import Telemetry
 final class RequestCounts: RouterMiddleware {
     typealias Context = APIContext
 
-    /// The usual path of the route.
+    /// The primary path of the route.
     private let path: String
     private let counters = Mutex<[Int: Counter]>([:])
 

@@ -4,8 +4,8 @@ internal import Hummingbird
 
 /// One entry of the HTTP API.
 ///
-/// The router, the start page, the answer 405 and `docs/reference/api.md` come from these entries. To add a route, add an entry to the
-/// `routes` of its API and run `make docs`.
+/// The router, the start page, the response 405 and `docs/reference/api.md` come from these entries. To add a route,
+/// add an entry to the `routes` of its API and run `make docs`.
 struct Route: Sendable {
     typealias Handler = @Sendable (Request, APIContext) async throws -> Response
 
@@ -44,7 +44,7 @@ struct Route: Sendable {
     struct Parameter: Sendable {
         let name: String
         let meaning: String
-        /// A value to try; every required parameter has one, and no other.
+        /// An example value; a parameter has one if and only if it is required.
         let example: String?
 
         init(_ name: String, _ meaning: String, example: String? = nil) {
@@ -57,7 +57,7 @@ struct Route: Sendable {
     /// The prefixes under which Prometheus, Cortex and Mimir serve the Prometheus API, the usual one first.
     static let prefixes = ["/prometheus", "/api/prom", ""]
 
-    /// Stands before a path that names the tenant, for clients that cannot send a header.
+    /// The path prefix that names the tenant, for clients that cannot send `X-Scope-OrgID`.
     private static let tenantPrefix = "/t/{tenant}"
 
     /// All paths of the route, also those that name the tenant.
@@ -67,31 +67,31 @@ struct Route: Sendable {
 
     /// The methods of the route, the usual one first; GET implies HEAD.
     let methods: [HTTPRequest.Method]
-    /// All paths of the route, the usual one first; `{name}` stands for one part of a path.
+    /// All paths of the route, the usual one first; `{name}` stands for one path segment.
     let paths: [String]
     let access: Access
-    /// Whether requests can change data or the process; pages of other sites may not send those.
+    /// Whether requests can change data or the process; pages of other sites may not send such requests.
     let changesState: Bool
     /// The scope that an access token needs; nil if the route needs no token.
     let scope: Scope?
     /// An alternative scope that also grants access.
     var otherScope: Scope?
-    /// Whether it is a method of gRPC, whose answers all have the status 200 on the wire.
+    /// Whether it is a method of gRPC, whose responses all have the status 200 on the wire.
     var isGRPC = false
-    /// Whether the answer has only series that the caller may see.
+    /// Whether the response has only series that the caller may see.
     ///
-    /// Other routes refuse callers that may see only a part.
+    /// Other routes refuse callers that may see only some of a tenant's series.
     let showsOnlyVisible: Bool
     /// A description of the route, in one sentence without markup.
     let summary: String
     let parameters: [Parameter]
     /// The meaning of each status, without the errors that every route can have.
     let answers: KeyValuePairs<Int, String>
-    /// Turns an error of the handler or the ``CallerMiddleware`` into an answer.
+    /// Turns an error of the handler or the ``CallerMiddleware`` into a response.
     let failure: @Sendable (any Error, Request) -> Response
     let handler: Handler
 
-    /// - Parameter changesState: By default, a route that takes GET changes nothing, and any other does.
+    /// - Parameter changesState: By default, a route that accepts GET changes nothing, and any other does.
     init(
         _ methods: [HTTPRequest.Method],
         _ paths: [String],

@@ -5,7 +5,7 @@ internal import Logging
 internal import Telemetry
 
 extension Router where Context == APIContext {
-    /// Makes a router that answers 405 if a path does not take the method of a request.
+    /// Makes a router that answers 405 if a path does not accept the method of a request.
     ///
     /// - Parameters:
     ///   - hosts: The hosts that the server answers for; nil for all.
@@ -14,7 +14,7 @@ extension Router where Context == APIContext {
     ///   - allowsFederation: Whether a request may read the data of several tenants.
     ///   - hasTLS: Whether connections have TLS.
     ///   - tracer: Samples the requests of tenants; nil if tracing is off.
-    ///   - spoolDirectories: Where long responses are while clients read them, the best directory first.
+    ///   - spoolDirectories: The directories that hold long responses, in order of preference.
     ///   - logger: Gets a line for each change that an operator makes.
     convenience init(
         _ routes: [Route],
@@ -73,20 +73,20 @@ extension Router where Context == APIContext {
                 }
             }
         }
-        // These are added last, because middleware does not apply to routes that were added before it.
+        // These are added last so that they see only unmatched requests: middleware does not apply to earlier routes.
         add(middleware: OtherMethods(routes: routes))
         add(middleware: UnknownPaths())
     }
 
-    /// The methods that the router knows; requests with others are given to it as TRACE, which no route takes.
+    /// The methods that the router knows; any other method is replaced by TRACE, which no route accepts.
     static var methods: [HTTPRequest.Method] {
         [.get, .head, .post, .put, .delete, .patch, .options, .trace, .connect]
     }
 }
 
-/// Tells the handler which parameters its route declares, and turns errors into answers.
+/// Tells the handler which parameters its route declares, and turns errors into responses.
 ///
-/// Refuses what pages of other sites may not send.
+/// Refuses cross-origin requests that would change state.
 private struct RouteMiddleware: RouterMiddleware {
     let route: Route
 

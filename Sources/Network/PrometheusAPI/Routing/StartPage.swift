@@ -2,10 +2,10 @@ internal import Hummingbird
 
 /// The page at `/` and below each prefix, which lists what the process serves.
 enum StartPage {
-    /// The path that has the list even for browsers.
+    /// The path that shows the list of routes without redirecting browsers to the web interface.
     private static let list = "/routes"
 
-    /// The look of the web interface; it is part of the page, as not every process serves those files.
+    /// The CSS of the web interface; it is inlined, because not every process serves the style sheets.
     private static let style = WebFiles.plainStyle
 
     /// - Parameter leadsToInterface: Whether browsers are sent on to the web interface.

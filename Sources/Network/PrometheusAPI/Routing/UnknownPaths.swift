@@ -1,7 +1,7 @@
 internal import HTTPTypes
 internal import Hummingbird
 
-/// Answers requests for paths that no route has; says where to look if Cortex or Mimir has something there.
+/// Responds with 404 to unknown paths, with advice on the replacement if the path exists in Cortex or Mimir.
 struct UnknownPaths: RouterMiddleware {
     typealias Context = APIContext
 

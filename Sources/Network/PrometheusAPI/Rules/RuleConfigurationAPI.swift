@@ -45,7 +45,7 @@ package struct RuleConfigurationAPI: Sendable {
     private static let objectives = Route.Parameter("objectives", "`true` lists objectives too")
     private static let group = Route.Parameter("group", "the group, in the path", example: "disks")
 
-    /// - Parameter states: Answers requests that want the JSON of Prometheus.
+    /// - Parameter states: The API for requests that want rule states in Prometheus' JSON format.
     func routes(beside states: RulesAPI? = nil) -> [Route] {
         // Grafana lists the groups with a token that may only read.
         reading(beside: states).map { route in
@@ -219,7 +219,7 @@ package struct RuleConfigurationAPI: Sendable {
         in namespace: String?,
         hasFolder: Bool = true
     ) async throws -> Response {
-        // A client that knows only groups would refuse an objective, or delete it as a leftover.
+        // Objectives are listed only on request: a client that knows only rule groups would refuse or delete them.
         let hasObjectives =
             FormParameters(urlOf: call.request, call.context).first("objectives") == "true"
         let found = try await documents(of: call.tenant, hasFolder: hasFolder)
@@ -251,7 +251,7 @@ package struct RuleConfigurationAPI: Sendable {
         )
     }
 
-    /// Stores all groups of a text if the tenant may have them, and otherwise none.
+    /// Stores all rule groups in `yaml`, or none if any of them is refused.
     private func put(_ yaml: String, in namespace: String, _ call: Call) async throws -> Response {
         let (documents, warnings) = try RuleBody.parse(yaml, call.context)
         let (limits, inFolder) = (limits.limits(for: call.tenant), folderGroups(call.tenant))
@@ -302,7 +302,9 @@ package struct RuleConfigurationAPI: Sendable {
         }
     }
 
-    /// Takes the memory of a group until the process has read it; a group that is no larger than before is never refused.
+    /// Charges the tenant for a group's memory until the process has loaded the group.
+    ///
+    /// A group that is no larger than its previous version is never refused.
     private func charge(_ group: RuleGroup, as key: RuleGroupKey, _ call: Call) async throws {
         let memory = call.context.memory
         guard (try? memory.take(group.memorySize, for: .definitions)) == nil else { return }
@@ -312,7 +314,7 @@ package struct RuleConfigurationAPI: Sendable {
         try memory.take(group.memorySize - (former?.group.memorySize ?? 0), for: .definitions)
     }
 
-    /// Refuses other tenants' data unless both the owner of the group and the client may read it.
+    /// Refuses `source_tenants` unless the group's tenant may use rule federation and the caller may read them.
     private static func checkSources(
         of group: RuleGroup,
         _ call: Call,

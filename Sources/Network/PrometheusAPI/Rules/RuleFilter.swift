@@ -35,7 +35,7 @@ struct RuleFilter {
     private let health: String?
     let excludesAlerts: Bool
     private let groupLimit: Int?
-    /// The last group of the page before.
+    /// The namespace and name of the last group on the previous page.
     private let previous: (ByteString, ByteString)?
 
     init(_ form: FormParameters, control: EvaluationControl = .unbounded) throws {
@@ -75,7 +75,7 @@ struct RuleFilter {
         }
     }
 
-    /// The groups with the rules that match, without those that have none.
+    /// Returns the requested page of groups, each reduced to its matching rules; groups without a match are dropped.
     func page(of groups: [EvaluatedGroup]) -> Page {
         let matching = groups.filter { group in
             let (namespace, name) = (ByteString(group.namespace), ByteString(group.group.name))
@@ -149,7 +149,7 @@ struct RuleFilter {
         }
     }
 
-    /// The names of the last group of a page, so that groups which come and go do not matter.
+    /// Encodes a group's namespace and name as a page token, which stays valid when groups are added or removed.
     private static func token(_ group: EvaluatedGroup) -> String {
         (group.namespace + "\0" + group.group.name).utf8.map { byte in
             (byte < 16 ? "0" : "") + String(byte, radix: 16)

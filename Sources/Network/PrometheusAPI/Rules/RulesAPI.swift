@@ -82,7 +82,7 @@ extension Request {
 }
 
 extension RuleState {
-    /// The highest state of the alerts.
+    /// The state of the rule: `firing` if any alert fires, else `pending` or `inactive`; `unknown` before evaluation.
     var alertState: String {
         guard evaluatedAt != nil else { return "unknown" }
         let states = alerts.active.map(\.state)

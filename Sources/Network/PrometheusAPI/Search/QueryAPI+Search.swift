@@ -3,7 +3,7 @@ internal import Hummingbird
 internal import MetricsModel
 internal import Querying
 
-/// Searches for names and values, for editors that complete queries.
+/// Searches for names and values, for autocompletion in query editors.
 extension QueryAPI {
     private typealias Search =
         @Sendable (SearchRequest, TenantSet, QueryParameterReader) async throws -> ReadAnswer<
@@ -74,7 +74,7 @@ extension QueryAPI {
                 let request = try SearchRequest(parameters)
                 let wantsMetadata =
                     try name == "metric_names" && parameters.flag("include_metadata")
-                // Metadata has no labels, so it may be that of hidden series.
+                // Refuse callers with a restricted view: metadata has no labels, so it could reveal hidden series.
                 guard !wantsMetadata || tenants.visible.isEmpty else {
                     throw AccessRefusal.partialView
                 }
@@ -109,7 +109,7 @@ extension QueryAPI {
     }
 }
 
-/// Writes the answer to a search: a line for each batch of results, and a last one.
+/// Writes the response to a search: a line for each batch of results, and a final status line.
 private enum SearchJSON {
     static func write(
         _ results: ArraySlice<SearchRequest.Result>,

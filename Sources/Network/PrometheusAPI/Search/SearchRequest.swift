@@ -20,7 +20,7 @@ struct SearchRequest {
     let showsScore: Bool
     /// The maximum number of results in the response.
     let limit: Int
-    /// Results on each line of the answer.
+    /// The maximum number of results on each line of the response.
     let batchSize: Int
     private let terms: [SearchTerm]
     private let isCaseSensitive: Bool
@@ -107,7 +107,7 @@ struct SearchRequest {
         }
     }
 
-    /// The texts that match, in the order of the answer and without its limit.
+    /// The texts that match, in the order of the response and without its limit.
     ///
     /// - Parameters:
     ///   - texts: Sorted.

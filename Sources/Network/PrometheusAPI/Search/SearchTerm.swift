@@ -57,7 +57,7 @@ private enum Subsequence {
         let starts = (0...text.count - term.count).lazy.filter { text[$0] == first }
         var best = -1.0
         for start in starts {
-            // From a later start, even less of the text is left.
+            // If the term does not match from this start, it cannot match from a later one.
             guard let rating = rating(of: term, in: text, from: start) else { break }
             best = max(best, rating)
         }

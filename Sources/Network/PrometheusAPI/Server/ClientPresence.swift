@@ -1,9 +1,9 @@
 internal import NIOCore
 internal import Synchronization
 
-/// Whether the client of a connection, or of a stream of HTTP/2, still waits for answers.
+/// Whether the client of a connection, or of a stream of HTTP/2, still waits for responses.
 ///
-/// It changes only once, because a client cannot come back on the same one.
+/// It changes only once, because a client cannot come back on the same connection or stream.
 final class ClientPresence: Sendable {
     private struct State {
         var isGone = false
@@ -19,7 +19,7 @@ final class ClientPresence: Sendable {
 
     init() {}
 
-    /// The client of one request of HTTP/2, which can cancel it and keep the connection.
+    /// Tracks the client of one HTTP/2 stream, which the client can cancel while keeping the connection.
     ///
     /// - Parameter channel: The request's stream; nil is returned for a channel that belongs to no connection.
     convenience init?(ofStream channel: any Channel) {
@@ -37,7 +37,7 @@ final class ClientPresence: Sendable {
         on executor: (any TaskExecutor)? = nil,
         _ body: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
-        // One task for each request: a task group would need a second one that waits for the departure.
+        // An unstructured task is cheaper than a task group, which would need a second task to wait for the disconnect.
         let task = Task.immediate(executorPreference: executor) { try await body() }
         let id = onDeparture { task.cancel() }
         defer { forget(id) }
@@ -50,7 +50,7 @@ final class ClientPresence: Sendable {
         }
     }
 
-    /// The connection is closed, or the client will send no more on it.
+    /// Marks the client as gone and cancels its work, after the connection or its inbound half has closed.
     func leave() {
         let waiting = state.withLock { state in
             state.isGone = true

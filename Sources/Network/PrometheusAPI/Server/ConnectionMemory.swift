@@ -3,14 +3,14 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import Scheduling
 
-/// Charges for what a connection holds before the tenant of its request is known.
+/// Charges for the memory that a connection uses before the tenant of its request is known.
 ///
-/// That is the read buffer, and the bytes that no handler has yet: the head of a request, a frame of HTTP/2, or requests
-/// behind the one that is answered. Small amounts of both are covered by the limit on connections.
+/// That is the read buffer, and the bytes that no handler has yet: the head of a request, a frame of HTTP/2, or
+/// pipelined requests. Small amounts of both are covered by the limit on connections.
 final class ConnectionMemory: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
-    /// The size of the read buffer of every connection, and of a frame or a record of TLS.
+    /// The size in bytes of the small read buffer, which equals the size of an HTTP/2 frame or a TLS record.
     private static let smallSize = 16 << 10
     /// The buffer size at which a typical write request is read at once and need not be copied.
     private static let largeSize = 256 << 10
@@ -19,7 +19,7 @@ final class ConnectionMemory: ChannelInboundHandler {
     private let isHTTP1: Bool
     private let waiting: MemoryClaim
     private var waitingCount = 0
-    /// Holds the large read buffer; nil while the connection has a small one.
+    /// The memory claim for the large read buffer; nil while the connection has a small one.
     private var buffer: MemoryClaim?
     private var wantsLargeBuffer = false
     private var isRefused = false
@@ -41,7 +41,7 @@ final class ConnectionMemory: ChannelInboundHandler {
         buffer = nil
     }
 
-    /// Notes that the handlers of requests have all that was read.
+    /// Records that all bytes read so far have reached the request handlers.
     func notePassedOn() {
         waitingCount = 0
         hasLargeDecoder = waiting.size > 0
@@ -56,11 +56,11 @@ final class ConnectionMemory: ChannelInboundHandler {
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
-        // The streams of HTTP/2 get their frames only now.
+        // Forward the event first, because HTTP/2 streams get their frames only when a read completes.
         context.fireChannelReadComplete()
         guard !isRefused else { return }
         if waitingCount > Self.smallSize + 1024 {
-            // The buffer of the decoder doubles, and a finished field is copied.
+            // Charge three times the size: the decoder's buffer grows by doubling, and a finished header is copied.
             do { try waiting.cover(3 * waitingCount) } catch { refuse(error, context) }
         } else if exchange(&wantsLargeBuffer, with: false) {
             enlargeBuffer(of: context.channel)
@@ -70,7 +70,7 @@ final class ConnectionMemory: ChannelInboundHandler {
     private func refuse(_ shortage: MemoryShortage, _ context: ChannelHandlerContext) {
         isRefused = true
         guard isHTTP1 else { return context.close(promise: nil) }
-        // The framework answers only the errors of its decoder; ``UnreadableRequests`` replaces the answer.
+        // Hummingbird responds only to parser errors, so raise one; ``UnreadableRequests`` replaces the response.
         context.fireUserInboundEventTriggered(shortage)
         context.fireErrorCaught(HTTPParserError.headerOverflow)
     }
@@ -79,7 +79,7 @@ final class ConnectionMemory: ChannelInboundHandler {
         // Large buffers are only an optimization, so they leave half of the limit for long request heads.
         guard ledger.size(of: .connections) < ledger.limit(of: .connections) / 2 else { return }
         buffer = ledger.claim(of: .anonymous, for: .connections)
-        // A second buffer is made while a handler still has the first.
+        // Charge for two buffers, because a second one is allocated while a handler still holds the first.
         buffer?.add(2 * Self.largeSize)
         Self.setBuffers(of: channel, to: Self.smallSize...Self.largeSize)
     }
@@ -95,13 +95,13 @@ final class ConnectionMemory: ChannelInboundHandler {
     }
 }
 
-/// Tells the ``ConnectionMemory`` of HTTP/1 when a handler has what was read.
+/// Tells the ``ConnectionMemory`` of an HTTP/1 connection when received bytes have reached a request handler.
 final class RequestProgress: ChannelDuplexHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundIn = HTTPServerResponsePart
 
     private let memory: ConnectionMemory
-    /// Requests that have a head, and whose response has not ended; all but the first one wait.
+    /// The number of requests whose head has arrived and whose response has not ended; all but the first are queued.
     private var openRequests = 0
 
     init(_ memory: ConnectionMemory) { self.memory = memory }

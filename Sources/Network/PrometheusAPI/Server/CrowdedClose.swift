@@ -8,12 +8,12 @@ final class CrowdedClose: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundIn = IOData
 
-    /// Whether a server is near its limit.
+    /// The shared flag that says whether the server is near its connection limit.
     final class Crowd: Sendable {
         let isLarge = Atomic(false)
     }
 
-    /// A connection is closed if it has no traffic from one check to the next.
+    /// The time between checks; a connection without traffic from one check to the next counts as silent.
     static let interval = TimeAmount.seconds(1)
 
     private let crowd: Crowd
@@ -45,7 +45,7 @@ final class CrowdedClose: ChannelDuplexHandler {
         }
     }
 
-    /// Whether the client waits for a response, or has yet to receive one.
+    /// Whether a response is still being prepared or sent on the connection.
     private static func isOwed(_ channel: any Channel) -> Bool {
         let pipeline = channel.pipeline.syncOperations
         return (try? pipeline.handler(type: GracefulClose.self).isAnswering)

@@ -5,12 +5,12 @@ internal import NIOHTTPTypes
 
 /// The body of a request with `Expect: 100-continue`, whose client waits for permission to send it.
 ///
-/// The permission is sent when a handler begins to read. So a request that is refused by its head alone does not send
-/// its body.
+/// `100 Continue` is sent when a handler begins to read. So a request that is refused by its head
+/// alone does not send its body.
 struct ExpectedBody: AsyncSequence, Sendable {
     struct Iterator: AsyncIteratorProtocol {
         fileprivate var body: RequestBody.AsyncIterator
-        /// Nil once the permission is sent.
+        /// The channel to send `100 Continue` on; nil once it has been sent.
         fileprivate var channel: (any Channel)?
 
         mutating func next() async throws -> ByteBuffer? {
@@ -31,7 +31,7 @@ struct ExpectedBody: AsyncSequence, Sendable {
         Iterator(body: body.makeAsyncIterator(), channel: channel)
     }
 
-    /// The request, which answers the expectation of its client on this channel.
+    /// Returns the request with a body that sends `100 Continue` on its first read, if the client expects that.
     static func answering(_ request: Request, on channel: any Channel) -> Request {
         guard request.headers[.expect]?.lowercased() == "100-continue" else { return request }
         var request = request

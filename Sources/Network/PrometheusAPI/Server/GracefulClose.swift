@@ -42,7 +42,7 @@ final class GracefulClose: ChannelDuplexHandler {
     /// Requests whose response has not ended, oldest first.
     private var requests: CircularBuffer<Request> = []
     private var isReceivingRequest = false
-    /// Responses that ended and that the socket has not taken whole.
+    /// The number of finished responses that have not been fully written to the socket.
     private var unsentResponses = 0
     private var timer: Scheduled<Void>?
 
@@ -56,7 +56,7 @@ final class GracefulClose: ChannelDuplexHandler {
         self.isStopping = isStopping
     }
 
-    /// Whether a whole request waits for its response, or a response for its client.
+    /// Whether a fully received request still needs its response, or a response is still being sent.
     var isAnswering: Bool { unsentResponses > 0 || requests.count > (isReceivingRequest ? 1 : 0) }
 
     // MARK: Requests
@@ -92,7 +92,7 @@ final class GracefulClose: ChannelDuplexHandler {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        // The rest of a request that cannot be read still arrives, unless its end is what is missing.
+        // After a parser error the rest of the request still arrives, unless the error is an unexpected EOF.
         if let error = error as? HTTPParserError, error != .invalidEOFState {
             isReceivingRequest = true
         }
@@ -108,7 +108,7 @@ final class GracefulClose: ChannelDuplexHandler {
         }
         switch unwrapOutboundIn(data) {
         case .head(let head) where head.status.code < 200:
-            // HTTP/1.0 has only final responses.
+            // Drop informational (1xx) responses, which HTTP/1.0 does not have.
             guard !isOldClient else {
                 promise?.succeed()
                 return
@@ -133,16 +133,16 @@ final class GracefulClose: ChannelDuplexHandler {
     /// Whether the client of the next response does not know HTTP/1.1.
     private var isOldClient: Bool { requests.first.map { $0.version != .http1_1 } ?? false }
 
-    /// Makes the head fit the client's version, and says whether the connection stays open.
+    /// Adapts the response head to the client's HTTP version, and sets its `Connection` header.
     private func adapt(_ head: inout HTTPResponseHead) {
         guard !requests.isEmpty else { return }
         let isOld = isOldClient
-        // Requests that were sent ahead are still answered.
+        // Close only after the last pending request, so that pipelined requests still get their responses.
         if requests.count == 1, isStopping() || isBodyWithheld {
             requests[requests.startIndex].keepsAlive = false
         }
         if isOld, head.status.mayHaveResponseBody, !head.headers.contains(name: "content-length") {
-            // Without chunks, only the end of the connection tells where the body ends.
+            // Without chunked encoding, only the end of the connection tells where the body ends.
             head.version = .http1_0
             requests[requests.startIndex].keepsAlive = false
         }
@@ -155,7 +155,7 @@ final class GracefulClose: ChannelDuplexHandler {
 
     /// Whether the client of the only request still withholds its body, which the response makes unnecessary.
     ///
-    /// Some clients then send their next request without the body, which would be taken for it.
+    /// Some clients then skip the body and send their next request, which would be misread as that body.
     private var isBodyWithheld: Bool {
         isReceivingRequest && requests.first?.awaitsPermission == true
     }

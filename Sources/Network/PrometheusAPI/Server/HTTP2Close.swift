@@ -2,8 +2,8 @@ internal import NIOCore
 
 /// Closes a connection of HTTP/2 after its client has received every response, and in bounded time.
 ///
-/// The framework sends GOAWAY with a ping, and closes when the ping is answered and the last stream has ended. That alone
-/// waits for ever for a silent client, and drops what a slow client has not received. This handler sees the bytes of the
+/// Hummingbird sends GOAWAY with a ping, and closes when the ping is answered and the last stream has ended. That alone
+/// waits forever for a silent client, and drops what a slow client has not received. This handler sees the bytes of the
 /// connection, and does for it what ``GracefulClose`` does for HTTP/1.
 final class HTTP2Close: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
@@ -14,7 +14,7 @@ final class HTTP2Close: ChannelDuplexHandler {
     static let goAwayTimeout = TimeAmount.seconds(2)
     /// How long the client may take to close its end.
     ///
-    /// It confirms what it reads, and bytes for a closed socket would reset the connection.
+    /// The client sends window updates while it reads, and sending them to a closed socket would reset the connection.
     static let lingerTimeout = TimeAmount.seconds(5)
 
     /// Whether connections have to end with their next request, because the process stops.
@@ -22,7 +22,7 @@ final class HTTP2Close: ChannelDuplexHandler {
 
     private var context: ChannelHandlerContext?
     private var openStreams = 0
-    /// Whether the client is told to go away.
+    /// Whether the graceful shutdown with GOAWAY has begun.
     private var isQuiescing = false
     private var isInputClosed = false
     /// Whether a close was asked for; what the client still sends is dropped.
@@ -52,7 +52,7 @@ final class HTTP2Close: ChannelDuplexHandler {
             watchIdleness()
         }
         guard !isQuiescing, isStopping(), let pipeline = context?.pipeline else { return }
-        // Not now, because the frame that opens the stream is still being read.
+        // Defer the event, because the frame that opens the stream is still being read.
         stream.eventLoop.execute {
             pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent())
         }
@@ -81,7 +81,7 @@ final class HTTP2Close: ChannelDuplexHandler {
         guard !isClosing else { return }
         isClosing = true
         schedule(in: HTTPServer.idleTimeout) { $0.close(promise: nil) }
-        // Writes end in order, so this one ends when the socket has taken all others.
+        // Writes complete in order, so this empty write completes once all earlier writes have reached the socket.
         context.writeAndFlush(wrapOutboundOut(.byteBuffer(ByteBuffer())))
             .assumeIsolated().whenComplete { [self] result in
                 guard case .success = result else { return context.close(promise: nil) }

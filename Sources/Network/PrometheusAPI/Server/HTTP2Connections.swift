@@ -7,18 +7,18 @@ internal import NIOHTTP2
 internal import NIOHTTPTypes
 internal import Scheduling
 
-/// Connections of HTTP/2, with or without TLS, which have the limits of HTTP/1 and end as gracefully.
+/// Serves HTTP/2 connections, with or without TLS, with the same limits and graceful close as HTTP/1.
 struct HTTP2Connections: ServerChildChannel {
     typealias Value = HTTP2Channel.Value
 
-    /// The name in the handshake of TLS.
+    /// The ALPN protocol name.
     static let protocolName = "h2"
 
     private let connections: HTTP2Channel
     private let ledger: MemoryLedger
     private let isStopping: @Sendable () -> Bool
 
-    /// Allows larger heads of requests than the framework, once the client has confirmed it.
+    /// A SETTINGS frame that raises Hummingbird's limits on request headers, once the client has acknowledged it.
     private static let limits = HTTP2Frame(
         streamID: .rootStream,
         payload: .settings(
@@ -74,9 +74,9 @@ struct HTTP2Connections: ServerChildChannel {
     }
 }
 
-/// Hides the client's pings, which are answered already, from the framework.
+/// Hides the client's pings, which are already acknowledged, from Hummingbird.
 ///
-/// It would close the connection after three of them in 30 s, but clients of gRPC send one after each response.
+/// Hummingbird would close the connection after three pings in 30 s, but gRPC clients send one after each response.
 private final class PingFilter: ChannelInboundHandler {
     typealias InboundIn = HTTP2Frame
 
@@ -86,7 +86,7 @@ private final class PingFilter: ChannelInboundHandler {
     }
 }
 
-/// Tells the connection of a stream that it is in use, and lets the stream end by itself when the server stops.
+/// Reports a stream's activity to the handlers of its connection, and lets the stream finish when the server stops.
 private final class StreamWatch: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = HTTPRequestPart
 
@@ -107,7 +107,7 @@ private final class StreamWatch: ChannelInboundHandler, RemovableChannelHandler 
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        // The framework would reset the stream while the end of its response still waits for the client.
+        // Drop the quiesce event, or Hummingbird would reset the stream before the client has the whole response.
         if !(event is ChannelShouldQuiesceEvent) { context.fireUserInboundEventTriggered(event) }
     }
 }

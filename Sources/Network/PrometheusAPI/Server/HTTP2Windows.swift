@@ -5,9 +5,10 @@ internal import Scheduling
 
 /// Widens the flow-control windows of a connection, so that a distant client can send more than 64 KiB in a round trip.
 ///
-/// The framework has no setting for them (RFC 9113, 6.9). A stream gets its large window only when its handler reads a long
-/// body, and while the ledger has room. To update a stream whose last frame has arrived is an error, and the framework does
-/// not say when that is; so this handler reads the heads of the frames before the framework gets them.
+/// The framework has no setting for them (RFC 9113, 6.9). A stream gets its large window only when
+/// its handler reads a long body, and while the ledger has room. Sending WINDOW_UPDATE for a stream
+/// whose last frame has arrived is an error, and the framework does not say when that is; so this
+/// handler reads the frame headers before the framework gets them.
 final class HTTP2Windows: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -15,7 +16,7 @@ final class HTTP2Windows: ChannelInboundHandler {
     struct Stream {
         fileprivate let id: UInt32
         fileprivate let connection: HTTP2Windows
-        /// The bytes that the handler has got since the last update.
+        /// The number of bytes that were passed to the request handler since the last window update.
         fileprivate var passedSize = 0
 
         mutating func notePassedOn(_ size: Int) {
@@ -25,18 +26,18 @@ final class HTTP2Windows: ChannelInboundHandler {
     }
 
     static let streamSize = 1 << 20
-    /// This window bounds no memory, because it is renewed when bytes arrive.
+    /// The size of the connection window in bytes; it does not limit memory, because it is renewed as bytes arrive.
     private static let connectionSize = 16 << 20
     private static let (prefaceSize, headSize) = (24, 9)
 
     private let ledger: MemoryLedger
     private var channel: (any Channel)?
-    /// The bytes before the head of the next frame.
+    /// The number of bytes to skip before the next frame header.
     private var skipSize = HTTP2Windows.prefaceSize
     private var head = ByteBuffer()
     /// The number of bytes that the client may still send within the added connection window.
     private var credit = 0
-    /// The streams whose last frame was a part of the body, and not its end.
+    /// The streams whose latest frame was DATA without END_STREAM.
     private var sending: Set<UInt32> = []
     private var open: Set<UInt32> = []
     private var claims: [UInt32: MemoryClaim] = [:]
@@ -89,7 +90,7 @@ final class HTTP2Windows: ChannelInboundHandler {
         }
     }
 
-    /// - Returns: Whether the stream has got an update.
+    /// - Returns: Whether a WINDOW_UPDATE was sent for the stream.
     private func widen(_ id: UInt32, after passedSize: Int) -> Bool {
         if credit < Self.connectionSize / 2 {
             send(Self.connectionSize - exchange(&credit, with: Self.connectionSize), to: 0)

@@ -30,7 +30,7 @@ package final class HTTPServer: Service {
         package var web: WebAPI?
         /// Samples the requests of tenants; nil if tracing is off.
         package var tracer: ProcessTracer?
-        /// Further clients wait until a connection closes; nil for no limit.
+        /// The limit on open connections, beyond which clients wait until one closes; nil for no limit.
         package var connectionLimit: ConnectionLimit?
         package var resources = TenantResources()
         /// The tenants that tenant patterns are matched against.
@@ -57,10 +57,9 @@ package final class HTTPServer: Service {
     ///   - corsOrigins: Origins of web pages that may read responses; `*` is every origin.
     ///   - ignoredTenants: Notes tenants that requests name while all data belong to one tenant.
     ///   - allowsFederation: Whether a request may read the data of several tenants.
-    ///   - isStopping: Whether clients have to look for another server: then each connection ends with its next
-    ///     response.
+    ///   - isStopping: Whether the server is shutting down; then each connection ends with its next response.
     ///   - protect: Adds TLS to an accepted connection; nil for connections without TLS.
-    ///   - onListening: Called with the port when the server accepts connections, for a `port` of 0.
+    ///   - onListening: Called with the port when the server accepts connections; useful if `port` is 0.
     package init(
         parts: Parts,
         authentication: Authentication,

@@ -7,7 +7,7 @@ internal import NIOCore
 internal import NIOTLS
 internal import Scheduling
 
-/// Connections of HTTP/2 or HTTP/1, as the client chooses: in the handshake of TLS, or else by its first bytes.
+/// Serves HTTP/2 or HTTP/1 as the client chooses: by ALPN with TLS, or else by its first bytes.
 struct NegotiatedConnections: ServerChildChannel {
     enum Version: Sendable {
         case http1(WatchedConnections.Value)
@@ -15,7 +15,7 @@ struct NegotiatedConnections: ServerChildChannel {
     }
 
     struct Value: ServerChildChannelValue {
-        /// Known when the client has chosen.
+        /// The negotiated HTTP version; the future completes once the client has chosen.
         let version: EventLoopFuture<Version>
         let channel: any Channel
     }
@@ -26,7 +26,7 @@ struct NegotiatedConnections: ServerChildChannel {
     let http2: HTTP2Connections
     var crowd = CrowdedClose.Crowd()
 
-    /// Longest time for a handshake; a client that only connects would hold its connection for ever.
+    /// The timeout for a TLS handshake; without it, a silent client would hold its connection forever.
     private static let handshakeTimeout = TimeAmount.seconds(10)
 
     func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
@@ -47,7 +47,7 @@ struct NegotiatedConnections: ServerChildChannel {
             }
             try pipeline.addHandler(negotiation)
             let version = negotiation.protocolNegotiationResult
-            // Without TLS, proxies connect ahead of their requests.
+            // Without TLS, allow more time, because proxies open connections before they have requests to send.
             let timeout = protect == nil ? HTTPServer.idleTimeout : Self.handshakeTimeout
             let timer = channel.eventLoop.scheduleTask(in: timeout) { channel.close(promise: nil) }
             version.whenComplete { _ in timer.cancel() }
@@ -76,7 +76,7 @@ extension HTTPServerBuilder {
     /// - Parameters:
     ///   - protect: Adds TLS to an accepted connection; nil for connections without TLS.
     ///   - http1: The limits of HTTP/1.
-    ///   - isStopping: Whether clients have to look for another server.
+    ///   - isStopping: Whether the server is shutting down.
     static func negotiating(
         protect: (@Sendable (any Channel) throws -> Void)?,
         http1: HTTP1Channel.Configuration,
@@ -108,7 +108,7 @@ extension HTTPServerBuilder {
 }
 
 extension Request {
-    /// The request with a rare method, such as PROPFIND, replaced by one that the router can refuse.
+    /// The request with a rare method, such as PROPFIND, replaced by TRACE, which the router can refuse.
     fileprivate var withKnownMethod: Request {
         guard !Router<APIContext>.methods.contains(method) else { return self }
         var head = head

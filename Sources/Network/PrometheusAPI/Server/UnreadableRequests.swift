@@ -13,7 +13,7 @@ final class UnreadableRequests: ChannelDuplexHandler, RemovableChannelHandler {
     typealias OutboundIn = HTTPResponsePart
     typealias OutboundOut = HTTPResponsePart
 
-    /// Requests that have a head, and whose response has not ended.
+    /// The number of requests whose head has arrived and whose response has not ended.
     private var openRequests = 0
     /// The error that ended the reading of requests.
     private var error: (any Error)?
@@ -36,7 +36,7 @@ final class UnreadableRequests: ChannelDuplexHandler, RemovableChannelHandler {
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
         switch unwrapOutboundIn(data) {
         case .head(let head):
-            // A response without a request is the framework's.
+            // A response without an open request is Hummingbird's own error response.
             guard openRequests == 0, let error else { break }
             return write(APIError(error), insteadOf: head, context, promise)
         case .body: break

@@ -36,7 +36,7 @@ struct WatchedConnections: ServerChildChannel {
         let client = ClientPresence()
         let (connections, isStopping) = (connections, isStopping)
         return channel.eventLoop.makeCompletedFuture {
-            // Before all other handlers, so that none of them can delay the event.
+            // Add this handler before all others, so that none of them can delay the disconnect event.
             try channel.pipeline.syncOperations.addHandler(DepartureHandler(client))
         }.flatMap {
             connections.setup(channel: channel, logger: logger)
@@ -44,7 +44,7 @@ struct WatchedConnections: ServerChildChannel {
             let pipeline = channel.pipeline.syncOperations
             let codec = try pipeline.handler(type: HTTP1ToHTTPServerCodec.self)
             let memory = ConnectionMemory(ledger, isHTTP1: true)
-            // The buffer of the decoder never shrinks, so a connection ends after a long head.
+            // The buffer of the decoder never shrinks, so the connection is closed after a long request head.
             let closing = GracefulClose(stallTimeout: HTTPServer.idleTimeout) {
                 isStopping() || memory.hasLargeDecoder
             }
@@ -62,7 +62,7 @@ struct WatchedConnections: ServerChildChannel {
     }
 }
 
-/// Tells when a connection ends.
+/// Notifies the ``ClientPresence`` when its connection ends.
 private final class DepartureHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -70,7 +70,7 @@ private final class DepartureHandler: ChannelInboundHandler {
 
     init(_ client: ClientPresence) { self.client = client }
 
-    /// The server allows half-closed connections, so this event comes first.
+    /// Handles `inputClosed`, which arrives before `channelInactive` because the server allows half-closed connections.
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if case .inputClosed? = event as? ChannelEvent { client.leave() }
         context.fireUserInboundEventTriggered(event)

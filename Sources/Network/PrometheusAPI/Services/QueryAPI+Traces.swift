@@ -8,7 +8,7 @@ extension QueryAPI {
     /// The approximate number of bytes that one byte of JSON takes after parsing.
     private static let parsedSize = 6
 
-    /// Traces have no labels that a token's selector could test, so such tokens are refused.
+    /// The trace search route; it refuses tokens with a selector, because traces have no labels to match against.
     var traceRoutes: [Route] {
         [
             route(

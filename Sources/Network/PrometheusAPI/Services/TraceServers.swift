@@ -3,12 +3,12 @@ internal import Synchronization
 
 /// The Jaeger servers that the operator has configured for tenants.
 package final class TraceServers: Sendable {
-    /// Sends the parameters of a search, and returns the body of the answer; the closure gets the size of each part.
+    /// Sends the parameters of a search, and returns the body of the response; the closure gets the size of each part.
     package typealias Search =
         @Sendable ([(String, String)], @escaping @Sendable (Int) throws -> Void) async throws ->
         [UInt8]
 
-    /// Further searches of a tenant are refused, so that a slow Jaeger ties up few connections.
+    /// The maximum number of concurrent searches per tenant, so that a slow Jaeger ties up few connections.
     private static let maximumSearches = 8
 
     private let searches: [TenantID: Search]
@@ -16,7 +16,7 @@ package final class TraceServers: Sendable {
 
     package init(_ searches: [TenantID: Search] = [:]) { self.searches = searches }
 
-    /// Returns nil if the tenant has none.
+    /// Runs `body` with the search function of the tenant's Jaeger; returns nil if the tenant has no Jaeger.
     func withServer<Value>(
         of tenant: TenantID,
         _ body: (Search) async throws -> Value

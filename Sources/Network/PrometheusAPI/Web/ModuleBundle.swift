@@ -7,7 +7,7 @@
 struct ModuleBundle {
     /// All modules by their paths.
     private let texts: [String: String]
-    /// The numbers of the modules that are in the result.
+    /// The number of each bundled module by its path; module N is stored in the variable `mN`.
     private var numbers: [String: Int] = [:]
     private var result = ""
 
@@ -20,7 +20,7 @@ struct ModuleBundle {
 
     private init(texts: [String: String]) { self.texts = texts }
 
-    /// Adds a module behind those that it imports.
+    /// Appends a module to the bundle, after the modules that it imports.
     private mutating func add(_ path: String) {
         var body = ""
         var exports: [Substring] = []
@@ -69,7 +69,7 @@ struct ModuleBundle {
         }
     }
 
-    /// The variable of the module whose path is in quotes.
+    /// Returns the variable name of the module whose path is quoted in `text`, and bundles that module if needed.
     private mutating func number(of text: String, in importer: String) -> String {
         let quoted = text.split(separator: "\"", omittingEmptySubsequences: false)
         var parts = importer.split(separator: "/").dropLast().map(String.init)
@@ -85,7 +85,7 @@ struct ModuleBundle {
         return "m\(numbers[path] ?? 0)"
     }
 
-    /// The names of an import, as a destructuring assignment takes them.
+    /// Converts the names of an import statement into a destructuring pattern.
     private static func bindings(_ statement: String) -> String {
         let names = statement.drop { $0 != "{" }.prefix { $0 != "}" }
         return names.replacing(" as ", with: ": ") + "}"

@@ -19,9 +19,9 @@ package struct WebAPI: Sendable {
         package var traceSearch = ""
         /// A sentence at the top of every page; empty if there is none.
         package var notice: String
-        /// Whether this process also takes samples.
+        /// Whether this process also accepts writes.
         package var takesWrites: Bool
-        /// Copies of each series in the statistics of all tenants.
+        /// How many times each series is counted in the statistics of all tenants.
         package var replicationFactor: Int
 
         package init(
@@ -44,7 +44,7 @@ package struct WebAPI: Sendable {
     private let facts: Facts
     /// The tenants that requests have named and that the server ignores.
     private let ignoredTenants: @Sendable () -> [String]
-    /// A folder in the place of the embedded files; empty if there is none.
+    /// A directory that is served instead of the embedded files; empty if there is none.
     private let directory: String
 
     /// - Parameters:
@@ -61,7 +61,7 @@ package struct WebAPI: Sendable {
         self.directory = directory
     }
 
-    /// The routes of the page; `docs/guides/web.md` describes them, as they are no API.
+    /// The routes of the page; `docs/guides/web.md` describes them, as they are not part of the API.
     var routes: [Route] {
         [
             route(["/ui/{page}"], "Shows a page of the web interface.") { request, _ in

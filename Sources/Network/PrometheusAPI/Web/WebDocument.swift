@@ -4,10 +4,10 @@ internal import Hummingbird
 /// The document that all pages of the web interface share.
 struct WebDocument {
     private let text: String
-    /// Changes with the files and with what the page has to know.
+    /// The `ETag`, which changes with the files and with the facts embedded in the page.
     private let tag: String
 
-    /// Fills in the addresses of the files and what the page has to know.
+    /// Fills the versioned file paths and the server's facts into `index.html`.
     init(_ facts: WebAPI.Facts, ignoredTenants: [String], _ files: WebFiles) throws {
         guard let template = files.files["index.html"]?.text else {
             throw APIError(.notFound, "index.html is missing", status: .notFound)
@@ -32,7 +32,7 @@ struct WebDocument {
         return response
     }
 
-    /// Tells the browser that text from metrics can never become a script, and that nothing leaves this server.
+    /// Adds security headers, so that metric data can never run as a script and the page contacts no other server.
     static func protect(_ response: inout Response) {
         for (name, value) in protection { response.headers[name] = value }
     }

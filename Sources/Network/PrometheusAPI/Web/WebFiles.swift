@@ -7,13 +7,13 @@ internal import WebInterface
 struct WebFiles: Sendable {
     struct File: Sendable {
         let text: String
-        /// The text with gzip; nil for files from a folder, which change.
+        /// The gzip-compressed text; nil for files from a folder, which change.
         let compressed: ByteBuffer?
     }
 
     /// The files by their paths, such as `explore/page.js`.
     let files: [String: File]
-    /// Changes with any of the files, so that browsers can keep them for ever.
+    /// A checksum of all files; it is part of their URLs, so that browsers can cache them forever.
     let version: String
 
     private init(_ files: [String: File]) {
@@ -30,16 +30,16 @@ struct WebFiles: Sendable {
         return String(checksum, radix: 36)
     }
 
-    /// The files in the executable, prepared for the first request.
+    /// The files in the executable, bundled and compressed on first use.
     static let embedded = Result { try WebFiles(embeddedTexts().mapValues(compressed)) }
 
-    /// The look of the web interface, for a page without scripts.
+    /// The CSS of the web interface, for a page without scripts.
     static var plainStyle: String {
         let texts = embeddedTexts(joined: false)
         return ["style/base.css", "style/tables.css"].compactMap { texts[$0] }.joined()
     }
 
-    /// The scripts that the browser loads by name; both get all that they import.
+    /// The entry scripts that the browser loads; each is bundled with all its imports.
     private static let scripts = ["main.js", "data/worker.js"]
 
     static func embeddedTexts(joined: Bool = true) -> [String: String] {
@@ -74,7 +74,7 @@ struct WebFiles: Sendable {
         return text.map { File(text: $0, compressed: nil) }
     }
 
-    /// The type of a file by the end of its name; nil if it is not part of the interface.
+    /// The content type for a file's extension; nil if it is not part of the interface.
     static func contentType(of path: String) -> String? {
         switch path.split(separator: ".").last {
         case "html": "text/html; charset=utf-8"

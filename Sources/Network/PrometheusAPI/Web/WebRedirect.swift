@@ -1,7 +1,7 @@
 internal import HTTPTypes
 internal import Hummingbird
 
-/// Leads browsers from the root, and from the addresses of Prometheus' pages, to the page that is meant.
+/// Redirects browsers from the root, and from the paths of Prometheus' UI, to the corresponding Engram page.
 enum WebRedirect {
     /// Our pages by the names that Prometheus has for them.
     private static let pages = [
@@ -23,10 +23,10 @@ enum WebRedirect {
         )
     }
 
-    /// A page with its parameters, which are in the fragment, where no proxy sees them.
+    /// Returns the target page with its parameters in the URL fragment, where no proxy sees them.
     private static func place(_ name: String, query: String) -> String {
         let parameters = query.split(separator: "&")
-        // The link of an alert has this form. If no rule has the expression, Alerts passes it on to Explore.
+        // An alert's `generatorURL` has this form. If no rule has the expression, the Alerts page forwards to Explore.
         if name == "graph", parameters.count == 2, parameters[0].hasPrefix("g0.expr="),
             parameters[1] == "g0.tab=1"
         {
@@ -38,7 +38,7 @@ enum WebRedirect {
 }
 
 extension Request {
-    /// The way up to the root, such as `../`; links are relative, as a proxy may have put a path before ours.
+    /// The relative path to the root, such as `../`; links are relative, because a proxy may add a path prefix.
     var pathToRoot: String {
         String(repeating: "../", count: uri.path.dropFirst().count { $0 == "/" })
     }

@@ -3,9 +3,9 @@ internal import Hummingbird
 internal import MetricsModel
 internal import NIOCore
 
-/// The answers of a unary gRPC call, whose result is in the trailers.
+/// The responses of a unary gRPC call, whose result is in the trailers.
 enum GRPCResponse {
-    /// Bytes before each message.
+    /// The size in bytes of the prefix of each message: the compression flag and the length.
     static let prefixSize = 5
     static let contentType = "application/grpc"
 
@@ -62,7 +62,7 @@ enum GRPCResponse {
     }
 }
 
-/// Gives every answer in gRPC the HTTP status 200, as gRPC wants.
+/// Sets the HTTP status of every gRPC response to 200, as gRPC requires.
 struct GRPCStatusMiddleware: RouterMiddleware {
     func handle(
         _ request: Request,
@@ -70,14 +70,14 @@ struct GRPCStatusMiddleware: RouterMiddleware {
         next: (Request, APIContext) async throws -> Response
     ) async throws -> Response {
         var response = try await next(request, context)
-        // A refusal without trailers, such as that of another site's page, would look like success.
+        // Other responses, such as a cross-origin refusal, keep their status: without trailers, 200 looks like success.
         if response.headers[.contentType] == GRPCResponse.contentType { response.status = .ok }
         return response
     }
 }
 
 extension WriteFailure {
-    /// The `google.rpc.Code` after which a client of OTLP tries again exactly if it would after the HTTP status.
+    /// The `google.rpc.Code`, chosen so that an OTLP client retries in the same cases as with the HTTP status.
     var rpcCode: Int {
         switch status {
         case .forbidden: 7  // PERMISSION_DENIED

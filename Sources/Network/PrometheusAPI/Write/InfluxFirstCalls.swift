@@ -2,7 +2,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import JSONCoding
 
-/// Answers what clients of InfluxDB ask before they write; the answers are constant, and need no tenant.
+/// Answers what clients of InfluxDB ask before they write; the responses are constant, and need no tenant.
 ///
 /// The paths `/query` and `/health` belong to other routes, so a middleware picks these requests out.
 struct InfluxFirstCalls: RouterMiddleware {
@@ -20,7 +20,7 @@ struct InfluxFirstCalls: RouterMiddleware {
                 ],
                 answers: [200: "the result is empty", 400: "other statements are not supported"]
             ) { request, context in
-                // Anyone may send it, and it is parsed on the thread of its connection.
+                // Limit the size, because the request needs no authentication and is parsed on the event loop.
                 guard request.uri.string.utf8.count <= maximumSize,
                     let body = try await context.memory.body(of: request, limit: maximumSize)
                 else {

@@ -9,7 +9,7 @@ extension OTLPOptions {
         self.init()
         let (latest, isBeyond) = now.addingReportingOverflow(tenant.creationGracePeriodMilliseconds)
         if !isBeyond { latestTime = latest }
-        // Rules come first, and may tell the series apart by these labels.
+        // Drop labels here only without relabeling rules, which run first and may need them to tell series apart.
         if tenant.metricRelabelConfigs.isEmpty { droppedLabels = tenant.dropLabels }
         let limits = tenant.otlp
         translationStrategy =

@@ -6,7 +6,7 @@ internal import JSONCoding
 internal import RemoteWrite
 internal import TextFormats
 
-/// The line protocol of InfluxDB, with the answers that its clients expect.
+/// The line protocol of InfluxDB, with the responses that its clients expect.
 extension PushAPI {
     var influxRoutes: [Route] {
         [
@@ -91,7 +91,7 @@ extension PushAPI {
         return precision
     }
 
-    /// Clients of InfluxDB 1 and 3 read `error`, and those of 2 `message`.
+    /// Makes an error response; clients of InfluxDB 1 and 3 read `error`, and clients of InfluxDB 2 read `message`.
     private static func influxResponse(to failure: WriteFailure) -> Response {
         let code =
             switch failure.status {

@@ -72,7 +72,7 @@ extension PushAPI {
         _ context: APIContext
     ) async throws -> Response {
         let name = Self.grpcEncoding.flatMap { request.headers[$0] }
-        // In gRPC, snappy is not the format of remote write.
+        // Refuse snappy, because in gRPC that name means a different format than in remote write.
         guard let compression = BodyCompression(name: name ?? ""), compression != .snappy else {
             throw WriteFailure(
                 .unsupportedMediaType,

@@ -100,7 +100,7 @@ extension PushAPI {
             )
         }
         let parameters = FormParameters(urlOf: request, context)
-        // A misspelled parameter would store the wrong series or times.
+        // Refuse unknown parameters, because ignoring a misspelled one would store the wrong series or times.
         if let name = parameters.firstUndeclared {
             throw WriteFailure(
                 .badRequest,

@@ -14,7 +14,7 @@ package struct PushAPI: Sendable {
         [
             Route(
                 [.post],
-                // The names of Cortex, old Cortex and Prometheus.
+                // The paths of Cortex, old Cortex and Prometheus.
                 ["/api/v1/push", "/api/prom/push"] + QueryAPI.paths("write"),
                 for: .tenant,
                 scope: .write,
@@ -37,23 +37,23 @@ package struct PushAPI: Sendable {
                 with: reader,
                 mayExpand: false
             )
-            // A client of 2.0 compares the counts, and a difference has to come with an error. Nothing else counts
-            // metadata, or the exemplars of 1.0.
+            // A remote write 2.0 client checks the written counts, so refused exemplars have to come with an error. No
+            // client checks counts of metadata, or of exemplars in 1.0.
             var response = WriteResponse.response(to: outcome, needsAllExemplars: version == .two)
-            // Prometheus believes the counts in answers to 1.0 too, but reports whatever is missing as failed.
+            // Successful 1.0 responses omit the counts: Prometheus reads them too, and reports any shortfall as failed.
             if version == .two || response.status.kind != .successful {
                 Self.setCounts(of: outcome, on: &response)
             }
             return response
         } catch {
-            // Without the counts, a client of 2.0 would conclude that the server knows only 1.0.
+            // Without the counts, a remote write 2.0 client would conclude that the server knows only 1.0.
             var response = WriteResponse.response(to: error, of: request)
             Self.setCounts(of: PushOutcome(), on: &response)
             return response
         }
     }
 
-    /// Sets the headers that say what was written, or dropped as the tenant's settings want it.
+    /// Sets the `X-Prometheus-Remote-Write-*-Written` headers; data that the tenant's settings drop counts as written.
     private static func setCounts(of outcome: PushOutcome, on response: inout Response) {
         let dropped = outcome.dropped
         set(Self.samplesWritten, outcome.samplesWritten + dropped.samples, on: &response)

@@ -3,9 +3,9 @@ internal import RemoteWrite
 
 /// The content type and encoding of a write request.
 enum WriteContent {
-    /// The version of remote write of a body.
+    /// Returns the remote write version that `Content-Type` names.
     ///
-    /// Without a type it is 1.0, as old clients send none. The header with the protocol version is ignored.
+    /// The default is 1.0, because old clients send no content type. `X-Prometheus-Remote-Write-Version` is ignored.
     static func version(_ headers: HTTPFields) throws(WriteFailure) -> WriteVersion {
         try headers[.contentType].map(version(ofType:)) ?? .one
     }

@@ -9,7 +9,7 @@ internal import RemoteWrite
 internal import Scheduling
 internal import Telemetry
 
-/// The way in for writes over HTTP, whatever their format: admission, receiving, decompression and storing.
+/// The entry point for writes over HTTP, whatever their format: admission, receiving, decompression and storing.
 ///
 /// A process has one, so that all its routes share the limit on the bytes that are being received.
 package struct WriteEndpoint: Sendable {
@@ -38,7 +38,8 @@ package struct WriteEndpoint: Sendable {
 
     /// Stores what a request contains; ``WriteResponse`` makes the response from the outcome or the error.
     ///
-    /// - Parameter mayExpand: Whether a small body can be much work, as with gzip, or with labels that many series share.
+    /// - Parameter mayExpand: Whether a small body can cause a lot of work, as with gzip, or with
+    ///   labels that many series share.
     func store(
         _ request: Request,
         _ context: APIContext,
@@ -51,7 +52,7 @@ package struct WriteEndpoint: Sendable {
         let limits = limits.limits(for: tenant)
         try distributor.enter(tenant, weight: limits.tenantWeight)
         defer { distributor.leave(tenant) }
-        // However many clients stop in the middle of a body, they take no more memory than the limit.
+        // Received bytes are charged to this claim, so any number of stalled uploads stays within the memory limit.
         let share = distributor.ledger.claim(of: tenant, for: .incomingWrites)
         defer { extendLifetime(share) }
         let body = try await traced("receive") { span in

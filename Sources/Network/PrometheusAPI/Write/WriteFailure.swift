@@ -9,7 +9,7 @@ internal import NIOHTTP1
 struct WriteFailure: Error {
     let status: HTTPResponse.Status
     let text: String
-    /// When to try again, if the error tells it.
+    /// The value for `Retry-After`; nil if the error has no retry delay.
     private(set) var retryAfterSeconds: Int?
 
     init(_ status: HTTPResponse.Status, _ text: String) {
@@ -30,7 +30,7 @@ struct WriteFailure: Error {
             // The same request would fail again, so the client must not repeat it.
             self.init(.badRequest, "the body cannot be read: \(error.debugDescription)")
         default:
-            // The connection broke or this process stops; a client that still gets the answer has to try again.
+            // The connection broke or this process stops; a client that still gets the response has to try again.
             self.init(.serviceUnavailable, "the request could not be read: \(error)")
         }
     }
