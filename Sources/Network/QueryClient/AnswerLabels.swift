@@ -1,9 +1,9 @@
 internal import MetricsModel
 
-/// The labels of one series in an answer.
+/// The labels of one series in a response.
 ///
-/// `JSONDecoder` keeps the members of an object under keys of type `String`, so of two names that look the same it would
-/// lose one. Therefore the objects are turned into lists before they are decoded.
+/// `JSONDecoder` keeps the members of an object under keys of type `String`, so it would lose one of two names that are
+/// canonically equivalent in Unicode. Therefore the objects are turned into lists before they are decoded.
 struct AnswerLabels: Decodable {
     let labels: Labels
 
@@ -35,7 +35,7 @@ struct AnswerLabels: Decodable {
             case "}" where isInLabels:
                 json[index] = UInt8(ascii: "]")
                 isInLabels = false
-            // Only a colon and spaces are between a key and its value.
+            // The last string cannot be the key of the next object: only a colon and spaces may follow a key.
             case ",", "[": lastText = 0..<0
             default: break
             }

@@ -4,7 +4,7 @@ internal import NIOSSL
 internal import OutgoingHTTP
 
 extension HTTPClient.Configuration {
-    /// For one request to a server of Engram.
+    /// The client configuration for a single request to an Engram server.
     ///
     /// - Parameter environment: `SSL_CERT_FILE` names a PEM file with the trusted authorities, as for curl; without it,
     ///   those of the system are trusted.

@@ -6,12 +6,12 @@ internal import OutgoingHTTP
 
 /// The query service of a Jaeger.
 package struct JaegerServer: Sendable {
-    /// The maximum number of bytes of an answer.
+    /// The maximum number of bytes of a response.
     private static let maximumSize = 16 << 20
 
     private let url: URLComponents
 
-    /// - Parameter address: It may have a user with a password, a base path, and parameters that each search gets.
+    /// - Parameter address: A URL with optional credentials, base path, and parameters to add to each search.
     package init?(_ address: String) {
         guard let url = URLComponents(string: address), ["http", "https"].contains(url.scheme),
             url.host?.isEmpty == false
@@ -19,7 +19,7 @@ package struct JaegerServer: Sendable {
         self.url = url
     }
 
-    /// Searches for traces, and returns the body of the answer.
+    /// Searches for traces, and returns the body of the response.
     ///
     /// - Parameter charge: Gets the size of each part before it is kept.
     package func search(

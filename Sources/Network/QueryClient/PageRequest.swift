@@ -9,10 +9,10 @@ package struct PageRequest: Sendable {
     package var server: ServerURL
     /// Sent as bearer token.
     package var token: String?
-    /// The timeout for the whole response, in seconds.
+    /// The timeout until the response headers arrive, in seconds.
     package var timeout = 5.0
 
-    /// Bytes of an answer that are read at most.
+    /// The maximum size of a response in bytes.
     private static let maximumAnswerSize = 64 << 20
 
     package init(_ server: ServerURL, token: String? = nil) {
@@ -23,7 +23,7 @@ package struct PageRequest: Sendable {
     /// - Parameters:
     ///   - path: Begins with a slash; the prefix of the server is not added.
     ///   - environment: Names trusted authorities: `SSL_CERT_FILE`.
-    /// - Throws: If there is no answer.
+    /// - Throws: If there is no response.
     package func get(
         _ path: String,
         environment: [String: String] = [:]

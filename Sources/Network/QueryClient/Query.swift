@@ -18,7 +18,7 @@ package struct Query: Sendable, Equatable {
         case table
         /// A compact layout for people to read.
         case pretty
-        /// The answer of the server as it is.
+        /// The response of the server as it is.
         case json
         case csv
     }
@@ -33,10 +33,10 @@ package struct Query: Sendable, Equatable {
     package var layout = Layout.table
     /// Whether the server also sends how it evaluates the query.
     package var explains = false
-    /// The timeout for the whole response, in seconds.
+    /// The timeout until the response headers arrive, in seconds.
     package var timeout = 150.0
 
-    /// Bytes of an answer that are read at most.
+    /// The maximum size of a response in bytes.
     private static let maximumAnswerSize = 1 << 30
 
     package init(_ expression: String, server: ServerURL = .local) {
@@ -44,7 +44,7 @@ package struct Query: Sendable, Equatable {
         self.server = server
     }
 
-    /// Sends the query and lays the answer out.
+    /// Sends the query and lays the response out.
     ///
     /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
     /// - Throws: ``QueryFailure`` if there is no response.
@@ -85,7 +85,7 @@ package struct Query: Sendable, Equatable {
 }
 
 extension HTTPClientRequest {
-    /// Adds what identifies the client; a token replaces the user of the URL.
+    /// Adds `X-Scope-OrgID` and `Authorization`; a token takes precedence over the credentials in the URL.
     mutating func authenticate(_ server: ServerURL, tenant: String?, token: String?) {
         if let tenant { headers.add(name: "X-Scope-OrgID", value: tenant) }
         if let user = server.user { setBasicAuth(username: user, password: server.password ?? "") }
@@ -99,7 +99,7 @@ package struct QueryOutput: Sendable, Equatable {
     /// Warnings and errors.
     package var standardError = ""
     package var isSuccess = true
-    /// Whether a result for people has no series, which the caller has to say.
+    /// Whether a result in the `pretty` layout has no series, in which case the caller has to tell the user.
     package var lacksSeries = false
     /// Set if the server ignores the tenant of the query.
     package var tenantWarning: String?

@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// The answer of the query API, read from its JSON.
+/// The response of the query API, read from its JSON.
 struct QueryAnswer: Decodable {
     struct Content: Decodable {
         let result: Result

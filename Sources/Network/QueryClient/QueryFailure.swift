@@ -4,7 +4,7 @@ internal import NIOCore
 internal import NIOPosix
 internal import OutgoingHTTP
 
-/// Why there is no answer, in words for people.
+/// A failed request to a server, with a message for the user.
 package struct QueryFailure: Error, Equatable, CustomStringConvertible {
     package let description: String
     /// Whether the server has answered that it serves no such path.
@@ -12,7 +12,7 @@ package struct QueryFailure: Error, Equatable, CustomStringConvertible {
 
     init(_ description: String) { self.description = description }
 
-    /// An answer that is an error.
+    /// Describes an error response.
     init(status: Int, body: [UInt8], of server: ServerURL) {
         let message =
             (try? QueryAnswer(body))?.error
@@ -23,7 +23,7 @@ package struct QueryFailure: Error, Equatable, CustomStringConvertible {
         isNotFound = status == 404
     }
 
-    /// - Parameter timeout: Seconds that the request could take.
+    /// - Parameter timeout: The timeout of the request in seconds.
     init(_ error: any Error, of server: ServerURL, timeout: Double) {
         let server = server.authority
         description =

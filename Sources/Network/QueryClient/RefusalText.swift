@@ -1,9 +1,9 @@
 /// Rewrites a server's refusal in terms of command-line options.
 enum RefusalText {
-    /// Characters of a query that are shown on each side of a mistake.
+    /// The maximum number of characters of a query that are shown on each side of the error position.
     private static let context = 60
 
-    /// Names the option that helps, in place of headers and parameters.
+    /// Rewrites an error message to name command-line options instead of HTTP headers and parameters.
     static func text(_ message: String, status: Int) -> String {
         if message.hasPrefix("no org id") {
             return "the server needs a tenant; name one with --tenant"
@@ -22,7 +22,7 @@ enum RefusalText {
         .replacing(#/^invalid parameter "query": /#, with: "")
     }
 
-    /// The line of a query with a mark below the place that a message begins with; empty if it names none.
+    /// Returns the query line with `^` under the `LINE:COLUMN` that `message` begins with; empty if it has no position.
     static func mark(in query: String, for message: String) -> String {
         let lines = query.utf8.split(
             separator: UInt8(ascii: "\n"),

@@ -9,17 +9,17 @@ package struct RuleServer: Sendable {
     package var tenant: String?
     /// Sent as bearer token.
     package var token: String?
-    /// Seconds until a whole answer has arrived.
+    /// The timeout until the response headers arrive, in seconds.
     package var timeout = 30.0
 
-    /// Bytes of an answer that are read at most.
+    /// The maximum size of a response in bytes.
     private static let maximumAnswerSize = 256 << 20
 
     package init(_ server: ServerURL = .local) {
         self.server = server
     }
 
-    /// All groups by namespace, as YAML, but those of the folder of the server.
+    /// Returns all groups by namespace as YAML, except for the groups from the server's `rules.directory`.
     package func groups(environment: [String: String]) async throws -> String {
         try await send(.GET, "?source=api&objectives=true", nil, environment)
     }
@@ -44,7 +44,7 @@ package struct RuleServer: Sendable {
         _ = try await send(.DELETE, path, nil, environment)
     }
 
-    /// - Returns: The body of an answer that is no error.
+    /// - Returns: The body of a successful response.
     private func send(
         _ method: HTTPMethod,
         _ path: String,

@@ -19,17 +19,17 @@ package struct SeriesServer: Sendable {
         package var hasHistograms: Bool
     }
 
-    /// What a server has done with samples.
+    /// The outcome of a write request.
     package struct WriteAnswer: Sendable {
-        /// How many samples were refused, by the words of the server's metrics, such as `sample-too-old`.
+        /// The number of refused samples by reason, as named in the server's metrics, such as `sample-too-old`.
         package var refused: [String: Int] = [:]
-        /// What the server says; empty if everything is stored.
+        /// The server's error message; empty if everything is stored.
         package var text = ""
     }
 
     /// A result that is too large for the client or the server.
     ///
-    /// A shorter time range has a smaller one.
+    /// A shorter time range gives a smaller result.
     package struct TooLarge: Error, CustomStringConvertible {
         package var description: String
     }
@@ -43,9 +43,9 @@ package struct SeriesServer: Sendable {
         package var interval: Double
     }
 
-    /// Bytes of a result that are read at most.
+    /// The maximum size of a response in bytes.
     private static let maximumAnswerSize = 32 << 20
-    /// The timeout for a whole response, in seconds.
+    /// The timeout until the response headers arrive, in seconds.
     private static let timeout: Int64 = 150
     /// The maximum number of attempts while the server is busy.
     private static let maximumTries = 30
@@ -62,7 +62,7 @@ package struct SeriesServer: Sendable {
     ///
     /// - Parameters:
     ///   - reading: Where queries go.
-    ///   - writing: Where samples go; must be reached in the same way as the other one.
+    ///   - writing: Where samples go; it is reached with the proxy settings for `reading`.
     ///   - environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
     package static func connect(
         reading: ServerURL,
@@ -106,7 +106,7 @@ package struct SeriesServer: Sendable {
             .data
     }
 
-    /// Evaluates a query at several times, in milliseconds.
+    /// Runs a range query; `start`, `end` and `step` are in milliseconds.
     ///
     /// - Throws: ``TooLarge`` or ``QueryFailure``.
     package func evaluate(
@@ -124,7 +124,7 @@ package struct SeriesServer: Sendable {
         query.tenant = tenant
         query.token = token
         let answer = try await send(query.request, to: reading)
-        // 422 stands for the limits of the server on what a query reads, holds and answers.
+        // 422 means that the query exceeded a server limit on data read, memory or response size.
         if answer.status == 422 {
             throw TooLarge(description: "\(Self.failure(answer, of: reading))")
         }
@@ -186,7 +186,7 @@ package struct SeriesServer: Sendable {
         }
     }
 
-    /// Sends a request, again while the server says that it can succeed later.
+    /// Sends a request, and retries it after status 429 or 503, up to `maximumTries` attempts.
     private func send(
         _ request: HTTPClientRequest,
         to server: ServerURL
@@ -210,7 +210,7 @@ package struct SeriesServer: Sendable {
                 return (Int(response.status.code), body)
             }
             let pause = response.headers.first(name: "Retry-After").flatMap { Int($0) } ?? 1
-            // The pauses do not grow, because a busy server says when it has room again.
+            // The pauses do not grow, because a busy server sends `Retry-After`.
             let backoff = Backoff(first: .seconds(1), longest: .seconds(Self.maximumPause))
             try await Task.sleep(for: backoff.wait(afterFailures: 1, atLeast: .seconds(pause)))
         }

@@ -11,9 +11,9 @@ package struct ServerAPI: Sendable {
     private let token: String?
     private let environment: [String: String]
 
-    /// The timeout for a whole response, in seconds.
+    /// The timeout until the response headers arrive, in seconds.
     private static let timeout: Int64 = 30
-    /// Bytes of an answer that are read at most.
+    /// The maximum size of a response in bytes.
     private static let maximumAnswerSize = 256 << 20
 
     /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
@@ -29,7 +29,7 @@ package struct ServerAPI: Sendable {
         self.environment = environment
     }
 
-    /// An answer of the API of Prometheus.
+    /// Returns the response body of an endpoint of the Prometheus API.
     ///
     /// - Parameter path: What follows `/api/v1/`.
     package func text(_ path: String, _ parameters: [(String, String)] = []) async throws -> String
@@ -40,7 +40,7 @@ package struct ServerAPI: Sendable {
         return try await get("\(server)/api/v1/\(path)?\(query)")
     }
 
-    /// A page beside the API of Prometheus, such as `/metrics`.
+    /// Fetches a page outside the Prometheus API, such as `/metrics`.
     package func page(_ path: String) async throws -> String {
         try await get(server.description.replacing(/\/prometheus$/, with: "") + path)
     }
@@ -81,7 +81,7 @@ package struct ServerAPI: Sendable {
         return answer
     }
 
-    /// How the API of Prometheus wraps its answers.
+    /// How the API of Prometheus wraps its responses.
     package struct Envelope<Content: Decodable>: Decodable {
         package let data: Content
         package let warnings: [String]?

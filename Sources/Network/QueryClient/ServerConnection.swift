@@ -4,9 +4,9 @@ internal import NIOCore
 internal import NIOHTTP1
 package import OutgoingHTTP
 
-/// Requests to one server whose answers are read while they arrive, as those of remote read are.
+/// Sends requests to one server and streams their responses, as remote read needs.
 package final class ServerConnection: Sendable {
-    /// An answer whose head has arrived.
+    /// A response whose head has arrived.
     package struct Answer {
         package let status: Int
         package let contentType: String
@@ -23,9 +23,9 @@ package final class ServerConnection: Sendable {
     private let token: String?
     private let client: HTTPClient
 
-    /// The maximum number of seconds without a byte.
+    /// The read timeout: the maximum number of seconds without a received byte.
     ///
-    /// Servers end their own work on a request after two minutes or so.
+    /// Servers time out their own work on a request after about two minutes.
     private static let silenceLimit: Int64 = 600
 
     /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
@@ -51,7 +51,7 @@ package final class ServerConnection: Sendable {
     /// The path that the URL had, without a slash at its end.
     package var path: String { server.atRoot == nil ? server.prefix : "" }
 
-    /// Sends a GET, or with a body a POST of remote read.
+    /// Sends a GET request, or a remote read POST if there is a body.
     ///
     /// - Parameter path: From the root of the server.
     /// - Throws: ``QueryFailure``.

@@ -1,8 +1,8 @@
 internal import MetricsModel
 
-/// Compares the answers of two servers to one query: labels, times and values, in any order.
+/// Compares the responses of two servers to one query: labels, times and values, in any order.
 struct AnswerComparison {
-    /// Two values are equal if they differ by at most this share of the larger one.
+    /// Two values are equal if they differ by at most this fraction of the larger one.
     var tolerance = 1e-6
     /// Labels that only one of the servers has, such as the external labels of Prometheus.
     var ignoredLabels: [String] = []
@@ -12,7 +12,7 @@ struct AnswerComparison {
     /// The maximum number of differences that are described.
     private static let maximumDifferences = 3
 
-    /// What is different, in words; empty if the answers agree.
+    /// Returns descriptions of the differences; empty if the responses agree.
     ///
     /// A is the first server, and B the second.
     func differences(_ first: QueryAnswer, _ second: QueryAnswer) -> [String] {
@@ -27,7 +27,7 @@ struct AnswerComparison {
         }
     }
 
-    /// Whether an answer has something to compare.
+    /// Whether a response has something to compare.
     func hasValues(_ answer: QueryAnswer) -> Bool {
         answer.data.map { series(of: $0.result)?.isEmpty != true } ?? false
     }
@@ -83,14 +83,14 @@ struct AnswerComparison {
                 guard let one = Double(one), let other = Double(other) else {
                     return one.utf8.elementsEqual(other.utf8)
                 }
-                // The difference of infinities is no number, or infinite.
+                // With infinite values the difference is NaN or infinite, so the tolerance must not apply.
                 return one == other || one.isNaN && other.isNaN
                     || (one - other).isFinite
                         && abs(one - other) <= tolerance * max(abs(one), abs(other))
             }
     }
 
-    /// The points of each series by time; nil if two have the same labels.
+    /// The points of each series by time; nil if two series have the same labels.
     private func series(of result: QueryAnswer.Result) -> [ByteString: [Point]]? {
         let series: [(Labels, [Point])] =
             switch result {

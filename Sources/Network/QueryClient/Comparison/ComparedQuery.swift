@@ -9,7 +9,7 @@ package struct ComparedQuery: Sendable, Equatable {
     ///
     /// Prometheus 2 and servers with its engine have the sample at the start of the range, and others do not.
     package var rangeStart: Int64?
-    /// The tolerance for this query; nil for that of the comparison.
+    /// The tolerance for this query; nil to use ``ServerComparison/tolerance``.
     package var tolerance: Double?
 
     package init(_ expression: String, time: Query.Time? = nil) {
@@ -42,7 +42,7 @@ package struct ComparedQuery: Sendable, Equatable {
         return queries
     }
 
-    /// Reads the answer of `/api/v1/status/top_queries`; requests that are not queries are left out.
+    /// Reads the response of `/api/v1/status/top_queries`; requests that are not queries are left out.
     static func read(topQueries body: [UInt8]) throws -> [ComparedQuery] {
         struct Answer: Decodable { var data: [Entry] }
         return try JSONDecoder().decode(Answer.self, from: Data(body)).data
@@ -50,7 +50,7 @@ package struct ComparedQuery: Sendable, Equatable {
             .compactMap(\.query)
     }
 
-    /// - Returns: nil if the line is no JSON, but a selector such as `{"a.b"="c"}`.
+    /// - Returns: nil if the line is not JSON, for example a selector such as `{"a.b"="c"}`.
     private static func entry(_ line: String, number: Int) throws(QueryFailure) -> ComparedQuery? {
         guard let object = try? JSONDecoder().decode(Line.self, from: Data(line.utf8)) else {
             return nil

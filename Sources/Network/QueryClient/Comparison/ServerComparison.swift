@@ -3,7 +3,7 @@ internal import NIOCore
 internal import NIOHTTP1
 package import OutgoingHTTP
 
-/// Asks two servers the same queries, one after the other, and compares their answers and how long these take.
+/// Sends the same queries to two servers, one after the other, and compares their responses and response times.
 package struct ServerComparison: Sendable {
     /// A server with the tenant and the token to send to it.
     package struct Side: Sendable {
@@ -23,11 +23,11 @@ package struct ServerComparison: Sendable {
     /// The outcome of one query.
     package struct Outcome: Sendable {
         package var query: ComparedQuery
-        /// Empty if the answers agree.
+        /// Empty if the responses agree.
         package var differences: [String]
         /// How long each server took to answer; nil if it did not.
         package var durations: (first: Duration?, second: Duration?)
-        /// Whether the answers agree only because both are errors or have no series.
+        /// Whether the responses agree only because both are errors or have no series.
         package var isEmpty = false
         /// The error with which the first server has answered.
         package var error: String?
@@ -37,14 +37,14 @@ package struct ServerComparison: Sendable {
     package var second: Side
     /// The evaluation time of queries that have none.
     package var time: Query.Time
-    /// Two values are equal if they differ by at most this share of the larger one.
+    /// Two values are equal if they differ by at most this fraction of the larger one.
     package var tolerance = 1e-6
     /// Labels that only one of the servers has.
     package var ignoredLabels: [String] = []
-    /// The timeout for each response, in seconds.
+    /// The timeout until the response headers arrive, in seconds.
     package var timeout = 150.0
 
-    /// Bytes of an answer that are read at most; two answers are in memory at the same time.
+    /// The maximum size of a response in bytes; two responses are in memory at the same time.
     private static let maximumAnswerSize = 64 << 20
 
     package init(_ first: Side, _ second: Side, time: Query.Time) {
@@ -186,11 +186,11 @@ package struct ServerComparison: Sendable {
         }
     }
 
-    /// The server with the prefix that it answers at.
+    /// Detects the path prefix of the server's query API, and returns the URL with that prefix.
     ///
     /// A Prometheus usually has its API at the root, and everything else has it below `/prometheus`.
     private func found(_ client: Client) async throws -> ServerURL {
-        // Asked of every server, so that one that cannot be reached is noticed at once.
+        // Every server is probed, so that an unreachable one is noticed at once.
         guard try await lacksQueries(client), let root = client.side.server.atRoot else {
             return client.side.server
         }
@@ -202,7 +202,7 @@ package struct ServerComparison: Sendable {
         return root
     }
 
-    /// Whether the path of queries is unknown; a request without a query is refused otherwise.
+    /// Whether `/api/v1/query` returns 404; if the path exists, the empty query fails with another status.
     private func lacksQueries(_ client: Client) async throws -> Bool {
         try await answer(client.request(to: "query"), from: client).status == 404
     }

@@ -18,7 +18,7 @@ package enum AnswerCSV {
         return text
     }
 
-    /// A text that a spreadsheet neither splits nor runs as a formula.
+    /// Escapes a cell so that a spreadsheet neither splits it nor runs it as a formula.
     package static func cell(_ text: String) -> String {
         let isFormula = text.utf8.first.map("=+-@\t\r".utf8.contains) == true && Double(text) == nil
         let safe = isFormula ? "'" + text : text

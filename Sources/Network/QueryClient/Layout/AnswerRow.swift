@@ -14,7 +14,7 @@ struct AnswerRow {
         var date: String {
             guard -62_135_596_800...253_402_300_799 ~= time else { return "\(time)" }
             let style = Date.ISO8601FormatStyle(includingFractionalSeconds: time != time.rounded())
-            // The style cuts the fraction off, and a double may be just below its millisecond.
+            // Add 0.4 ms, because the format truncates the fraction and a `Double` may be just below its millisecond.
             return Date(timeIntervalSince1970: time + 0.0004).formatted(style)
         }
     }

@@ -7,7 +7,7 @@ enum PrettyAnswer {
     private static let graphWidth = 40
     private static let bars = Array("▁▂▃▄▅▆▇█")
 
-    /// Empty if there are no series.
+    /// Formats a result; returns an empty string if there are no series.
     static func text(_ result: QueryAnswer.Result) -> String {
         if case .single(let point) = result { return point.text + "\n" }
         let rows = AnswerRow.rows(of: result).filter { !$0.points.isEmpty }
@@ -49,7 +49,7 @@ enum PrettyAnswer {
             + "\nFrom \(first.date) to \(last.date), each graph from its MIN to its MAX.\(note)\n"
     }
 
-    /// A bar for the highest value of each part of the time; a space where there is no finite one.
+    /// Draws a sparkline: a bar for the maximum of each time interval, or a space if it has no finite value.
     private static func graph(
         _ points: [AnswerRow.Point],
         _ times: ClosedRange<Double>,

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Lays an answer out to be read in a terminal.
+/// Lays a response out to be read in a terminal.
 enum TerminalAnswer {
     static func output(status: Int, body: [UInt8], to query: Query) -> QueryOutput {
         var output = QueryOutput()
@@ -77,7 +77,7 @@ enum TerminalAnswer {
         return (milliseconds < 0 ? "-" : "") + String(milliseconds.magnitude / 1000) + fraction
     }
 
-    /// The series as a query would name it.
+    /// Formats a label set as a PromQL selector.
     static func labels(_ metric: Labels) -> String {
         let name = metric.name
         let isPlain = name.isEmpty || isIdentifier(name, allowingColon: true)
@@ -106,7 +106,7 @@ enum TerminalAnswer {
             case "\"", "\\": result += "\\\(scalar)"
             case "\n": result += "\\n"
             case "\t": result += "\\t"
-            // Nothing from the network may move the cursor of a terminal.
+            // Escape control characters, so that data from the server cannot move the terminal's cursor.
             case _ where scalar.properties.generalCategory == .control:
                 result += "\\u" + String(String(0x1_0000 + scalar.value, radix: 16).dropFirst())
             default: result.unicodeScalars.append(scalar)
