@@ -2,10 +2,10 @@ package import MetricsModel
 
 /// Reads all samples of some series from a server, in as many requests as its limits need.
 ///
-/// A request that is too large is divided by time or by labels. Series that came before a request failed are passed
-/// over when they come again. So each sample is given once, and the parts of a series come in order of time.
+/// A request that is too large is divided by time or by labels. Series that were delivered before a request failed are
+/// skipped when they arrive again. So each sample is delivered once, and the parts of a series come in order of time.
 package final class HistoryReader {
-    /// The samples of one series within some time.
+    /// The samples of one series within the time range of one request.
     package struct Series {
         package var labels: Labels
         /// Empty only if there are exemplars.
@@ -55,8 +55,8 @@ package final class HistoryReader {
         }
     }
 
-    /// - Parameter known: Series whose samples in the range were given before.
-    /// - Returns: The series that were given.
+    /// - Parameter known: Series whose samples in the range were already passed to `take`.
+    /// - Returns: The series that this call passed to `take`.
     private func read(
         _ selection: Selection,
         without known: Set<Fingerprint>,
@@ -98,7 +98,7 @@ package final class HistoryReader {
         } catch var failure as ReadFailure
             where hasRead && failure.status == 400 && failure.kind == .final
         {
-            // Cortex gives this status to all failures, and it has accepted such a request before.
+            // Retry, because Cortex returns 400 for all failures, and the server has accepted such a request before.
             failure.kind = .transient
             throw failure
         }

@@ -1,7 +1,7 @@
 internal import JSONCoding
 internal import RemoteWrite
 
-/// Why a server has not given what it was asked for.
+/// The error for a failed request to the server that is being read.
 package struct ReadFailure: Error, Equatable, CustomStringConvertible {
     /// The kind of failure, classified by the remedy that may help.
     package enum Kind: Sendable {
@@ -17,7 +17,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
 
     package var kind: Kind
     package var description: String
-    /// The HTTP status; nil if it was fine or there is none.
+    /// The HTTP status of an error response; nil for other failures.
     package var status: Int?
     /// The retry delay that the server asks for, in seconds.
     var retryAfter: Int?
@@ -31,7 +31,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
         self.description = description
     }
 
-    /// Reads an answer that is an error.
+    /// Reads and classifies an error response.
     init(_ reply: ServerReply) async {
         let body = (try? await reply.body(limit: Self.maximumBodySize)) ?? []
         let text =
@@ -40,7 +40,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
         retryAfter = reply.retryAfter
     }
 
-    /// Servers do not agree on the status for a limit, so their words decide.
+    /// Classifies an error by its status and its message, because servers use different statuses for an exceeded limit.
     init(status: Int, text: String) {
         let limit = Self.limit(namedIn: text)
         let kind: Kind =
@@ -81,7 +81,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
             "limit", "exceed", "too many", "too large", "larger than", "timed out", "timeout",
             "memory", "ask for", "shorter", "at most",
         ]
-        // A missing ingester is no limit, although the error says how many may be missing.
+        // An error about unreachable ingesters is not a limit error, although it says how many may be missing.
         guard !text.contains("did not answer") || text.contains("ask for") else { return nil }
         return others.contains(where: text.contains) ? .tooMuch : nil
     }

@@ -1,20 +1,20 @@
 internal import MetricsModel
 
-/// Decides how much time the next request asks for: a day, or its half, quarter and so on.
+/// Chooses the length of the next request's time range: a day, half a day, a quarter of a day and so on.
 struct ReadPace: Equatable {
     /// The length of the next request's time range, in milliseconds.
     private(set) var length = ReadServer.dayLength / 8
     /// The number of responses since a limit was hit.
     private var calmCount = Self.patience
 
-    /// A day halved ten times, which is 84 s.
+    /// The shortest time range in milliseconds: a day halved ten times, about 84 s.
     static let minimumLength = ReadServer.dayLength >> 10
-    /// Samples of an answer that a server gives within seconds.
+    /// The target number of samples per response, which a server can return within seconds.
     private static let usualSampleCount = 16_000_000
     /// The number of responses within the limits after which a longer time range is tried again.
     private static let patience = 16
 
-    /// The first part of a range.
+    /// Returns the beginning of `range`, up to the next multiple of `length`.
     func part(of range: TimeRange) -> TimeRange {
         let passed = (range.start % length + length) % length
         return TimeRange(start: range.start, end: min(range.end, range.start - passed + length))
@@ -30,7 +30,7 @@ struct ReadPace: Equatable {
     mutating func read(sampleCount: Int) {
         calmCount += 1
         if sampleCount > 4 * Self.usualSampleCount {
-            // Shorter parts would not fill a chunk, and repeat the labels of many series.
+            // Stop at 45 minutes: shorter parts would not fill a chunk, and would repeat the labels of many series.
             if length > ReadServer.dayLength / 32 { length /= 2 }
         } else if sampleCount < Self.usualSampleCount, calmCount > Self.patience {
             length = min(2 * length, ReadServer.dayLength)

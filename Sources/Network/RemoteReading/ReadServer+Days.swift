@@ -11,7 +11,7 @@ extension ReadServer {
         package var work: Int
     }
 
-    /// The days, oldest first, and what the user has to know of them.
+    /// The days to read, oldest first, with warnings and notes for the user.
     package struct Plan: Sendable, Equatable {
         package var days: [Day] = []
         /// Warnings about samples that the server cannot return.
@@ -52,7 +52,7 @@ extension ReadServer {
         return plan
     }
 
-    /// - Returns: nil if the server is older than this list, or the token may see only some series.
+    /// - Returns: nil if the server is too old to have `status/days`, or the token may see only some series.
     private func listedDays(_ range: TimeRange) async throws -> Plan? {
         let answer: JSON
         do {
@@ -68,7 +68,7 @@ extension ReadServer {
             let whole = TimeRange(start: start, end: start + Self.dayLength)
             return Day(range: whole.clamped(to: range), work: min(max(samples, 0), 1 << 40))
         }.filter { !$0.range.isEmpty }
-        // Samples in ingesters are not counted.
+        // The counts omit samples in ingesters, so a day with a count of 0 is assumed to have the mean.
         let mean = days.reduce(0) { $0 + $1.work } / max(days.count, 1)
         for index in days.indices where days[index].work == 0 { days[index].work = max(mean, 1) }
         return Plan(days: days, warnings: answer["warnings"]?.strings ?? [])
@@ -97,12 +97,12 @@ extension ReadServer {
 
     /// Whether there are series up to the end of a day.
     ///
-    /// If the server refuses so long a range, the last days before that end stand for it.
+    /// If the server refuses the range since 1970, only the last 28 days, 6 days or 1 day are checked.
     private func hasSeries(through day: Int64) async throws -> Bool {
         let end = (day + 1) * Self.dayLength
         var starts = [0, day - 27, day - 5, day][...]
         while true {
-            // For a start of 0 or less, Cortex asks only its ingesters.
+            // Start at 1 s or later, because Cortex asks only its ingesters for a start of 0 or less.
             let range = TimeRange(start: max(1000, starts.removeFirst() * Self.dayLength), end: end)
             do {
                 let names = try await json("labels", Self.parameters(range))["data"]

@@ -44,7 +44,7 @@ extension ReadServer {
         try series.finish(take)
     }
 
-    /// The metadata of all metrics; servers other than Engram know only that of the present.
+    /// The metadata of all metrics; servers other than Engram return only their current metadata.
     ///
     /// - Throws: ``ReadFailure``.
     package func metadata(in range: TimeRange) async throws -> [MetricMetadata] {
@@ -62,7 +62,7 @@ extension ReadServer {
         }
     }
 
-    /// The exemplars of a selection by the labels that remote read gives its series.
+    /// Returns the exemplars of a selection, keyed by series labels including external labels, as in remote read.
     func exemplars(of selection: Selection) async throws -> [Labels: [Exemplar]] {
         let answer = try await json(
             "query_exemplars",

@@ -24,9 +24,9 @@ package struct ReadServer {
     /// The maximum size in bytes of a JSON response.
     private static let maximumJSONSize = 32 << 20
 
-    /// Finds where a server answers remote read, and what it is.
+    /// Detects the server's remote read path, whether it is Engram, and its external labels.
     ///
-    /// - Parameter path: The path of its URL: that of remote read, or a beginning of it.
+    /// - Parameter path: The path of the server's URL: the remote read path, or a prefix of it.
     /// - Throws: ``ReadFailure``, or the error of the transport if the server cannot be reached.
     package init(
         _ transport: any ReadTransport,
@@ -44,13 +44,13 @@ package struct ReadServer {
         externalLabels = Labels((labels ?? []).map { ($0.name, $0.value.text ?? "") })
     }
 
-    /// Where it answers, without credentials.
+    /// The base URL of the server's API, without credentials.
     package var url: String { transport.origin + prefix }
 
     /// Sends a request once.
     ///
     /// - Parameter name: The path after `/api/v1/`.
-    /// - Returns: An answer with status 200.
+    /// - Returns: A response with status 200.
     func send(_ name: String, body: [UInt8]? = nil) async throws -> ServerReply {
         let reply: ServerReply
         do {
@@ -97,7 +97,7 @@ package struct ReadServer {
         preconditionFailure("the loop ends only by returning")
     }
 
-    /// An answer that some servers do not have.
+    /// Gets the JSON response of an endpoint that some servers do not have; nil if it is unavailable.
     private func optional(_ name: String) async throws -> JSON? {
         do {
             return try await json(name)
@@ -108,7 +108,7 @@ package struct ReadServer {
         }
     }
 
-    /// Asks each possible path for a series that does not exist.
+    /// Finds the API prefix by sending each candidate path a remote read request for a series that does not exist.
     private mutating func findPrefix(_ path: String) async throws {
         let base = path.replacing(#/(/api/v1(/read)?)?/*$/#, with: "", maxReplacements: 1)
         let probe = ReadRequest.compressed(
@@ -121,7 +121,7 @@ package struct ReadServer {
             let reply = try await transport.send("\(candidate)/api/v1/read", body: probe)
             if reply.status == 200, try await Self.isRemoteRead(reply) {
                 prefix = candidate
-                // A stream has no end of its own, so one that is cut off between two series would look whole.
+                // Avoid streaming if the body has no marked end: a stream cut between two series would look complete.
                 if reply.isStream, !reply.hasMarkedEnd { forms = [.samples] }
                 return
             }
@@ -151,7 +151,7 @@ package struct ReadServer {
             || (try? RemoteReadMessages.read(samples: body, limit: 1 << 20) { _ in }) != nil
     }
 
-    /// Percent escapes for all but letters, digits and `-._`.
+    /// Percent-encodes everything except letters, digits and `-._`.
     static func escaped(_ text: String) -> String {
         text.utf8.map { byte in
             let character = Character(Unicode.Scalar(byte))
@@ -179,6 +179,6 @@ extension JSON {
     /// The elements of an array; none for other values.
     var elements: [JSON] { if case .array(let elements) = self { elements } else { [] } }
 
-    /// An object of texts as labels.
+    /// The members of a JSON object with string values, as labels.
     var labels: Labels { Labels(members.map { ($0.name, $0.value.string ?? "") }) }
 }

@@ -1,19 +1,19 @@
-/// Sends requests to one server, with whatever identifies the client.
+/// Sends requests to one server, with the client's tenant and credentials.
 package protocol ReadTransport {
     /// `http://HOST:PORT`, without credentials.
     var origin: String { get }
 
-    /// Sends a GET, or with a body a POST of remote read, and returns when the head of the answer has arrived.
+    /// Sends a GET, or a remote read POST if there is a body, and returns when the head of the response has arrived.
     ///
     /// - Parameter path: Begins with a slash, and may end with parameters.
     func send(_ path: String, body: [UInt8]?) async throws -> ServerReply
 }
 
-/// An answer whose body is still arriving.
+/// A response whose body is still arriving.
 package struct ServerReply {
     package var status: Int
     package var contentType: String
-    /// Whether a body that is cut off differs from a whole one; not if only closing the connection ends it.
+    /// Whether a truncated body can be detected; false if only closing the connection marks its end.
     package var hasMarkedEnd: Bool
     /// The header `Retry-After`, in seconds.
     package var retryAfter: Int?

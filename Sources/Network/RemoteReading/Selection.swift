@@ -8,12 +8,12 @@ struct Selection {
     var matchers: [LabelMatcher]
     var range: TimeRange
 
-    /// The maximum number of matchers after divisions; each division adds one.
+    /// The maximum number of matchers; each split by series adds one.
     private static let maximumMatcherCount = 100
-    /// The maximum number of characters of a value that a division compares, because each nests a group.
+    /// The maximum number of characters of a label value that a split compares, because each adds a nested regex group.
     private static let maximumPivotLength = 300
 
-    /// The matchers with one that needs a label, as selectors must have.
+    /// The matchers, plus `__name__!=""` if all of them match the empty value, which a selector must not do.
     var namedMatchers: [LabelMatcher] {
         guard matchers.allSatisfy(\.matchesEmpty),
             let named = try? LabelMatcher(name: Labels.metricName, operation: .notEqual, value: "")
@@ -21,7 +21,7 @@ struct Selection {
         return matchers + [named]
     }
 
-    /// Two selections for the halves of the time; nil if it is short already.
+    /// Splits the selection into the two halves of its time range; nil if the range is too short to split.
     var halvesOfTime: [Selection]? {
         let length = range.end - range.start
         guard length > ReadPace.minimumLength else { return nil }
@@ -32,9 +32,9 @@ struct Selection {
         .map { Selection(matchers: matchers, range: $0) }
     }
 
-    /// Two selections that each have some of the series; nil if no label tells them apart.
+    /// Splits the selection in two by the values of a label; nil if no label tells its series apart.
     ///
-    /// One has the opposite matcher of the other. So together they have all series, whatever the server has listed.
+    /// The halves get opposite matchers, so together they cover all series, even if the server's lists are incomplete.
     func halvesOfSeries(on server: ReadServer) async throws -> [Selection]? {
         guard matchers.count < Self.maximumMatcherCount else { return nil }
         let parameters = [("match[]", namedMatchers.selectorText)] + ReadServer.parameters(range)
@@ -64,7 +64,7 @@ struct Selection {
         return undivided.lazy.filter { $0 != Labels.metricName }.compactMap { halves($0, "") }.first
     }
 
-    /// - Returns: nil if the selection is such a half already.
+    /// - Returns: nil if the selection has already been split by this matcher, or if the pattern is invalid.
     private func halves(_ name: String, _ pattern: String) -> [Selection]? {
         let both = [LabelMatcher.Operation.matches, .notMatches].compactMap {
             try? LabelMatcher(name: name, operation: $0, value: pattern)
@@ -73,7 +73,7 @@ struct Selection {
         return both.map { Selection(matchers: matchers + [$0], range: range) }
     }
 
-    /// A regular expression for the texts that sort before one value, short however many values there are.
+    /// Returns a regular expression for strings that sort before `value`; it stays short for any number of values.
     ///
     /// - Parameter lower: The greatest value that it has to match.
     static func pattern(below value: String, taking lower: String) -> String? {

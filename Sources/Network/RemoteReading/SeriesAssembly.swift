@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PrometheusBlocks
 internal import RemoteWrite
 
-/// Joins the messages of a series, which follow each other in an answer.
+/// Joins the messages of a series, which follow each other in a response.
 ///
 /// Chunks may reach beyond the range, and those of replicas may overlap.
 struct SeriesAssembly {
@@ -45,7 +45,7 @@ struct SeriesAssembly {
         }
     }
 
-    /// Adds samples in the same way.
+    /// Adds raw samples; if they begin a new series, the previous series is passed to `take`.
     mutating func add(_ series: RemoteReadMessages.ReceivedSeries, _ take: Take) throws {
         try begin(series.labels, take)
         try add { [range] samples in
