@@ -15,7 +15,7 @@ package final class SpanSender: Service {
         /// The spans that have left the queue and are not delivered yet.
         var batch: [FinishedSpan] = []
         var attempts = 0
-        /// The receiver has asked for no request before this time.
+        /// The earliest time for the next request, from the receiver's `Retry-After`.
         var notBefore: ContinuousClock.Instant?
         /// Why the last request has failed; nil if it has not.
         var failure: String?
@@ -37,16 +37,16 @@ package final class SpanSender: Service {
     private static let patience = 5
     private static let enoughSpans = 512
     private static let maximumAttempts = 5
-    /// How long the last spans may take when the process stops.
+    /// The maximum time for sending the remaining spans when the process stops.
     private static let lastWait = Duration.seconds(1)
-    /// Shortest time between two lines about losses.
+    /// The minimum time between two log messages about dropped spans.
     private static let quietTime = Duration.seconds(60)
 
     /// Returns nil if tracing is off.
     ///
     /// - Parameters:
-    ///   - process: The attributes of all spans that the settings do not replace.
-    ///   - interval: How often it looks at the queue.
+    ///   - process: The default resource attributes, which the settings can override.
+    ///   - interval: How often the span queue is checked.
     package init?(
         _ settings: TracingSettings,
         tracer: ProcessTracer,
@@ -82,7 +82,7 @@ package final class SpanSender: Service {
         )
         let (ticks, tick) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         let (ended, end) = AsyncStream<Void>.makeStream()
-        // Not structured: cancellation ends neither the lookup of a name nor an attempt to connect.
+        // The task is detached so that shutdown need not wait: cancellation interrupts neither DNS nor connecting.
         let sending = Task.detached {
             await self.transport.withClient { client in
                 for await _ in ticks { await self.sendAll(with: client) }

@@ -22,7 +22,7 @@ struct SpanTransport: Sendable {
         }
     }
 
-    /// The address is that of a web page, as the port of Jaeger's interface is.
+    /// The error for an endpoint that serves a web page, such as the port of Jaeger's UI.
     struct WebPage: Error, CustomStringConvertible {
         let description = "the receiver answered with a web page; check tracing.endpoint"
     }
@@ -32,7 +32,7 @@ struct SpanTransport: Sendable {
     /// The attributes of the process, which all spans share.
     let resource: [NamedText]
 
-    /// Bytes of a response that are read.
+    /// The maximum number of bytes that are read from a response.
     private static let maximumResponseSize = 64 << 10
 
     func withClient(_ body: (OutgoingRequests.Client) async -> Void) async {
@@ -41,7 +41,7 @@ struct SpanTransport: Sendable {
         try? await requests.withClient(for: endpoint.url(for: settings.format), body)
     }
 
-    /// - Returns: The number of spans that the receiver has rejected while it took the request.
+    /// - Returns: The number of spans that the receiver has rejected although it accepted the request.
     func send(_ spans: [FinishedSpan], with client: OutgoingRequests.Client) async throws -> Int {
         let format = settings.format
         return try await client.send(request(spans)) { response in

@@ -13,7 +13,7 @@ package struct TraceEndpoint: Sendable, Equatable {
     private let path: String
     private let parameters: String
 
-    /// Reads a URL of http or https; nil for anything else.
+    /// Parses an HTTP or HTTPS URL; nil for anything else.
     package init?(_ text: String) {
         guard let parts = URLComponents(string: text, encodingInvalidCharacters: false),
             let scheme = parts.scheme?.lowercased(), ["http", "https"].contains(scheme),
@@ -27,7 +27,7 @@ package struct TraceEndpoint: Sendable, Equatable {
         parameters = parts.percentEncodedQuery.map { "?" + $0 } ?? ""
     }
 
-    /// The URL of requests, without the user; one without a path gets the usual one of the format.
+    /// Returns the request URL without credentials; if the endpoint has no path, the format's default path is used.
     package func url(for format: TraceFormat) -> String {
         origin + (path.isEmpty ? format.path : path) + parameters
     }

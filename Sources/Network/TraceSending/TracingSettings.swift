@@ -9,7 +9,7 @@ package struct TracingSettings: Sendable, Equatable {
     package var headers: [NamedText] = []
     /// Longest time for one request to the receiver.
     package var timeout = Duration.seconds(10)
-    /// Empty for the name of the executable.
+    /// The value of `service.name`; empty to use the name of the executable.
     package var serviceName = ""
     /// The attributes of the process, which all spans share.
     package var attributes: [NamedText] = []
@@ -23,7 +23,7 @@ package enum TraceFormat: String, Sendable, CaseIterable {
     case otlp
     case zipkin
 
-    /// Where receivers take spans.
+    /// The default URL path at which receivers accept spans.
     package var path: String { self == .otlp ? "/v1/traces" : "/api/v2/spans" }
 
     var contentType: String { self == .otlp ? "application/x-protobuf" : "application/json" }

@@ -28,7 +28,7 @@ enum ZipkinJSON {
             "name": span.name,
             "kind": kind(span.kind),
             "timestamp": Int64(span.start / 1000),
-            // Zipkin takes 0 for a span that has not ended.
+            // Send at least 1 µs, because Zipkin reads a duration of 0 as a span that has not ended.
             "duration": Int64(max(1, (span.end - span.start) / 1000)),
             "localEndpoint": ["serviceName": service] as JSON,
             "tags": JSON(members: tags),
