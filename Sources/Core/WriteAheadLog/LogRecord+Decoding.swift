@@ -53,7 +53,7 @@ extension LogRecord {
 }
 
 extension LoggedSamples {
-    /// No definitions and no samples.
+    /// Creates a batch without definitions or samples.
     fileprivate init(tenant: TenantID) {
         self.init(
             tenant: tenant,

@@ -16,7 +16,7 @@ public enum LogRecord: Sendable, Equatable {
     /// deleted.
     case metadata(tenant: TenantID, [SeenMetadata])
 
-    /// A number that is the same for all records of a tenant, for dividing work among threads.
+    /// A hash of the record's tenant, for dividing records among threads.
     ///
     /// It differs from process to process.
     public var tenantHash: UInt { UInt(bitPattern: tenant.hashValue) }
@@ -76,7 +76,8 @@ public struct LoggedSamples: Sendable, Equatable {
     ///
     /// It is not a case of ``LogRecord``, because a new case would break the switches of the library's users.
     package var removal: LoggedRemoval?
-    /// Samples that were taken back; such a record has nothing else.
+    /// Samples that this replica has withdrawn because the other replicas refused them; a record with withdrawn samples
+    /// has no other content.
     package var withdrawn: WithdrawnSamples?
 
     public init(

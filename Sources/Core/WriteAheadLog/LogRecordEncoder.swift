@@ -10,7 +10,7 @@ public struct LogRecordEncoder: Sendable {
     private var definitionCount: UInt64 = 0
     /// The key of the last definition.
     private var latestKey: [UInt8] = []
-    /// Bytes that keys of this record share with those before them.
+    /// The total number of bytes that the keys of this record share with their preceding keys.
     private var sharedSize = 0
     private var sampleCount: UInt64 = 0
     private var references = StepBytes()
@@ -25,7 +25,7 @@ public struct LogRecordEncoder: Sendable {
         definitionCount == 0 && sampleCount == 0 && others.count == 0
     }
 
-    /// Size of the record so far, without the tenant's name and a few dozen more bytes.
+    /// The size of the record so far in bytes, excluding the tenant's name and a few dozen bytes of overhead.
     public var size: Int {
         definitions.count + references.size + timestamps.size + values.size + others.bytes.count
     }

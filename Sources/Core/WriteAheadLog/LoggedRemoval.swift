@@ -31,7 +31,7 @@ package struct LoggedRemoval: Sendable, Equatable {
 }
 
 extension LogRecordEncoder {
-    /// Encodes ``LogRecord/samples(_:)`` with nothing but a ``LoggedSamples/removal``.
+    /// Encodes a ``LogRecord/samples(_:)`` record that contains only a ``LoggedSamples/removal``.
     package static func removal(_ removal: LoggedRemoval, tenant: TenantID) -> [UInt8] {
         var record = start(.removal, tenant: tenant, capacity: 16 * removal.count + 10)
         record.appendVarint(UInt64(removal.series.count))

@@ -5,7 +5,8 @@ enum RecordLayout {
     static let version: UInt8 = 1
     /// The version of records with samples.
     ///
-    /// Version 1 has samples one after the other, not by columns. Versions 1 and 2 have whole keys.
+    /// Version 1 stores samples in rows, not in columns. Versions 1 and 2 store each series key in full, not as a
+    /// difference from the previous key.
     static let samplesVersion: UInt8 = 3
 
     enum Kind: UInt8 {
@@ -31,20 +32,21 @@ enum RecordLayout {
 
     static func head(_ kind: Kind) -> UInt8 { kind.version << 4 | kind.rawValue }
 
-    /// The fewest bytes of a definition: reference, fingerprint and size of the key.
+    /// The minimum size of a definition in bytes: reference, fingerprint and key size.
     static let minimumDefinitionSize: UInt64 = 18
-    /// The maximum number of bytes that a record's keys may share with previous keys; it bounds memory for damaged records.
+    /// The maximum number of bytes that a record's keys may share with previous keys; it bounds memory for damaged
+    /// records.
     static let maximumSharedSize = 64 << 20
-    /// The fewest bytes of a sample in a record of version 1: reference, timestamp and value.
+    /// The minimum size of a sample in a version 1 record: reference, timestamp and value.
     static let minimumSampleSize: UInt64 = 10
-    /// The fewest bytes of a sample that is not a plain float: reference, timestamp, kind and value.
+    /// The minimum size of a sample that is not a plain float: reference, timestamp, kind and value.
     static let minimumOtherSize: UInt64 = 11
 
-    /// The fewest bytes of a series key with its size: one label whose name and value have one character.
+    /// The minimum size of a length-prefixed series key: one label whose name and value have one character each.
     static let minimumSeriesSize: UInt64 = 9
-    /// The fewest bytes of an exemplar with the number of its series.
+    /// The minimum size of an exemplar, including the index of its series.
     static let minimumExemplarSize = UInt64(ExemplarBytes.minimumSize) + 1
-    /// The fewest bytes of a metadata entry with its time.
+    /// The minimum size of a metadata entry, including its `lastSeen` time.
     static let minimumMetadataSize = UInt64(MetadataBytes.minimumSize) + 1
 
     /// Bits of the kind byte of a sample that is not a plain float.

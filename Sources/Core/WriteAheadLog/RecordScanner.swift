@@ -17,14 +17,14 @@ extension RecordScanner {
         }
     }
 
-    /// Reads a size, and returns as many bytes without copying them.
+    /// Reads a length prefix, and returns that many bytes without copying them.
     mutating func lengthPrefixed() throws(LogRecordError) -> UnsafeRawBufferPointer {
         try take(Int(clamping: try varint()))
     }
 
-    /// Reads a number of items.
+    /// Reads an item count.
     ///
-    /// Throws if the remaining bytes cannot hold as many items of at least `minimumSize` bytes.
+    /// Throws if the remaining bytes cannot hold that many items of at least `minimumSize` bytes.
     mutating func count(minimumSize: UInt64) throws(LogRecordError) -> Int {
         let start = offset
         let count = try varint()

@@ -35,7 +35,7 @@ public struct SegmentWalk: Sendable {
     /// - Parameter size: Size of the segment, including the zeros of a preallocated file.
     public init(size: Int) { self.init(size: size, from: 0) }
 
-    /// Begins in the middle.
+    /// Creates a walk that skips the frames before `start`.
     ///
     /// - Parameters:
     ///   - size: Size of the segment, including the zeros of a preallocated file.

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// A column of integers as the steps from one to the next, with equal steps in a row as one run.
+/// A column of integers, stored as run-length encoded differences (steps) between consecutive values.
 ///
 /// The samples of a scrape have the same time and often consecutive references, so a few bytes hold a whole column.
 struct StepBytes {
@@ -9,7 +9,7 @@ struct StepBytes {
     private(set) var size = 0
     private var previous: Int64 = 0
     private var step: Int64 = 0
-    /// How often the step occurs in a row so far.
+    /// The length of the current run of equal steps.
     private var count: UInt64 = 0
 
     @inline(__always)
@@ -42,8 +42,11 @@ struct StepBytes {
         count = 0
     }
 
-    /// Writes a run: a first byte with bit 0 if the step is repeated, the lowest six bits of the step, and bit 7 if others
-    /// follow as a varint; then how often it is repeated.
+    /// Writes one run of equal steps.
+    ///
+    /// In the first byte, bit 0 is set if the step repeats, bits 1 to 6 hold the lowest six bits of the zigzag-encoded
+    /// step, and bit 7 is set if its higher bits follow as a varint. If the step repeats, `count - 1` follows as a
+    /// varint.
     private mutating func endRun(of count: UInt64) {
         guard count > 0 else { return }
         if bytes.count - size < Self.maximumRunSize {

@@ -1,12 +1,12 @@
 internal import MetricsModel
 
-/// A column of floats, two at a time: a byte with their kinds, then the bytes of each.
+/// A column of floats, stored in pairs: one byte with the kinds of both values, then the bytes of each value.
 ///
-/// An integer is stored as its difference from the integer before, which is small for the buckets of a histogram. Of any
-/// other value the bytes are stored from the highest one to the last that is not zero.
+/// An integer is stored as its difference from the previous integer, which is small for the buckets of a histogram. Any
+/// other value is stored as its bit pattern without the low-order zero bytes.
 ///
-/// The kind has four bits: 0 … 7 is the number of bytes of a difference, 8 … 15 the number of bytes of another value, less
-/// one.
+/// The kind has four bits: 0 … 7 means a difference of that many bytes, and 8 … 15 means a bit pattern of `kind - 7`
+/// bytes.
 struct ValueBytes {
     /// The buffer; only the first `size` bytes are valid.
     private var bytes: [UInt8] = []
@@ -90,7 +90,7 @@ extension RecordScanner {
         }
     }
 
-    /// Reads a number of 0 … 8 bytes, the lowest first.
+    /// Reads a little-endian integer of 0 … 8 bytes.
     @inline(__always)
     private mutating func lowBytes(_ count: Int) throws(LogRecordError) -> UInt64 {
         if remaining >= 8 {

@@ -1,7 +1,7 @@
 package import MetricsModel
 
 extension LogRecordEncoder {
-    /// Encodes ``LogRecord/samples(_:)`` with nothing but ``LoggedSamples/withdrawn``.
+    /// Encodes a ``LogRecord/samples(_:)`` record that contains only ``LoggedSamples/withdrawn``.
     package static func withdrawal(_ withdrawn: WithdrawnSamples, tenant: TenantID) -> [UInt8] {
         let samples = withdrawn.samples
         var record = start(.withdrawal, tenant: tenant, capacity: 16 * samples.count + 20)
