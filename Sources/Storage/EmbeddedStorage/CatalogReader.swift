@@ -7,9 +7,10 @@ import Synchronization
 ///
 /// It uses SQLite's `data_version` on its own connection, which never writes. This number changes whenever another
 /// connection commits, in this or another process, and within a transaction it belongs to the state that the
-/// transaction reads. So kept rows are valid as long as the number has not changed. Asking for it takes as long as
-/// beginning a read, a twentieth of a small query, and waits for no writer. If other processes rarely change the
-/// file, it is only asked after commits of this process, and after ``EmbeddedSettings/foreignChangesWithin``.
+/// transaction reads. So cached rows are valid as long as the number has not changed. Reading it costs as much as
+/// beginning a transaction (a twentieth of a small query), and waits for no writer. If other processes rarely change
+/// the file, the number is read only after commits of this process, and after
+/// ``EmbeddedSettings/foreignChangesWithin``.
 final class CatalogReader: Sendable {
     /// nil once the store is closed.
     private let connection: Mutex<SQLiteConnection?>
@@ -22,7 +23,7 @@ final class CatalogReader: Sendable {
     private let ownCommits = Atomic<UInt64>(0)
     private let foreignChangesWithin: Duration
 
-    /// - Parameter connection: Only reads.
+    /// - Parameter connection: A read-only connection.
     init(_ connection: sending SQLiteConnection, foreignChangesWithin: Duration) {
         self.connection = Mutex(connection)
         self.foreignChangesWithin = foreignChangesWithin
@@ -37,7 +38,7 @@ final class CatalogReader: Sendable {
         return rows.withLock { $0.find(tenant, range, version: version) }
     }
 
-    /// Reads the rows of a range and of its surroundings, and keeps them.
+    /// Reads and caches the rows of a wider range, and returns those that overlap `range`.
     ///
     /// - Parameter read: Reads the rows that overlap a range, in the order of the catalog.
     func read(
@@ -54,7 +55,7 @@ final class CatalogReader: Sendable {
         }
     }
 
-    /// For each tenant, the deletions that are not processed and the newest one that is, sorted by number.
+    /// Returns each tenant's unprocessed deletions and its newest processed deletion, sorted by number.
     ///
     /// - Parameter read: Reads all of them from the file.
     func latestDeletions(
@@ -119,7 +120,7 @@ final class CatalogReader: Sendable {
 /// A version of the file, and when it was current.
 private struct SeenVersion {
     let version: Int64
-    /// Commits of this process before that time.
+    /// The number of commits that this process had made before `time`.
     let commits: UInt64
     let time: ContinuousClock.Instant
 }

@@ -32,8 +32,8 @@ struct CatalogRows {
     /// The range to read for a request.
     ///
     /// It consists of whole days, so that a range that moves with time stays inside. It includes what is already in
-    /// memory, so that ranges of different lengths do not replace each other. If that grows, it at least doubles: otherwise
-    /// a query that goes through a year would read the rows of all earlier days again for each day.
+    /// memory, so that ranges of different lengths do not replace each other. If the cached range grows, it at least
+    /// doubles: otherwise a query that goes through a year would read the rows of all earlier days again for each day.
     func toCover(_ tenant: TenantID, _ range: TimeRange, version: Int64) -> TimeRange {
         let days = range.wholeDays
         guard version == self.version, let covered = tenants[tenant]?.range,
@@ -50,7 +50,7 @@ struct CatalogRows {
         return doubled.union(days)
     }
 
-    /// Keeps rows.
+    /// Caches a tenant's rows for a range.
     ///
     /// Rows of another version are removed; if there are too many rows, all others are removed.
     mutating func keep(

@@ -4,7 +4,7 @@ internal import Glibc
 extension DatabaseIdentity {
     /// The identity of an SQLite file.
     ///
-    /// A copy has another inode. A snapshot of the disk has the same, but on another device or in another run of a kernel.
+    /// A copy has another inode. A snapshot of the disk has the same inode, but another device or kernel boot ID.
     init(file path: String) throws(StoreError) {
         var status = stat()
         guard stat(path, &status) == 0 else {

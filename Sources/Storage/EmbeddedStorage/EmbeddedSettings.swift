@@ -14,8 +14,8 @@ package struct EmbeddedSettings: Sendable {
     package var foreignChangesWithin: Duration = .zero
     /// Whether this process is a long-running writer of blocks, such as a server or a compaction.
     ///
-    /// A file has one main writer at a time; to open it as another one throws ``StoreInUse``. Only the main writer copies
-    /// the write-ahead log into the file, so others should read, or change a few rows.
+    /// A file has one main writer at a time; opening it as a second main writer throws ``StoreInUse``. Only the main
+    /// writer copies the write-ahead log into the file, so other processes should only read or change a few rows.
     package var isMainWriter = false
 
     package init() {}
@@ -24,7 +24,7 @@ package struct EmbeddedSettings: Sendable {
     package static var alone: EmbeddedSettings {
         var settings = EmbeddedSettings()
         settings.isMainWriter = true
-        // Only commands change the file then, and only a few rows.
+        // A delay is safe, because the only other writers are commands that change a few rows.
         settings.foreignChangesWithin = .milliseconds(100)
         return settings
     }

@@ -3,7 +3,7 @@ internal import Glibc
 internal import StorageSchema
 
 extension EmbeddedStore {
-    /// A restore writes its files with this ending, until all are complete.
+    /// The suffix that a restore gives its files until all of them are complete.
     package static let unfinishedRestoreEnding = ".restoring"
 
     /// Keeps a server from starting empty, or with the former data, after a restore was interrupted.
@@ -23,7 +23,7 @@ extension EmbeddedStore {
 
     /// Reads which access tokens a file has, without changing it; it blocks its thread.
     ///
-    /// - Returns: Their IDs; nil unless the file is of this cluster and its tokens have a later version.
+    /// - Returns: Their IDs; nil unless the file belongs to `cluster` and its tokens are newer than `version`.
     package static func accessTokenIDs(
         in path: String,
         of cluster: String,

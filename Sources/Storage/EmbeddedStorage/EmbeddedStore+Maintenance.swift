@@ -13,7 +13,7 @@ extension EmbeddedStore {
         while try await giveBackPages() {}
     }
 
-    /// - Returns: Whether there may be more.
+    /// - Returns: Whether the file has shrunk, so that another step may free more pages.
     private func giveBackPages() async throws -> Bool {
         try await write(.cluster) { connection in
             let step = Self.stepSize / (try connection.number("pragma page_size"))

@@ -29,7 +29,7 @@ extension EmbeddedStore {
         try await latestDeletions().filter { $0.value.contains { $0.phase != .done } }.keys.sorted()
     }
 
-    /// Each tenant's deletions that are not processed, and its newest one that is.
+    /// Returns each tenant's unprocessed deletions and its newest processed deletion.
     private func latestDeletions() async throws -> [TenantID: [SeriesDeletion]] {
         try await catalog.latestDeletions { connection in
             try self.requireSchema(connection)

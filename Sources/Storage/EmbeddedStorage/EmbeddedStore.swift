@@ -16,7 +16,7 @@ package final class EmbeddedStore: SQLStore, RoleStore {
     /// One connection, so that writes run one after the other.
     private let writer: BlockingPool<SQLiteConnection>
     private let readers: BlockingPool<SQLiteConnection>
-    /// Locked by the main writer.
+    /// The lock that the main writer holds; nil in other processes.
     private let lock: FileLock?
 
     /// Opens the file; creates it and its folder if needed.
@@ -46,7 +46,7 @@ package final class EmbeddedStore: SQLStore, RoleStore {
         _ work: @escaping @Sendable (SQLiteConnection) throws -> Value
     ) async throws -> Value {
         if readOnly { return try await readers.run { try $0.transaction(work) } }
-        // An error may also come after the commit.
+        // Count a commit even on failure, because an error may occur after the commit.
         defer { catalog.noteCommit() }
         return try await writer.run { try $0.transaction(work) }
     }
@@ -57,7 +57,7 @@ package final class EmbeddedStore: SQLStore, RoleStore {
         await readers.close(finishesWaiting: true)
         await catalog.close()
         if let lock {
-            // Then the file alone is complete, even while another process has it open.
+            // After this checkpoint the file is complete without its log, even while another process has it open.
             _ = try? await writer.run { try $0.execute("pragma wal_checkpoint(truncate)") }
             await writer.close(finishesWaiting: true)
             lock.release()

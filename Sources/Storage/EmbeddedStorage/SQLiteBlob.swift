@@ -1,7 +1,7 @@
 import CSQLite
 import ClusterInterface
 
-/// The value of one column, which can be read in parts, in one row after the other.
+/// A handle for reading parts of a blob column, which can be moved from row to row.
 ///
 /// It must not outlive its transaction.
 final class SQLiteBlob {
@@ -26,7 +26,7 @@ final class SQLiteBlob {
     /// The size of the value, in bytes.
     var size: Int { Int(sqlite3_blob_bytes(handle)) }
 
-    /// Goes to another row, which takes less time than a new object.
+    /// Moves to another row, which is faster than opening a new handle.
     func move(toRow row: Int64) throws(StoreError) {
         guard sqlite3_blob_reopen(handle, row) == SQLITE_OK else { throw StoreError(connection) }
     }

@@ -4,10 +4,10 @@ import StorageSchema
 
 /// The connections of a store.
 extension SQLiteConnection {
-    /// Size of the write-ahead log that a main writer keeps, in bytes; a larger transaction makes the log larger for a
-    /// while.
+    /// The size in bytes to which the main writer truncates SQLite's write-ahead log; a large transaction can exceed it
+    /// temporarily.
     private static let logSize = 16 << 20
-    /// Bytes of the log at which a main writer copies it into the file.
+    /// The log size in bytes at which the main writer checkpoints the log into the database file.
     private static let copiedLogSize = 4 << 20
 
     /// Opens the connection that writes, and creates the file if needed.
@@ -20,8 +20,8 @@ extension SQLiteConnection {
             isReadOnly: false,
             busyTimeout: settings.busyTimeout
         )
-        // SQLite makes a system call for each page that it reads, and most reads are of whole slabs. The vacuum lets the
-        // file shrink after blocks were removed. An existing file keeps its settings.
+        // Pages are large because SQLite makes a system call for each page that it reads, and most reads are of whole
+        // slabs. The vacuum lets the file shrink after blocks were removed. An existing file keeps its settings.
         if try connection.number("pragma page_count") == 0 {
             try connection.run("pragma page_size = 16384; pragma auto_vacuum = incremental")
         }
@@ -34,7 +34,7 @@ extension SQLiteConnection {
         // which there is one per block. EXTRA would only add a sync that WAL mode does not need.
         try connection.run("pragma synchronous = full; pragma foreign_keys = on")
         let copiedPages = copiedLogSize / (try connection.number("pragma page_size"))
-        // SQLite before 3.51.3 can lose commits if two connections copy the log into the file.
+        // Only the main writer checkpoints: SQLite before 3.51.3 can lose commits if two connections do so.
         try connection.run(
             settings.isMainWriter
                 ? "pragma journal_size_limit = \(logSize); pragma wal_autocheckpoint = \(copiedPages)"
@@ -52,7 +52,7 @@ extension SQLiteConnection {
             isReadOnly: true,
             busyTimeout: settings.busyTimeout
         )
-        // In KiB. All bytes of blocks pass through this cache, which is faster if it fits into that of the processor.
+        // A cache of 256 KiB. All block bytes pass through it, which is faster if it fits into the CPU cache.
         try connection.run("pragma cache_size = -256")
         return connection
     }
@@ -62,7 +62,7 @@ extension SQLiteConnection {
         try query(pragma) { try $0.count(0) }.first ?? 0
     }
 
-    /// Gives a new file its write-ahead log.
+    /// Switches the file to WAL mode, retrying until the deadline.
     ///
     /// If several connections do this at the same time, SQLite refuses all but one without waiting.
     ///

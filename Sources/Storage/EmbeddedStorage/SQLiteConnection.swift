@@ -42,7 +42,8 @@ package final class SQLiteConnection {
     ///
     /// A connection that only reads sees a single state of the file.
     func transaction<Value>(_ work: (SQLiteConnection) throws -> Value) throws -> Value {
-        // A writer waits for the write lock here, because a later upgrade to a write lock would fail instead of waiting.
+        // A writer waits for the write lock here, because a later upgrade to a write lock would fail instead of
+        // waiting.
         try execute(isReadOnly ? "begin" : "begin immediate")
         do {
             let value = try work(self)
@@ -55,10 +56,10 @@ package final class SQLiteConnection {
         }
     }
 
-    /// Whether the last error was a lock of another connection.
+    /// Whether the last call failed because another connection held a lock.
     var wasBusy: Bool { sqlite3_errcode(handle) & 0xFF == SQLITE_BUSY }
 
-    /// A value that is read in parts.
+    /// Opens a blob for reading in parts.
     func blob(in column: String, of table: String, row: Int64) throws(StoreError) -> SQLiteBlob {
         try SQLiteBlob(in: column, of: table, row: row, handle)
     }

@@ -2,7 +2,7 @@ import CSQLite
 import ClusterInterface
 import StorageSchema
 
-/// The row that a statement has reached.
+/// The current result row of a statement.
 struct SQLiteRow: SQLRow {
     let statement: OpaquePointer
 
@@ -52,7 +52,7 @@ struct SQLiteRow: SQLRow {
                 "column \(column) is not a \(type == SQLITE_TEXT ? "text" : "blob")"
             )
         }
-        // The address comes first: asking for it may change the size.
+        // Get the pointer before the size, because `sqlite3_column_blob` may change the size.
         let start = sqlite3_column_blob(statement, Int32(column))
         let size = Int(sqlite3_column_bytes(statement, Int32(column)))
         return UnsafeRawBufferPointer(start: start, count: size)

@@ -39,7 +39,7 @@ final class SQLiteStatement {
 
     /// Binds each value to the parameter with its index, and calls `body`.
     ///
-    /// SQLite copies all values but bytes of blocks, which are only bound while `body` runs.
+    /// SQLite copies all values except `.bytes`, which are only bound while `body` runs.
     private func bind(_ values: ArraySlice<SQLValue>, _ body: () throws -> Void) throws {
         var rest = values
         while let value = rest.popFirst() {
@@ -77,7 +77,7 @@ final class SQLiteStatement {
         _ parameter: Int32,
         _ destructor: sqlite3_destructor_type?
     ) throws {
-        // A null pointer would mean null.
+        // An empty buffer may have a null pointer, which SQLite would bind as NULL.
         guard !bytes.isEmpty else {
             return try check(sqlite3_bind_zeroblob(handle, parameter, 0))
         }

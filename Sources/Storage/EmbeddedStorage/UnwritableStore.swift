@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// A file of the store cannot be written, as after root has put a backup in its place.
+/// The error for a store file that is not writable, for example after root has replaced it with a backup.
 ///
 /// SQLite would silently open it read-only, and only the first flush would fail.
 struct UnwritableStore: Error, CustomStringConvertible {
