@@ -14,7 +14,7 @@ internal import Telemetry
 package final class BlockFileCache: BlockBytesCache {
     /// The maximum number of bytes that may wait to be written.
     ///
-    /// When there are more, new ones are not cached.
+    /// Ranges that would exceed the limit are not cached.
     package static let maximumWaitingSize = 64 << 20
     /// How long writing stops after a failure.
     package static let pauseAfterFailure = Duration.seconds(10)
@@ -38,7 +38,7 @@ package final class BlockFileCache: BlockBytesCache {
     private let now: @Sendable () -> ContinuousClock.Instant
     private let metrics = BlockFileMetrics()
     private let state: Mutex<State>
-    /// Reads block their thread; each query uses at most one.
+    /// The queue for blocking reads; each query uses at most one of its threads.
     private let readers = DispatchQueue(label: "engram-block-cache", attributes: .concurrent)
     /// Runs everything that changes files.
     private let writer = DispatchQueue(label: "engram-block-cache-writer")

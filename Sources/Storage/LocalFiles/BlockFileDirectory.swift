@@ -84,7 +84,7 @@ final class BlockFile: Sendable {
 
     /// Removes everything after an offset.
     ///
-    /// If that fails, the bytes are later found not to be a record.
+    /// If that fails, later reads reject the leftover bytes as an invalid record.
     func truncate(to size: Int) { _ = ftruncate(handle, off_t(size)) }
 
     /// - Returns: 0 or the error's code.

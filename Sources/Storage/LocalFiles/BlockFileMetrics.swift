@@ -10,7 +10,7 @@ struct BlockFileMetrics: Sendable {
     let full = Self.error("full")
     /// Writes that failed for another reason.
     let unwritable = Self.error("write")
-    /// Block bytes that were not cached, because too many were waiting or a write had failed shortly before.
+    /// Reads whose bytes were not cached, because the write queue was full or a write had failed recently.
     let skipped = Self.error("skipped")
 
     private static func error(_ reason: String) -> Counter {

@@ -15,7 +15,7 @@ struct BlockFileRecord: Equatable {
     static let magic: UInt32 = 0x3143_4245
     /// Bytes before the tenant.
     static let fixedSize = 56
-    /// The longest name of a tenant.
+    /// The maximum size of a tenant's name, in bytes.
     static let maximumTenantSize = 1024
 
     /// Tenant, block and range with their checksum.

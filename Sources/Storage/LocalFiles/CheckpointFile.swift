@@ -3,9 +3,9 @@ internal import Glibc
 internal import Synchronization
 internal import WriteAheadLog
 
-/// A checkpoint that is being written: a file like a segment, with records of its own.
+/// A checkpoint that is being written: a file with the framing of a segment, but with its own record types.
 ///
-/// It is not synced. If a power failure damages it, the checksums tell, and the whole log is read.
+/// It is not synced. If a power failure damages it, the checksums reveal that, and the whole log is replayed.
 final class CheckpointFile: CheckpointWriter {
     private struct State: ~Copyable {
         var size = 0
@@ -20,9 +20,9 @@ final class CheckpointFile: CheckpointWriter {
     private let calls: LogFileCalls
     private let state: Mutex<State>
 
-    /// Smaller records are written together.
+    /// The number of buffered bytes that triggers a write.
     private static let writeSize = 1 << 20
-    /// Bytes of the disk that are left to the log: without room for it, writes would be refused.
+    /// The free disk space in bytes that a checkpoint leaves for the log, so that writes are not refused.
     private static let reservedSize = 256 << 20
 
     init(

@@ -4,8 +4,9 @@ internal import Glibc
 ///
 /// It is `flock` on a file, so the kernel releases it however the process ends.
 package final class FileLock: Sendable {
-    /// How long to wait for another process to end: the kernel needs seconds to free the memory of a large one that was
-    /// killed, and releases its locks only then.
+    /// The number of attempts to get the lock, `pause` microseconds apart.
+    ///
+    /// The kernel needs seconds to free the memory of a large killed process, and releases its locks only then.
     private static let attempts = 50
     private static let pause: UInt32 = 100_000
 
@@ -13,7 +14,7 @@ package final class FileLock: Sendable {
 
     /// Locks the file, and creates it if needed.
     ///
-    /// - Returns: nil if another has the lock and keeps it for five seconds.
+    /// - Returns: nil if the lock is still held elsewhere after five seconds.
     package init?(_ path: String) throws(FileLogError) {
         let handle = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o640)
         guard handle >= 0 else { throw .system(operation: "open", path: path, code: errno) }

@@ -21,7 +21,7 @@ package final class FileLog: SampleLog {
         ///
         /// Until then records survive the end of the process, but not a power failure.
         case interval(Duration)
-        /// When the operating system decides to, when a segment is full, and when the log is closed.
+        /// Records are synced when the operating system decides to, when a segment is full, and when the log is closed.
         case off
     }
 
@@ -77,7 +77,7 @@ package final class FileLog: SampleLog {
         // Otherwise an orphaned checkpoint might seem to belong to a later segment with the same number.
         try directory.removeLostCheckpoints()
         try directory.extent.adopt(try directory.segments(), calls)
-        // The number of a missing segment is not used again, which would hide the loss.
+        // The number of a missing segment is not used again, because that would hide the loss.
         firstSegment = (directory.extent.segments.last ?? 0) + 1
         earlierTrims = try directory.readTrims(before: firstSegment, calls)
         let file = try SegmentFile.create(

@@ -1,7 +1,7 @@
 package import ClusterInterface
 internal import Glibc
 
-/// Flushed blocks and the notes on them, as files in a directory; see `docs/reference/formats/flushed.md`.
+/// Flushed blocks and their `FlushNotes`, as files in a directory; see `docs/reference/formats/flushed.md`.
 ///
 /// The lock of the log keeps other processes away.
 package final class FlushDirectory: FlushArchive {
@@ -9,11 +9,11 @@ package final class FlushDirectory: FlushArchive {
     private let calls: LogFileCalls
 
     private static let notesName = "notes"
-    /// The name of the notes while they lack a flush; renaming a file needs no room.
+    /// The name that marks the notes file as missing a flush; renaming works even on a full disk.
     private static let incompleteNotesName = "notes.incomplete"
     private static let blockSuffix = ".block"
     private static let unfinishedSuffix = ".tmp"
-    /// Bytes of the disk that blocks leave to the log: without room for it, writes would be refused.
+    /// The free disk space in bytes that block files leave for the log, so that writes are not refused.
     private static let reservedSize = 256 << 20
 
     /// Touches no file yet.
@@ -123,7 +123,7 @@ package final class FlushDirectory: FlushArchive {
         return bytes
     }
 
-    /// Replaces a file at once, and syncs it.
+    /// Replaces a file atomically, and syncs it.
     ///
     /// - Parameter reserve: Bytes of the disk that must stay free.
     private func write(_ parts: [[UInt8]], as name: String, leaving reserve: Int) throws {

@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// The bytes of the files in a ``FlushDirectory``; see `docs/reference/formats/flushed.md`.
 enum FlushFile {
-    /// A file is not what this version has written.
+    /// The error for a file that is damaged or has another format version.
     struct Damage: Error, CustomStringConvertible {
         let offset: Int
 
@@ -19,7 +19,7 @@ enum FlushFile {
 
     // MARK: Blocks
 
-    /// Everything before the body.
+    /// Encodes the part of a block's file that precedes the body.
     static func head(of block: NewBlock) -> [UInt8] {
         let record = block.record
         var first = Writer()
@@ -167,7 +167,7 @@ enum FlushFile {
     private struct Writer {
         private var bytes: [UInt8] = []
 
-        /// The fields so far, after their size and checksum.
+        /// The fields added so far, prefixed with their size and checksum.
         var section: [UInt8] {
             var head = Writer()
             head.add(Int64(bytes.count), checksum(bytes[...]))

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import Glibc
 internal import MetricsModel
 
-/// Each ``TenantTrim`` is an empty file, whose name says everything: it has no contents that could be damaged.
+/// Stores each ``TenantTrim`` in the name of an empty file, so that there are no contents that could be damaged.
 extension LogDirectory {
     private struct TrimFile {
         let tenant: TenantID
@@ -30,7 +30,7 @@ extension LogDirectory {
     /// Reads the newest trim of each tenant.
     ///
     /// - Parameter next: The segment that is about to be created. If the last segments were removed, their numbers may
-    ///   be used again, so trims are cut back to this one.
+    ///   be used again, so trims are capped at `next`.
     func readTrims(
         before next: UInt64,
         _ calls: LogFileCalls
@@ -60,7 +60,7 @@ extension LogDirectory {
         try sync(calls)
     }
 
-    /// Deletes the trims that concern only the segments up to one, which were deleted.
+    /// Deletes the trims that apply only to the deleted segments up to and including `segment`.
     func removeTrims(through segment: UInt64) throws(FileLogError) {
         try removeTrims { $0.trim.rest <= segment + 1 }
     }

@@ -70,8 +70,9 @@ final class LogDirectory: Sendable {
         }
     }
 
-    /// Deletes segments, oldest first, so that a crash in between leaves no gap in the log; and their checkpoints and
-    /// trims, which are of no use without them.
+    /// Deletes the segments below `bound`, with their checkpoints and trims.
+    ///
+    /// The oldest segment is deleted first, so that a crash in between leaves no gap in the log.
     func removeSegments(below bound: UInt64, _ calls: LogFileCalls) throws(FileLogError) {
         let numbers = Set(try segments()).union(extent.segments).filter { $0 < bound }
         guard let last = numbers.max() else { return }

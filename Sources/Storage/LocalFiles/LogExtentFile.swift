@@ -8,9 +8,9 @@ internal import Synchronization
 /// If that fails, the log continues, and a replay merely checks less.
 final class LogExtentFile: Sendable {
     private struct State {
-        /// Ascending; the last one is the segment that is being written.
+        /// The entries by ascending segment number; the last one is the segment that is being written.
         var entries: [SegmentExtent]
-        /// Negative while the file is not open for writing.
+        /// The file descriptor; negative while the file is not open for writing.
         var handle: Int32 = -1
     }
 
@@ -66,11 +66,11 @@ final class LogExtentFile: Sendable {
         }
     }
 
-    /// Removes the entries of old segments from stable storage, so that these may be deleted.
+    /// Removes the entries of old segments from stable storage, so that the segments may be deleted.
     func forget(below bound: UInt64, _ calls: LogFileCalls) throws(FileLogError) {
         state.withLock { state in state.entries.removeAll { $0.number < bound } }
         guard !save(calls) else { return }
-        // Deleting the file needs no room. The next segment brings it back.
+        // Saving failed, so delete the file, which works even on a full disk. The next segment recreates it.
         state.withLock { state in
             if state.handle >= 0 { close(state.handle) }
             state.handle = -1
@@ -127,7 +127,7 @@ final class LogExtentFile: Sendable {
         return merged(entries)
     }
 
-    /// The largest entry of each segment, ascending.
+    /// Keeps the entry with the largest synced size for each segment, sorted by segment number.
     private static func merged(_ entries: [SegmentExtent]) -> [SegmentExtent] {
         var sizes: [UInt64: Int] = [:]
         for entry in entries {

@@ -23,7 +23,7 @@ struct LogFileCalls: Sendable {
     var syncDirectory: @Sendable (_ directory: Int32) -> Int32
     /// Syncs the ``LogExtentFile``; a failure does not stop the log.
     var syncExtent: @Sendable (_ file: Int32) -> Int32 = { fdatasync($0) == 0 ? 0 : errno }
-    /// Bytes that are free on the disk of a file; the largest number if that is not known.
+    /// Returns the free bytes on a file's disk; `Int.max` if that is not known.
     var freeSize: @Sendable (_ file: Int32) -> Int = { file in
         var status = statvfs()
         guard fstatvfs(file, &status) == 0 else { return .max }
@@ -49,7 +49,7 @@ struct LogFileCalls: Sendable {
         syncDirectory: { fsync($0) == 0 ? 0 : errno }
     )
 
-    /// Writes all bytes, however many the system takes at a time.
+    /// Writes all bytes, continuing after partial writes.
     ///
     /// - Parameter path: Named in the error.
     func writeAll(

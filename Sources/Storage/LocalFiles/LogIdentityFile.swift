@@ -1,11 +1,11 @@
 internal import Glibc
 internal import Synchronization
 
-/// The file `identity` among the segments of a log: a random name of the log, and what is known of its contents.
+/// The file `identity` among the segments of a log: the log's random ID, and what is known of its contents.
 ///
 /// `docs/reference/formats/write-ahead-log.md` describes its one line.
 package final class LogIdentityFile: Sendable {
-    /// The contents of the file besides the name.
+    /// The contents of the file besides the ID.
     package struct State: Sendable, Equatable {
         /// False if the log may lack samples that its ingester has acknowledged and that are in no block.
         package var isComplete: Bool
@@ -32,13 +32,14 @@ package final class LogIdentityFile: Sendable {
     package let initial: State
     private let directory: String
     private let saved: Mutex<State>
-    /// Locked while the file is replaced, which readers of the state do not wait for.
+    /// Serializes replacements of the file; it is a separate lock so that readers of the state do not wait for the
+    /// disk.
     private let saving = Mutex(())
 
-    /// The length of the longest line.
+    /// The maximum size of the file's line, in bytes.
     private static let maximumSize = 128
 
-    /// Reads the file, or gives the log a new name.
+    /// Reads the file, or gives the log a new ID.
     ///
     /// - Parameters:
     ///   - directory: The directory of a log that this process has opened.
@@ -48,7 +49,7 @@ package final class LogIdentityFile: Sendable {
         let words = hasSegments ? try Self.read(directory + "/identity") : []
         let found = words.flatMap(Self.parse)
         id = found?.id ?? String(UInt128.random(in: 0 ... .max), radix: 16)
-        // Segments without the file are those of an earlier version.
+        // Segments without an identity file were written by an earlier version, and count as complete.
         initial = found?.state ?? State(isComplete: words == nil)
         saved = Mutex(initial)
         if found == nil { try write(initial) }

@@ -12,7 +12,7 @@ final class LogQueue: Sendable {
         case removeSegments(below: UInt64)
     }
 
-    /// Orders that are carried out together, and the last record among them.
+    /// Orders that are carried out together, and the sequence number of the last record among them.
     struct Work: Sendable {
         var orders: [Order]
         var lastSequence: UInt64
@@ -26,9 +26,9 @@ final class LogQueue: Sendable {
         var definitionsSize = 0
         var orders: [Order] = []
         var waitingSize = 0
-        /// The number of the last record that was queued.
+        /// The sequence number of the last ticket that was issued.
         ///
-        /// After a failure no record is queued.
+        /// It can exceed `lastQueued`, because after a failure appends get tickets but are not queued.
         var lastSequence: UInt64 = 0
         var lastQueued: UInt64 = 0
         var durable: UInt64 = 0
@@ -52,18 +52,18 @@ final class LogQueue: Sendable {
     private let segmentCapacity: Int
     private let maximumWaitingSize: Int
 
-    /// A segment is at least this many times as large as its definitions.
+    /// The minimum ratio of a full segment's size to the size of its series definitions.
     ///
-    /// They are repeated in the next segment, which then costs an eighth at most.
+    /// Each segment repeats the definitions, so this limits their overhead to an eighth.
     private static let definitionsFactor = 8
-    /// The largest segment, regardless of its definitions.
+    /// The maximum size in bytes to which definitions can extend a segment.
     ///
-    /// A segment can only be deleted as a whole, but one that holds less than a scrape would repeat all definitions
-    /// for each. This is enough for 16 million series.
+    /// A segment can only be deleted as a whole, but one that holds less than a scrape would repeat all definitions for
+    /// each scrape. This is enough for 16 million series.
     private static let largestSegment = 64 << 30
     /// How many failures are remembered.
     ///
-    /// That is enough, because callers ask soon after they append.
+    /// That is enough, because callers wait for their tickets soon after they append.
     private static let rememberedFailures = 8
 
     init(firstSegment: UInt64, segmentCapacity: Int, maximumWaitingSize: Int) {
@@ -123,8 +123,7 @@ final class LogQueue: Sendable {
         change { state in
             if state.failure == nil {
                 Self.startSegment(&state)
-                // A new segment has a record number, too: it is done when the old segment has its final size on
-                // disk.
+                // A rotation gets a sequence number too; it is durable when the old segment has its final size on disk.
                 state.lastSequence += 1
                 state.lastQueued = state.lastSequence
             }

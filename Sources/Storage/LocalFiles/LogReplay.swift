@@ -42,7 +42,7 @@ enum LogReplay {
 
     /// Calls the body with each record of a file that has the form of a segment.
     ///
-    /// - Parameter body: Gets bytes of the file, their position in it, and the range of the record in the file.
+    /// - Parameter body: Receives a window of the file, the window's offset, and the range of the record in the file.
     static func visitRecords(
         of path: String,
         from start: Int = 0,
@@ -54,7 +54,7 @@ enum LogReplay {
         while true {
             let base = window.base
             let step = try window.withBytes { bytes in
-                // This loop handles all records in the window, so that the window is lent only once for them.
+                // This loop handles all records in the window, so that `withBytes` is called once per window.
                 while true {
                     let step = walk.next(in: bytes, at: base)
                     guard case .record(let range) = step else { return step }
@@ -73,7 +73,7 @@ enum LogReplay {
         in range: Range<UInt64>
     ) throws(FileLogError) -> (present: [UInt64], missing: [Range<UInt64>]) {
         let present = try directory.segments().filter { range.contains($0) }
-        // The extent is read second, because a segment that is being deleted leaves it first.
+        // The extent is read second, because a segment that is being deleted is removed from the extent first.
         let known = present + directory.extent.segments.filter { range.contains($0) }
         guard var next = known.min(), let last = known.max() else { return ([], []) }
         // Segments are deleted oldest first, so a crash leaves no gap: something else removed these.

@@ -12,7 +12,7 @@ package struct LogSnapshot: ~Copyable {
 
     package private(set) var files: [File] = []
 
-    /// The maximum number of attempts; one is repeated if a file was removed meanwhile.
+    /// The maximum number of attempts to open all files; an attempt fails if a file is removed meanwhile.
     private static let maximumAttempts = 20
 
     /// Opens the files; there are none if the directory does not exist.
@@ -58,7 +58,7 @@ package struct LogSnapshot: ~Copyable {
     }
 
     private static func names(in directory: String) throws(FileLogError) -> [String] {
-        // The extent of a running log would describe other segments than the copied ones.
+        // Skip the extent file, which in a running log would not match the copied segments.
         try LocalDirectory.entries(directory)
             .filter { $0 != LogExtentFile.name }
             .filter { !$0.hasPrefix(".") && $0 != "lock" && !$0.hasSuffix(".new") }.sorted()

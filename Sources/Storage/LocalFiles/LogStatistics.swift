@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// Numbers about a log since it was opened.
+/// The counters of a log since it was opened.
 package struct LogStatistics: Sendable, Equatable {
     /// Records written.
     package var records = 0
@@ -8,7 +8,7 @@ package struct LogStatistics: Sendable, Equatable {
     package var bytes = 0
     /// Syncs of records, without those for new segments.
     package var syncs = 0
-    /// How often writing failed for good.
+    /// The number of failures that stopped the writing thread.
     package var failures = 0
     /// Why segments could not be deleted the last time; nil if they could.
     package var removalFailure: FileLogError?

@@ -63,8 +63,7 @@ private final class ReplayLane: Sendable {
     ///
     /// The last record may exceed it.
     ///
-    /// This is a few megabytes. With as few as 16 records, threads wake each other so often that it takes a
-    /// twentieth of the time.
+    /// The limit corresponds to a few megabytes. With a queue of only 16 records, waking threads takes 5% of the time.
     private static let maximumWeight = 1 << 18
 
     func submit(_ record: LogRecord, at position: LogPosition) {

@@ -26,9 +26,10 @@ struct SegmentFile: ~Copyable {
     /// The first write to a reserved block changes file system metadata, which the next sync has to write too. A
     /// sync takes half as long if the block was written before.
     private static let aheadSize = 1 << 20
-    /// The zeros of one write.
+    /// The buffer for one write of zeros.
     ///
-    /// The kernel caches a write as one unit, and each sync looks at all blocks of the units that have changed.
+    /// It is small because the kernel caches a write as one unit, and each sync looks at all blocks of the units that
+    /// have changed.
     private static let zeros = [UInt8](repeating: 0, count: 64 << 10)
 
     /// Creates a segment file with reserved space.
@@ -103,7 +104,7 @@ struct SegmentFile: ~Copyable {
         try fillAhead()
     }
 
-    /// Writes zeros after the frames, once these have reached the end of the earlier ones.
+    /// Writes more zeros ahead once the frames have passed the end of the zeros written earlier.
     private mutating func fillAhead() throws(FileLogError) {
         guard size > filled else { return }
         let end = min(size + Self.aheadSize, capacity)
