@@ -4,7 +4,7 @@ import StorageSchema
 
 /// The slabs and slices that hold the wanted bytes of some blocks, and the statements that read them.
 struct BodyReading: Sendable {
-    /// The maximum number of slices in one statement; each takes 28 bytes of it.
+    /// The maximum number of slices in one statement; each adds 56 bytes to its parameters.
     static let maximumSliceCount = 16_384
 
     let wanted: [BlockRead]
@@ -42,13 +42,13 @@ struct BodyReading: Sendable {
         self.batches = batches
     }
 
-    /// An answer with the right number of blocks and ranges, without bytes.
+    /// A result with an empty byte array for each requested range of each block.
     var emptyAnswer: [[[UInt8]]] { wanted.map { $0.ranges.map { _ in [] } } }
 
     /// Reads a batch with one statement.
     ///
-    /// The statement has the blocks and their times twice. The columns are for the join; the lists let the planner
-    /// skip partitions and use the primary key.
+    /// The statement gets the block IDs and start times twice. The `unnest` arrays are for the join; the `any` lists
+    /// let the planner skip partitions and use the primary key.
     func read(
         _ batch: Range<Int>,
         of tenant: TenantID,

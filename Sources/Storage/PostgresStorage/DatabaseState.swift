@@ -10,10 +10,10 @@ struct DatabaseState {
     private(set) var outage: String?
     /// The number of outages so far.
     ///
-    /// A connection that is older than the last one may be dead without an error, so it is not used again.
+    /// A connection that is older than the last outage may be dead without an error, so it is not used again.
     private(set) var outageCount = 0
     private var connectionCount = 0
-    /// When any connection last got an answer.
+    /// When any connection last received a response.
     private var lastAnswer: Instant?
     /// The start times of the current waits for responses that a healthy database gives at once.
     private var waits: [Int: Instant] = [:]
@@ -31,7 +31,7 @@ struct DatabaseState {
 
     init(answerTimeout: Duration) { self.answerTimeout = answerTimeout }
 
-    /// Notes that a thread waits for an answer that should come at once.
+    /// Records that a thread is waiting for a response that should arrive at once.
     ///
     /// - Returns: The argument of ``endWait(_:)``.
     mutating func beginWait(at now: Instant) -> Int {
@@ -44,7 +44,7 @@ struct DatabaseState {
 
     mutating func connectionsChanged(by difference: Int) { connectionCount += difference }
 
-    /// Notes that a connection has got an answer, which ends an outage.
+    /// Records that a connection has received a response, which ends an outage.
     mutating func answered(at now: Instant) {
         lastAnswer = now
         outage = nil
@@ -59,20 +59,20 @@ struct DatabaseState {
         beginOutage(cause)
     }
 
-    /// Begins an outage if a thread has been waiting for too long, and no connection has got an answer meanwhile.
+    /// Begins an outage if a thread has been waiting for too long, and no connection has received a response meanwhile.
     mutating func checkSilence(at now: Instant) {
         if outage == nil, isSilent(at: now) {
             beginOutage("no answer within \(answerTimeout)")
         }
     }
 
-    /// When an outage begins if no answer comes; nil if no thread waits for one.
+    /// When an outage begins if no response arrives; nil if no thread waits for one.
     var silenceLimit: Instant? {
         guard let oldest = waits.values.min() else { return nil }
         return max(oldest, lastAnswer ?? oldest) + answerTimeout
     }
 
-    /// Whether the caller has to connect again until the outage ends, because no other thread does it.
+    /// Returns true if there is an outage and no other thread is reconnecting; the caller must then reconnect.
     mutating func startRecovery() -> Bool {
         guard outage != nil, !isRecovering else { return false }
         isRecovering = true

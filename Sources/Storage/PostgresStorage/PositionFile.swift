@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// The file that tells the next run of a process which servers of the database are outdated.
+/// The file that saves the newest known ``ServerPosition``, so that the next run can reject outdated servers.
 package struct PositionFile: Sendable {
     private let path: String
 

@@ -15,7 +15,7 @@ struct PostgresBodies: BlockBodies {
         _ block: NewBlock,
         transaction: (@escaping @Sendable (Connection) throws -> Void) async throws -> Value
     ) async throws -> Value {
-        // In a separate transaction, because its lock makes other flushes wait.
+        // Create the partition in a separate transaction, because its lock makes other flushes wait.
         try await store.write(.cluster) { [start = block.record.range.start] connection in
             _ = try connection.execute("select ensure_block_pages_partition(\(start))")
         }
@@ -60,7 +60,7 @@ struct PostgresBodies: BlockBodies {
         let record = block.record
         let slabs = BodySlabs(size: block.body.count, slabSize: slabSize).slabs
         for (number, bytes) in slabs.enumerated() {
-            // COPY refuses tables with row-level security, and is not faster for rows of this size.
+            // Use INSERT: COPY refuses tables with row-level security, and is not faster for rows of this size.
             try connection.execute(
                 """
                 insert into block_pages (tenant_id, block_id, start_time, slab, data)

@@ -3,7 +3,7 @@ internal import StorageSchema
 
 /// Queries about the server of a connection.
 extension PostgresConnection {
-    /// Selects the term, and whether the server is closed for writes.
+    /// Selects the server's term (see ``StoreHistory``), and whether the server is read-only.
     ///
     /// Every transaction runs this query, because behind a pooler each one may reach a different server.
     private static let termQuery = """
@@ -14,7 +14,8 @@ extension PostgresConnection {
     /// Runs statements, and reads the term of the server in the same round trip.
     ///
     /// - Parameter script: Empty, or statements that each end with a semicolon.
-    /// - Throws: Also if the server is closed for writes. It may have been replaced then, so it is not read either.
+    /// - Throws: Also if the server is read-only. Such a server may have been replaced, so it is not used for reads
+    ///   either.
     func readTerm(after script: String, within limit: Duration) throws(StoreError) -> String {
         let row = try firstRow(of: script + Self.termQuery, within: limit)
         guard row.count == 2 else { throw .corrupt("the server has not told its term") }
@@ -27,7 +28,7 @@ extension PostgresConnection {
 
     /// - Returns: nil if the server does not report its position, as with some PostgreSQL-compatible services.
     func readPosition(within limit: Duration) throws(StoreError) -> ServerPosition? {
-        // The control file has the new timeline only after the first checkpoint.
+        // Take the timeline from the WAL file name: the control file has a new one only after the first checkpoint.
         let row = try firstRowIfAllowed(
             of: """
                 select concat(system_identifier, '/',

@@ -1,6 +1,6 @@
 import ClusterInterface
 
-/// The information about this process that a new session sends to the server.
+/// The setup of new sessions, and the cleanup of abandoned ones.
 extension PostgresConnection {
     /// Settings that make the server notice soon if this process has vanished.
     ///
@@ -13,7 +13,7 @@ extension PostgresConnection {
 
     /// The name in `pg_stat_activity`, which the URL may override.
     ///
-    /// PostgreSQL keeps 63 bytes of it. Names usually differ at their ends.
+    /// PostgreSQL keeps 63 bytes of it. The end of the client name is used, because names usually differ there.
     static func applicationName(of settings: PostgresSettings) -> String {
         settings.clientName.isEmpty ? "engram" : "engram " + settings.clientName.suffix(56)
     }
@@ -31,8 +31,8 @@ extension PostgresConnection {
 
     /// Closes the sessions that an earlier process of the same name has left.
     ///
-    /// A session that was used a moment ago may belong to a running process with this name. If one of its idle
-    /// sessions is closed, it opens another one.
+    /// Recently used sessions stay open, because they may belong to a running process with this name. If such a process
+    /// loses an idle session, it opens a new one.
     ///
     /// - Throws: If the server does not answer.
     func closeFormerSessions(of settings: PostgresSettings) throws(StoreError) {
@@ -40,7 +40,7 @@ extension PostgresConnection {
         let name = try literal(Self.applicationName(of: settings))
         let idle = Int(settings.answerTimeout / .milliseconds(1))
         do {
-            // If the URL has an application_name, other processes have the same.
+            // Nothing is closed if the URL overrides application_name, because other processes then share that name.
             try run(
                 """
                 select pg_terminate_backend(pid) from pg_stat_activity

@@ -6,30 +6,30 @@ import Telemetry
 
 /// A connection that one thread uses; it is closed with the object.
 ///
-/// Sending and waiting have deadlines on this side too, because a host that has vanished sends no error.
+/// Sending and waiting have client-side deadlines too, because a host that has vanished sends no error.
 package final class PostgresConnection {
     let address: ServerAddress
     private let connection: OpaquePointer
     private let settings: PostgresSettings
     private let database: SharedDatabaseState
-    /// The value of ``DatabaseState/outageCount`` when the last answer came.
+    /// The value of ``DatabaseState/outageCount`` when the last response arrived.
     private(set) var outageCount = 0
-    /// Whether statements are given up when an outage begins.
+    /// Whether statements are abandoned when an outage begins.
     var endsWithOutage = false
-    /// Whether its answers end an outage; those of a server that is still being examined do not.
+    /// Whether a response on this connection ends an outage; false while the server is still being checked.
     var endsOutage = true
     /// The term of the server when the last transaction began; see ``StoreHistory``.
     var term = ""
     /// The timeline of the server when the connection was opened; nil if the server does not report it.
     var timeline: Int64?
-    /// An answer did not arrive in time.
+    /// Whether the connection is unusable because a response did not arrive in time.
     ///
-    /// It may still come, and would be taken for the answer to another statement.
+    /// The response may still arrive, and would be mistaken for the response to another statement.
     private var isAbandoned = false
 
-    /// Extra time before this side gives up a statement; normally the database ends it first.
+    /// The time that the client waits beyond the statement timeout; normally the database cancels the statement first.
     private static let patience: Duration = .seconds(5)
-    /// How often a thread that waits looks whether an outage has begun.
+    /// The interval at which a waiting thread checks whether an outage has begun.
     private static let longestPause: Duration = .milliseconds(250)
 
     /// - Throws: ``StoreError/unavailable(_:)``.
@@ -39,10 +39,10 @@ package final class PostgresConnection {
         database: SharedDatabaseState
     ) throws(StoreError) {
         let connectSeconds = max(2, Int(settings.connectTimeout.components.seconds))
-        // The URL may override the options before it, but not those after it.
+        // The URL's options override `defaults`, but not `fixed`.
         let defaults = [
             ("fallback_application_name", Self.applicationName(of: settings)),
-            // A standby, or a server that is still recovering, has an outdated ring.
+            // Require a primary: a standby, or a server that is still recovering, has an outdated ring.
             ("target_session_attrs", "read-write"),
         ]
         let fixed = [
@@ -66,7 +66,7 @@ package final class PostgresConnection {
         }
         // Otherwise sending would wait without a deadline.
         PQsetnonblocking(connection, 1)
-        // Notices are meant for people at a terminal.
+        // Discard notices, which are meant for interactive use.
         PQsetNoticeProcessor(connection, { _, _ in }, nil)
     }
 
@@ -93,7 +93,8 @@ package final class PostgresConnection {
         _ = try finish(PQsendQuery(connection, script), within: limit)
     }
 
-    /// Runs statements without parameters, and returns the first row of the last one as text; null is empty.
+    /// Runs statements without parameters, and returns the first row of the last one as text; NULL becomes an empty
+    /// string.
     func firstRow(of script: String, within limit: Duration) throws(StoreError) -> [String] {
         let result = try finish(PQsendQuery(connection, script), within: limit)
         guard result.rowCount > 0 else { return [] }
@@ -188,7 +189,7 @@ package final class PostgresConnection {
             switch PQflush(connection) {
             case 0: return
             case 1:
-                // The server stops reading if nobody reads what it sends meanwhile.
+                // Read while sending, because the server stops reading if its own output is not consumed.
                 try wait(for: POLLIN | POLLOUT, Self.longestPause, deadline, limit)
                 try consumeInput()
             default: throw .unavailable(lastMessage)
@@ -260,6 +261,6 @@ package final class PostgresConnection {
 }
 
 extension Substring {
-    /// Continuation lines of libpq's messages start with a tab.
+    /// Removes the leading tabs that libpq puts on the continuation lines of its messages.
     fileprivate func trimmingTabs() -> String { String(drop { $0 == "\t" }) }
 }

@@ -10,7 +10,7 @@ enum PostgresParameter {
     case integers([Int64])
     case uuids([BlockID])
 
-    /// The type's number in `pg_type`, the same in every database.
+    /// The type's OID in `pg_type`, the same in every database.
     var typeID: UInt32 {
         switch self {
         case .value(.text): 25
@@ -62,7 +62,7 @@ enum PostgresParameter {
         append(id.low, to: &buffer)
     }
 
-    /// Dimensions, flags, element type; for the one dimension its length and first index.
+    /// Appends an array header: dimension count, flags and element type, then length and lower bound unless empty.
     private static func appendArrayHeader(
         count: Int,
         elementTypeID: UInt32,

@@ -1,7 +1,7 @@
 import CLibpq
 import ClusterInterface
 
-/// The answer to one statement, in binary format.
+/// The result of one statement, in binary format.
 final class PostgresResult {
     private let result: OpaquePointer
 
@@ -11,7 +11,7 @@ final class PostgresResult {
 
     var status: ExecStatusType { PQresultStatus(result) }
 
-    /// Five characters that name the error, or nil if there is no error or libpq itself made it.
+    /// The five-character SQLSTATE; nil if there is no error, or if the error comes from libpq itself.
     var errorCode: String? {
         PQresultErrorField(result, Int32(UInt8(ascii: "C"))).map { String(cString: $0) }
     }

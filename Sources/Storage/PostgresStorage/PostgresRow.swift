@@ -1,7 +1,7 @@
 import ClusterInterface
 import StorageSchema
 
-/// A row of an answer in PostgreSQL's binary format.
+/// A row of a result in PostgreSQL's binary format.
 struct PostgresRow: SQLRow {
     let result: PostgresResult
     let row: Int

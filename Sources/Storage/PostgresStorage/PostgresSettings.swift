@@ -22,8 +22,9 @@ package struct PostgresSettings: Sendable {
     package var clientName = ""
     /// The newest position that an earlier run of this process knew; older servers are not used.
     package var knownPosition: ServerPosition?
-    /// Called for each new connection; the user and password of this URL, and then this password, replace those of the
-    /// store's URL.
+    /// Returns the current credentials for each new connection.
+    ///
+    /// The user and password in `url` override those of the store's URL, and `password` overrides both passwords.
     package var credentials: @Sendable () throws -> (url: String?, password: String?) = {
         (nil, nil)
     }

@@ -122,7 +122,7 @@ extension PostgresStore: StoreHistory {
 
     /// Declares the state of this database authoritative after a restore.
     ///
-    /// Processes then use it even if they know of a later timeline. Deletions that it lacks stay undone.
+    /// Processes then use it even if they know of a later timeline. Deletion requests that it lacks are not repeated.
     ///
     /// - Returns: The number of pending deletion requests that ingesters had repeated, which are now withdrawn.
     package func acceptAsRestored() async throws -> Int {
@@ -132,7 +132,7 @@ extension PostgresStore: StoreHistory {
             try connection.execute(
                 "update store_terms set restored_at = \(Self.now) where term = \(connection.term)"
             )
-            // The operator knows that the database went back, and the restore deals with absent ingesters.
+            // The operator knows that the database was rolled back, and the restore deals with absent ingesters.
             try connection.execute("update unchecked_ingesters set is_doubtful = false")
             return try connection.execute(
                 "delete from deletions where is_repeated and phase = 'ordered'"
@@ -140,9 +140,9 @@ extension PostgresStore: StoreHistory {
         }
     }
 
-    /// Adds the row of the current term, and lists the ingesters that were on the ring at the end of the one before.
+    /// Adds the row of the current term, and lists the ingesters that were on the ring at the end of the previous term.
     ///
-    /// A dead one is listed too, because it may have returned and flushed in the time that the database has lost.
+    /// A dead ingester is listed too, because it may have returned and flushed in the time that the database has lost.
     ///
     /// - Returns: false if the row exists.
     @discardableResult
@@ -184,7 +184,7 @@ extension PostgresStore: StoreHistory {
         return true
     }
 
-    /// - Returns: Whether the progress has moved on; it does not if another process is just moving it.
+    /// - Returns: Whether the progress was advanced; it is not if another process is advancing it at the same time.
     private static func advance(
         _ advancing: StoreStatus.Advance,
         _ connection: PostgresConnection
@@ -208,7 +208,7 @@ extension PostgresStore: StoreHistory {
         isMarkNew: Bool,
         _ connection: PostgresConnection
     ) throws -> StoreStatus? {
-        // With `+ 0`, the index of pending requests is used, and not that of all numbers.
+        // The `+ 0` makes the planner use the index of pending requests instead of the index on `number`.
         var status = try connection.query(
             """
             select progress, \(now), went_back_at,
@@ -248,7 +248,7 @@ extension PostgresStore: StoreHistory {
         return status
     }
 
-    /// A time in milliseconds since the Unix epoch, as it is stored.
+    /// Converts milliseconds since the Unix epoch to a `timestamptz` expression.
     private static func stored(_ time: Int64) -> SQLStatement {
         "(timestamptz 'epoch' + \(time) * interval '1 millisecond')"
     }

@@ -26,7 +26,7 @@ extension PostgresStore {
 
     /// Copies sparse partitions while the tables take more than 1.4 times the bytes of their blocks.
     ///
-    /// A later call continues the copy, so that merges do not wait for a large one.
+    /// It stops after `shrinkingTime` and a later call continues, so that a large copy does not delay merges.
     private func shrinkPartitions() async throws {
         let end = ContinuousClock.now + Self.shrinkingTime
         var lockAttempts = 0
@@ -51,9 +51,10 @@ extension PostgresStore {
         }
     }
 
-    /// Runs a statement that may lock out all readers for a moment, and does not queue behind a long one.
+    /// Runs a statement that may lock out all readers for a moment, with a lock timeout so that it does not queue
+    /// behind a long read.
     ///
-    /// - Returns: Whether it selects 1; nil if it has not got its lock.
+    /// - Returns: Whether the statement returned 1; nil if the lock timed out.
     private func step(_ statement: SQLStatement) async throws -> Bool? {
         do {
             return try await write(.cluster) { connection in

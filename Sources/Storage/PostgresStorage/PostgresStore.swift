@@ -41,7 +41,7 @@ package final class PostgresStore: SQLStore, RoleStore {
 
     package var bodies: any BlockBodies<PostgresConnection> { PostgresBodies(store: self) }
 
-    /// During an outage of the database, this fails at once.
+    /// Runs `work` in a transaction; fails at once during an outage of the database.
     package func transaction<Value: Sendable>(
         _ scope: RowScope,
         readOnly: Bool,
@@ -62,7 +62,8 @@ package final class PostgresStore: SQLStore, RoleStore {
 
     /// Throws when an outage begins, or after ``PostgresSettings/maximumWait``.
     ///
-    /// The calls themselves watch for outages, because all threads may hang, for example while they resolve a host name.
+    /// The calls themselves watch for outages, because all threads may hang, for example while they resolve a host
+    /// name.
     private func limitWait() async throws {
         let end = ContinuousClock.now + settings.maximumWait
         while ContinuousClock.now < end {
@@ -71,7 +72,7 @@ package final class PostgresStore: SQLStore, RoleStore {
                 return database.silenceLimit
             }
             if let outage = database.outage { throw outage }
-            // A wait that begins later cannot end in an outage before that.
+            // A wait that begins after now cannot start an outage sooner than `answerTimeout` from now.
             let next = silenceLimit ?? ContinuousClock.now + settings.answerTimeout
             try await Task.sleep(until: min(next, end), clock: .continuous)
         }

@@ -19,10 +19,10 @@ final class PostgresWorker {
 
     /// The longest time that a process may pause within a transaction.
     ///
-    /// If it has stopped, its locks end then. A repeated flush waits for them.
+    /// After this time the server releases the locks of a stalled process, for which a retried flush has to wait.
     private static let longestPause: Duration = .seconds(15)
 
-    /// How often a new connection may find that the term has just changed.
+    /// The maximum number of new connections to try if each finds that the server's term has just changed.
     private static let maximumAttempts = 3
 
     init(_ search: ServerSearch) {
@@ -83,14 +83,14 @@ final class PostgresWorker {
         }
     }
 
-    /// Rolls back if the call was given up while its transaction began.
+    /// Rolls back the transaction of a call that was abandoned while the transaction was beginning.
     func endAbandonedTransaction() {
         if connection?.isInTransaction == true { rollBack() }
     }
 
     /// Connects again and again until an outage ends, unless another thread does so.
     ///
-    /// - Parameter pause: Waits for a time; returns false if there is nothing more to do.
+    /// - Parameter pause: Waits for a time; returns false if the store is closing.
     func recover(_ pause: (Duration) -> Bool) {
         guard database.withLock({ $0.startRecovery() }) else { return }
         while let delay = database.withLock({ $0.nextDelay() }), pause(delay) {
@@ -134,13 +134,13 @@ final class PostgresWorker {
         return connection
     }
 
-    /// - Returns: false if the connection does not lead to the server in use, in its known term.
+    /// - Returns: false if the connection reports another term than the server in use.
     private func begin(
         _ scope: RowScope,
         readOnly: Bool,
         on connection: PostgresConnection
     ) throws(StoreError) -> Bool {
-        // Without `read write`, which would override the setting that closes a server for writes.
+        // Omit `read write`, which would override the server's `default_transaction_read_only`.
         var sql = "begin isolation level read committed"
         sql += readOnly ? ", read only" : "; " + Self.durableCommit
         sql += "; set local statement_timeout = \(Self.milliseconds(settings.statementTimeout))"
@@ -152,7 +152,8 @@ final class PostgresWorker {
         case .allTenants: sql += "; set local engram.all_tenants = 'on'"
         case .cluster: break
         }
-        // A read can be repeated, or answered without the database. A write has to know its outcome.
+        // Only reads are abandoned in an outage: they can be retried or answered without the database, whereas a write
+        // has to learn its outcome.
         connection.endsWithOutage = readOnly
         let term = try connection.readTerm(after: sql + "; ", within: settings.answerTimeout)
         return term == database.currentTerm

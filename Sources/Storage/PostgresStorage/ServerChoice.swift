@@ -43,13 +43,13 @@ struct ServerChoice {
         position = server.position ?? position
     }
 
-    /// Gives up the server in use if another process knows a newer position of the same database.
+    /// Stops using the current server if another process knows a newer position of the same database.
     mutating func learn(_ told: ServerPosition) {
         guard position?.isOlder(than: told) == true else { return }
         (current, position) = (nil, told)
     }
 
-    /// The newest of the servers that have replaced this one; nil if none has.
+    /// The newest of the servers that have replaced `server`; nil if none has.
     static func successor(of server: Server, among others: [Server]) -> Server? {
         var newest: Server?
         for other in others {

@@ -1,6 +1,6 @@
-/// Where a server stands among the copies of its database; a process never goes from a newer one to an older one.
+/// The position of a server in the history of its database; a process never switches to an older position.
 package struct ServerPosition: Sendable, Equatable, LosslessStringConvertible {
-    /// Equal for a database, its standbys and its base backups; has no spaces.
+    /// An identifier without spaces that a database shares with its standbys and base backups.
     var origin: String
     /// When an operator last declared a restored state authoritative, in milliseconds; 0 if none has.
     var restoredAt: Int64

@@ -11,7 +11,7 @@ struct ServerSearch: Sendable {
     /// How long a new connection waits for its first answer during an outage.
     private static let longestWait = Duration.seconds(30)
 
-    /// Connects to the server in use, or else to the first that is not older.
+    /// Connects to the server in use, or else to the first server whose position is not older.
     ///
     /// Before a new server is used, the other servers are checked in case one of them has replaced it.
     func connect() throws(StoreError) -> PostgresConnection {
@@ -37,7 +37,7 @@ struct ServerSearch: Sendable {
         throw failures.contains { $0.refusal != nil } ? .refused(causes) : .unavailable(causes)
     }
 
-    /// Asks all servers, and turns to one that has replaced the server in use.
+    /// Probes all servers, and switches to one that has replaced the server in use.
     ///
     /// - Returns: The servers that accept writes, and the names of those that do not answer.
     func survey() -> (writable: [ServerChoice.Server], silent: [String]) {
@@ -45,18 +45,18 @@ struct ServerSearch: Sendable {
         if let current = database.withChoice({ $0.current }),
             let newer = ServerChoice.successor(of: current, among: servers)
         {
-            // It fails only if a connection has found an even newer one meanwhile.
+            // This fails only if a connection has found an even newer server meanwhile.
             try? database.use(newer)
         }
         return (servers, silent.map { addresses[$0].name })
     }
 
-    /// Asks servers at the same time, so that those that have vanished take one timeout together.
+    /// Probes servers concurrently, so that the timeouts of unreachable servers do not add up.
     private func ask(_ indices: [Int]) -> (writable: [ServerChoice.Server], silent: [Int]) {
         let found = Found()
         let group = DispatchGroup()
         for index in indices {
-            // A queue of its own has a thread of its own, even if there is only one core.
+            // A separate serial queue gets its own thread, even if there is only one core.
             DispatchQueue(label: "engram.postgres.search").async(group: group) {
                 do throws(StoreError) {
                     let server = try open(index).server
