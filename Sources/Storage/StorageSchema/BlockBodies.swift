@@ -3,9 +3,9 @@ package import MetricsModel
 
 /// Where the bytes of blocks are kept; the catalog in the database says which blocks exist.
 ///
-/// The catalog must never list a block without bytes. So a change is given the catalog's transaction as a closure, and
-/// decides when it runs. Bytes in the same database are written by a step inside the transaction. Bytes elsewhere are
-/// written before it and deleted after it, and their step does nothing.
+/// The catalog must never list a block without bytes. So `put` and `delete` receive the catalog's transaction as a
+/// closure, and decide when to run it. Bytes in the same database are written by a step inside the transaction. Bytes
+/// elsewhere are written before it and deleted after it, and their step does nothing.
 package protocol BlockBodies<Connection>: Sendable {
     associatedtype Connection: SQLConnection
 
@@ -29,7 +29,7 @@ package protocol BlockBodies<Connection>: Sendable {
     ) async throws -> [StoredBody]
 }
 
-/// Names the bytes of a block.
+/// Identifies the stored bytes of a block.
 package struct StoredBody: Sendable {
     package let tenant: TenantID
     package let id: BlockID

@@ -7,7 +7,7 @@ package struct DatabaseServer: Sendable, Equatable {
     package var canMigrate: Bool
     /// Whether the owner of the tables may create the weekly partitions of `block_pages`.
     package var canCreatePartitions: Bool
-    /// Tables that the role may not even read, as new ones after an upgrade.
+    /// Tables that the role may not even read, such as new tables after an upgrade.
     package var forbiddenTables: [String]
     /// Sessions of all clients, in all databases.
     package var connectionCount: Int

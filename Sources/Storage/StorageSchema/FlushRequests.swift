@@ -2,14 +2,14 @@ internal import ClusterInterface
 internal import HashRing
 package import MetricsModel
 
-/// Lets a command that reaches only the store have the ingesters flush a tenant.
+/// Passes requests to flush a tenant through the store, for commands that cannot reach the ingesters.
 ///
 /// A request, its acceptance by one server and its answer are leases, so they vanish if either side dies.
 package struct FlushRequests: Sendable {
-    /// Ingesters may still have samples of the tenant.
+    /// The error for an unconfirmed flush: ingesters may still hold samples of the tenant.
     package struct Failure: Error, CustomStringConvertible {
         package let description: String
-        /// Whether they can only be in the log of a single `engram` that does not run.
+        /// Whether the unflushed samples can only be in the log of a single `engram` that is not running.
         package var isSingleStopped = false
     }
 

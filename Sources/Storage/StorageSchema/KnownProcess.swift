@@ -33,7 +33,7 @@ extension SQLStore {
     ///
     /// Each holds a lease whose holder is its URL. Processes of earlier versions hold none, and are found by their
     /// heartbeats as distributors or by their leases as rule workers. A process that was killed stays in the list until
-    /// its lease ends, also beside its successor at the same address.
+    /// its lease ends, even if its successor is listed with the same address.
     ///
     /// - Parameter heartbeatTimeout: Distributors without a heartbeat for longer are omitted.
     package func knownProcesses(heartbeatTimeout: Duration) async throws -> [KnownProcess] {
@@ -59,7 +59,7 @@ extension SQLStore {
         }
     }
 
-    /// The holders of the leases of processes whose names begin with a prefix.
+    /// The holders of the unexpired process leases whose names begin with `prefix`.
     package func leaseHolders(_ prefix: String) async throws -> [String] {
         try await read(.tenant(KnownProcess.leaseTenant)) { try Self.holders(prefix, $0) }
     }

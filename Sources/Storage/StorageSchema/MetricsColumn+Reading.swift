@@ -3,8 +3,8 @@ package import ClusterInterface
 extension MetricsColumn {
     /// Reads the text that ``json(_:)`` wrote; a database may have changed its spaces and order.
     ///
-    /// Names that only look the same are different metrics. A dictionary of strings would mix them up, so no JSON
-    /// library is used.
+    /// Names that only look the same are different metrics. Swift's `String` keys would merge canonically equivalent
+    /// names, so no JSON library is used.
     ///
     /// - Throws: ``StoreError/corrupt(_:)`` with the offset of the error.
     package static func metrics(_ json: String) throws(StoreError) -> [MetricSummary] {

@@ -6,7 +6,7 @@ internal import MetricsModel
 /// PostgreSQL's JSON cannot hold NUL, but metric names can. So before JSON's own escapes, a backslash in a name is
 /// written twice, and NUL as a backslash and 0.
 package enum MetricsColumn {
-    /// Names are sorted by their bytes.
+    /// Encodes the metrics as JSON, sorted by the bytes of their names.
     ///
     /// Counts of equal names are added.
     package static func json(_ metrics: [MetricSummary]) -> String {

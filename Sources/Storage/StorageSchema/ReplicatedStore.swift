@@ -1,6 +1,6 @@
 /// A store on a server that may have standbys.
 package protocol ReplicatedStore: Sendable {
-    /// Asks all servers of the URL; none if it names only one.
+    /// Probes all servers of the URL; the result is empty if the URL names only one server.
     func survey() async -> ServerSurvey
 
     /// How safe a commit on the server in use is.

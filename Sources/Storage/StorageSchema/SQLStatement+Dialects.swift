@@ -3,7 +3,7 @@
 /// A time is a `timestamptz` in PostgreSQL, and milliseconds since the Unix epoch in SQLite. It always comes from the
 /// database's clock, so other clocks need not be right.
 extension SQLStatement {
-    /// The current time, as it is stored.
+    /// The current time, in the database's time type.
     package static let now = either(postgres: "clock_timestamp()", sqlite: sqliteNow)
 
     /// The current time in milliseconds since the Unix epoch.
@@ -17,7 +17,7 @@ extension SQLStatement {
 
     private static let perMillisecond = either(postgres: " * interval '1 millisecond'", sqlite: "")
 
-    /// The time this many milliseconds ago, as it is stored; null for nil.
+    /// The time this many milliseconds ago, in the database's time type; NULL if `milliseconds` is nil.
     package static func ago(milliseconds: Int64?) -> SQLStatement {
         "\(now) - \(milliseconds)\(perMillisecond)"
     }
@@ -26,7 +26,7 @@ extension SQLStatement {
         ago(milliseconds: milliseconds(duration))
     }
 
-    /// The time after a duration, as it is stored.
+    /// The time after a duration, in the database's time type.
     package static func fromNow(_ duration: Duration) -> SQLStatement {
         "\(now) + \(milliseconds(duration))\(perMillisecond)"
     }

@@ -5,7 +5,7 @@ extension SQLDialect {
     /// The term of a PostgreSQL server, as an expression.
     ///
     /// A restart, a promoted standby and a base backup have another start time; a restored dump or a copy has the table
-    /// in another file. Neither is read from disk.
+    /// in another file. Neither value needs a disk read.
     package static let postgresTerm = """
         concat((extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint, '/',
             pg_relation_filepath(to_regclass('store_terms')))

@@ -5,9 +5,9 @@ package import Synchronization
 
 /// A store in an SQL database.
 ///
-/// Extensions of this protocol contain the statements and rows of all tables, written once for PostgreSQL and SQLite.
-/// A driver provides transactions and the ``bodies`` of blocks. It may answer other calls in its own way, for example from
-/// memory.
+/// Extensions of this protocol contain the statements and rows of all tables, written once for PostgreSQL and SQLite. A
+/// driver provides transactions and the ``bodies`` of blocks. It may answer other calls in its own way, for example
+/// from memory.
 ///
 /// Every call throws ``StoreError``.
 package protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, DistributorStore, LeaseStore,
@@ -57,7 +57,7 @@ package final class StoreMemory: Sendable {
     /// The bucket that holds the bytes of moved blocks.
     let bucket = Mutex<(any ObjectStore)?>(nil)
 
-    /// The identity of a database that is a file; a server tells its own.
+    /// The identity of an SQLite file; nil for PostgreSQL, where it is queried from the server.
     package let fileIdentity = Mutex<DatabaseIdentity?>(nil)
 
     package init() {}
@@ -72,7 +72,9 @@ extension SQLStore {
         ]
     }
 
-    /// Reads from a single state of the database; throws unless its schema is current.
+    /// Runs `work` in a read-only transaction; throws unless the schema is current.
+    ///
+    /// SQLite reads one snapshot throughout. PostgreSQL uses `read committed`, so each statement has its own snapshot.
     package func read<Value: Sendable>(
         _ scope: RowScope,
         _ work: @escaping @Sendable (Connection) throws -> Value

@@ -21,11 +21,11 @@ package struct StoreBacklog: Sendable, Equatable {
 
     /// The number of days with unmerged blocks, counted separately for each tenant.
     package var unmergedDays = 0
-    /// The first of these days, since 1970-01-01; nil if there is none.
+    /// The earliest day with unmerged blocks, in days since 1970-01-01; nil if there is none.
     package var firstUnmergedDay: Int64?
     /// Replaced and expired blocks that are still stored.
     package var unremovedBlocks = 0
-    /// The oldest ones first.
+    /// The overdue deletion requests, oldest first.
     package var deletions: [Deletion] = []
     /// The processes that are compacting at the moment.
     package var compactors: [String] = []

@@ -4,7 +4,7 @@ package struct StoreSpace: Sendable, Equatable {
     package var blockSize: Int
     /// Bytes of all partitions of `block_pages`, with their indexes.
     package var tableSize: Int
-    /// Whether a publication has the partitions, which then are not shrunk.
+    /// Whether the partitions are in a logical replication publication, in which case they are not shrunk.
     package var isPublished: Bool
 
     package init(blockSize: Int, tableSize: Int, isPublished: Bool = false) {

@@ -116,7 +116,7 @@ extension SQLObjectCatalog {
         }
     }
 
-    /// Begins with the condition of the index `blocks_to_move`.
+    /// The SQL condition for blocks that are due to move; it begins with the predicate of the index `blocks_to_move`.
     static func isDue(endingBy time: Int64) -> SQLStatement {
         """
         state = 'live' and level >= 2 and object_key is null and end_time <= \(time)
@@ -148,9 +148,9 @@ extension SQLObjectCatalog {
         )
     }
 
-    /// Names an announced, verified and described object in the row of its block.
+    /// Sets a block's `object_key` to an upload that has been announced, verified and described.
     ///
-    /// - Returns: false if blocks are moved back, or if a sweep has taken the upload for abandoned.
+    /// - Returns: false if blocks are moved back, or if a sweep has treated the upload as abandoned.
     static func nameUpload(
         _ key: String,
         of block: BlockRecord,
@@ -171,5 +171,5 @@ extension SQLObjectCatalog {
     }
 }
 
-/// Rolls a move back.
+/// The error that rolls back the transaction of a move.
 private struct MoveRefused: Error {}

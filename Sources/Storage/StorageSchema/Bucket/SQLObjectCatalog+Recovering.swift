@@ -88,7 +88,7 @@ extension SQLObjectCatalog {
         try connection.execute("delete from retention_policies where tenant_id = \(tenant)")
     }
 
-    /// Releases the object of a record, unless a row names it.
+    /// Releases the object of a record, unless a row of `blocks` refers to it.
     private static func release(_ block: BlockRecord, _ connection: Store.Connection) throws {
         let key = block.objectKey ?? ""
         try connection.execute(

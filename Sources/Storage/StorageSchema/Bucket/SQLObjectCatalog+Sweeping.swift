@@ -6,12 +6,12 @@ extension SQLObjectCatalog {
         "exists (select 1 from blocks where blocks.object_key = released_objects.object_key)"
     }
 
-    /// How long a released object is remembered after its removal; an upload may appear late.
+    /// The minimum time after its release for which an object is remembered, because an upload may appear late.
     private static var memory: Duration { .seconds(7 * 86_400) }
 
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool {
         try await store.write(.cluster) { connection in
-            // The last sweep may have ended before it wrote its name.
+            // `sweep_found` also matches, because the last sweep may have ended before it wrote its name to the bucket.
             let isUnknown = try Self.lockBucket(
                 if: "sweep <> \(found) and sweep_found <> \(found)",
                 connection

@@ -1,12 +1,13 @@
 package import ClusterInterface
 
 extension SQLStore {
-    /// All blocks in the bucket, live or retired.
+    /// The count and size of all blocks in the bucket, live or retired.
     package func movedTotal() async throws -> BlockTotal {
         try await total(where: "object_key is not null")
     }
 
-    /// The total of the blocks of `ObjectCatalog.blocksToMove(endingBy:limit:)` that were stored at least some time ago.
+    /// The count and size of the blocks that `ObjectCatalog.blocksToMove(endingBy:limit:)` selects and that were stored
+    /// at least `age` ago.
     package func totalToMove(
         endingBy time: Int64,
         storedFor age: Duration = .zero

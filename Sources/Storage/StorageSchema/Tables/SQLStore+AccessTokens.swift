@@ -4,7 +4,8 @@ import MetricsModel
 extension SQLStore {
     package func accessTokens(changedSince version: Int64?) async throws -> AccessTokenList? {
         try await read(.cluster) { connection in
-            // The version is read before the tokens, so that a change between the two statements is read again, not missed.
+            // The version is read before the tokens, so that a change between the two statements is read again, not
+            // missed.
             let current = try connection.query("select version from access_token_changes") {
                 try $0.integer(0)
             }
@@ -58,6 +59,8 @@ extension SQLStore {
         }
     }
 
+    /// Increments the version of the access tokens.
+    ///
     /// The row stays locked until the transaction ends, so versions ascend in the order of the commits.
     private static func noteChange(_ connection: Connection) throws {
         try connection.execute("update access_token_changes set version = version + 1")

@@ -1,7 +1,7 @@
 package import MetricsModel
 
 extension SQLStore {
-    /// When the newest of the live blocks that start before a time was stored, in milliseconds; nil if there is none.
+    /// The latest creation time, in milliseconds, of the live blocks that start before `time`; nil if there are none.
     package func lastBlockTime(
         of tenant: TenantID,
         startingBefore time: Int64

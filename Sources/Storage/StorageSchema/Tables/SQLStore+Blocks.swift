@@ -16,7 +16,8 @@ extension SQLStore {
         }
     }
 
-    /// Stores the bytes of a block around the transaction that lists it, unless they were uploaded to the bucket.
+    /// Stores a block's bytes together with its catalog transaction; for an uploaded block, records the object key
+    /// instead.
     func putBody<Value>(
         of block: NewBlock,
         transaction: (_ step: @escaping @Sendable (Connection) throws -> Void) async throws -> Value
@@ -100,7 +101,7 @@ extension SQLStore {
         return true
     }
 
-    /// Reactivates the processed deletions that a block has not seen.
+    /// Reopens the processed deletion requests that overlap a block and have not been applied to it.
     static func reopenDeletions(
         unseenBy record: BlockRecord,
         seen: Int64,
@@ -117,7 +118,7 @@ extension SQLStore {
         )
     }
 
-    /// Whether a row of `blocks` may have samples of a deletion that it has not seen.
+    /// The SQL condition that a row of `blocks` overlaps a deletion request that has not been applied to it.
     private static func hasUnseenDeletion(
         of tenant: TenantID,
         if condition: SQLStatement = "1 = 1"

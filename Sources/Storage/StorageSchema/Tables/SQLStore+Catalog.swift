@@ -51,7 +51,7 @@ extension SQLStore {
         limit: Int
     ) async throws -> [BlockRecord] {
         try await read(.allTenants) { connection in
-            // `level < 2` is the condition of the index.
+            // `level < 2` repeats the predicate of the partial index, so that the index can be used.
             try connection.query(
                 """
                 select \(BlockRecord.columns), tenant_id from blocks

@@ -8,8 +8,8 @@ extension SQLStore {
         in range: TimeRange
     ) async throws -> SeriesDeletion {
         try await write(.tenant(tenant)) { connection in
-            // A tenant's deletions are committed in the order of their numbers. Otherwise a block could be marked with a number
-            // while a lower one is not committed yet.
+            // A tenant's deletions are committed in the order of their numbers. Otherwise a block could be marked with
+            // a number while a lower one is not committed yet.
             try connection.lock("deletions/\(tenant.name)")
             let number = try connection.next(.deletionNumbers)
             let rows = try connection.query(
@@ -69,7 +69,7 @@ extension SQLStore {
         )
     }
 
-    /// - Parameter condition: The text after the name of the table.
+    /// - Parameter condition: The SQL that follows `from deletions`.
     private func deletions(
         of tenant: TenantID,
         _ condition: SQLStatement
@@ -81,7 +81,7 @@ extension SQLStore {
         }
     }
 
-    /// The deletions of all tenants that are not processed, and each tenant's newest one that is, by number.
+    /// Returns all unprocessed deletions and each tenant's newest processed deletion, sorted by number.
     package static func latestDeletions(_ connection: Connection) throws -> [SeriesDeletion] {
         try connection.query(
             """
@@ -165,7 +165,7 @@ extension SQLStore {
         }
     }
 
-    /// Throws if another worker has replaced the block; none can until the transaction ends.
+    /// Throws if another worker has replaced the block; otherwise locks its row until the transaction ends.
     private static func requireLive(
         _ block: BlockRecord,
         of tenant: TenantID,

@@ -8,8 +8,8 @@ extension SQLStore {
                 on conflict (name) do update set heartbeat_at = excluded.heartbeat_at
                 """
             )
-            // Rows that another heartbeat has locked are skipped: they are not silent, and waiting for them could end
-            // in a deadlock.
+            // Rows that another heartbeat has locked are skipped: their distributors are alive, and waiting for them
+            // could end in a deadlock.
             try connection.execute(
                 """
                 delete from distributors where name in (

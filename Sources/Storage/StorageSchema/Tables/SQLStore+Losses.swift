@@ -10,7 +10,7 @@ extension SQLStore {
         guard !loss.range.isEmpty else { return }
         let (tenant, start, end) = (loss.tenant?.name ?? "", loss.range.start, loss.range.end)
         let alike: SQLStatement = "tenant = \(tenant) and cause = \(loss.cause.rawValue)"
-        // Several processes notice the same loss at the same time.
+        // Lock, because several processes may record the same loss at the same time.
         try connection.lock("data losses")
         let including = try connection.query(
             """
@@ -50,7 +50,7 @@ extension SQLStore {
         try await losses(where: "acknowledged_at is null")
     }
 
-    /// The random name that the database got with its schema; a standby and a backup have the same.
+    /// The random ID that was created with the database's schema; standbys and backups share it.
     package func clusterID() async throws -> String {
         try await read(.cluster) { connection in
             try connection.query("select id from cluster") { try $0.text(0) }.first ?? "none"
@@ -60,7 +60,7 @@ extension SQLStore {
     /// All losses, acknowledged ones included, by number.
     package func allLosses() async throws -> [DataLoss] { try await losses(where: "true") }
 
-    /// Ends the reports of a loss; the call may be repeated.
+    /// Acknowledges a loss, so that it is no longer reported; the call may be repeated.
     ///
     /// - Returns: Whether there is a loss with this number.
     package func acknowledge(loss number: Int64) async throws -> Bool {

@@ -12,7 +12,7 @@ extension SQLStore {
         }
     }
 
-    /// Lists a block as retired, or delays the removal of one that is listed so.
+    /// Inserts a block as retired, or postpones its removal if it is already retired.
     ///
     /// - Returns: Whether the block is new.
     private static func stageRow(_ block: NewBlock, _ connection: Connection) throws -> Bool {
@@ -61,7 +61,7 @@ extension SQLStore {
         guard changed == 1 else { throw StoreError.missing("block \(block.id)") }
     }
 
-    /// Retires live blocks that have seen the same deletions as their records.
+    /// Retires blocks; throws if one is not live, or if its `deletions_seen` differs from its record.
     static func retire(
         _ blocks: [BlockRecord],
         of tenant: TenantID,
@@ -104,7 +104,7 @@ extension SQLStore {
         let condition: SQLStatement = """
             tenant_id = \(tenant) and state = 'retired' and remove_after < \(.now)
             """
-        // Most tenants have nothing to remove, and in SQLite a write has to wait for others.
+        // Check with a read first: most tenants have nothing to remove, and in SQLite a write waits for other writes.
         let found = try await read(.tenant(tenant)) { connection in
             try connection.query("select 1 from blocks where \(condition) limit 1") { _ in true }
         }

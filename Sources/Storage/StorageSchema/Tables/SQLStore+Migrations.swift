@@ -77,9 +77,10 @@ extension SQLStore {
         }
     }
 
-    /// The SQL that creates the table of migrations, and takes the advisory lock for migrations until the transaction ends.
+    /// The SQL that creates the table of migrations, and takes the advisory lock for migrations until the transaction
+    /// ends.
     ///
-    /// Its number spells "engramig".
+    /// The lock's key is "engramig" in ASCII.
     private static var postgresPreparation: String {
         """
         select pg_advisory_xact_lock(\(0x656E_6772_616D_6967));

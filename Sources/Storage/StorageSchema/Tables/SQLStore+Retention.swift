@@ -5,7 +5,7 @@ extension SQLStore {
     package var retention: any RetentionStore { RetentionTables(store: self) }
 }
 
-/// A type of its own, because the public ``SQLStore`` cannot inherit a protocol of the package.
+/// The retention queries of an ``SQLStore``.
 private struct RetentionTables<Store: SQLStore>: RetentionStore {
     let store: Store
 
@@ -64,7 +64,7 @@ private struct RetentionTables<Store: SQLStore>: RetentionStore {
     }
 
     func mark(_ blocks: [BlockID], of tenant: TenantID, with digest: Int64) async throws {
-        // One row at a time, so that it never holds a lock while it waits for a merge.
+        // Each row gets its own transaction, so that no row lock is held while waiting for a merge.
         for id in blocks {
             try await store.write(.tenant(tenant)) { connection in
                 _ = try connection.execute(

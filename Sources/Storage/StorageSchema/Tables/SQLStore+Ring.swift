@@ -127,11 +127,11 @@ extension SQLStore {
         }
     }
 
-    /// The instances that have left the ring and are not back; their ages tell when they left.
+    /// The instances that have left the ring and are not back; `heartbeatAge` is the time since they left.
     package func departedMembers() async throws -> [RingMember] {
         let departed: SQLStatement = "instance not in (select instance from ring_members)"
         return try await write(.cluster) { connection in
-            // Earlier versions do not record the time. A time that is too late does no harm.
+            // Earlier versions do not set `left_at`, so use the current time; a time that is too late does no harm.
             try connection.execute(
                 "update ring_epochs set left_at = \(.now) where left_at is null and \(departed)"
             )
@@ -249,7 +249,7 @@ extension SQLStore {
         }
     }
 
-    /// The newest deletion that was processed when the instance left the ring; nil if none came later.
+    /// The `deletions_seen` that was saved when the instance left the ring; nil if there is no later deletion request.
     private static func unsettledDeparture(
         of member: RingMember,
         _ connection: Connection

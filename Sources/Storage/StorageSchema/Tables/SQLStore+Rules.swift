@@ -56,8 +56,8 @@ extension SQLStore {
         maximumCount: Int
     ) async throws -> Int {
         try await write(.tenant(tenant)) { connection in
-            // Changes of all tenants are committed one after the other. Otherwise a process that has read a version could miss a
-            // lower one that is committed later.
+            // Changes of all tenants are committed one after the other. Otherwise a process that has read a version
+            // could miss a lower one that is committed later.
             try connection.lock("rule_groups")
             let before = try Self.ruleGroupCount(of: tenant, connection)
             for (group, document) in documents.sorted(by: { $0.key.order < $1.key.order }) {
@@ -199,7 +199,7 @@ extension RuleGroupRow {
         tenant_id, namespace, name, version, document, author, \(.milliseconds(of: "changed_at"))
         """
 
-    /// No later row of the same group exists.
+    /// The SQL condition that a row is the newest version of its group.
     fileprivate static let isNewest: SQLStatement = """
         not exists (select 1 from rule_groups later where later.tenant_id = rule_groups.tenant_id
             and later.namespace = rule_groups.namespace and later.name = rule_groups.name

@@ -22,12 +22,12 @@ package struct SingleLog: Sendable, Equatable {
 extension SQLStore {
     /// Makes a log the current one, and records a loss if log and store together lack samples.
     ///
-    /// That is so if the log is new, damaged or an older copy, and if the store is new or an older copy. The call may
-    /// be repeated.
+    /// Samples are missing if the log is new, damaged or an older copy, or if the store is new or an older copy. The
+    /// call may be repeated.
     ///
     /// - Parameters:
     ///   - isDamaged: Whether the replay has skipped parts of the log.
-    ///   - start: When this process began to take samples.
+    ///   - start: When this process began to accept samples.
     package func begin(_ log: SingleLog, isDamaged: Bool, at start: Int64) async throws {
         try await write(.cluster) { connection in
             let last = try connection.query(
@@ -60,7 +60,7 @@ extension SQLStore {
         }
     }
 
-    /// - Parameter closedAt: When the process took its last sample; nil if it still runs.
+    /// - Parameter closedAt: When the process stopped accepting samples; nil if it still runs.
     package func note(_ log: SingleLog, closedAt: Int64?) async throws {
         try await write(.cluster) { connection in
             _ = try connection.execute(

@@ -5,14 +5,15 @@ internal import MetricsModel
 extension SQLStore {
     private typealias Difference = (tenant: TenantID, day: Int64, missing: Int64)
 
-    /// A check is due after this many times its own duration, so that it is a small part of the database's work.
+    /// The pause between checks as a multiple of a check's duration, so that checks add little load to the database.
     private static var checkPause: Int64 { 1000 }
     /// The maximum number of tenants with separate losses; beyond it, one loss stands for all.
     private static var maximumLosses: Int { 100 }
 
     /// Compares the catalog with its totals, records a loss for each tenant that lacks rows, and corrects the totals.
     ///
-    /// - Parameter onlyIfDue: Whether to do nothing if any process has done it lately in this term.
+    /// - Parameter onlyIfDue: Whether to skip the check if any process has run it recently in this term of the
+    ///   database.
     /// - Returns: The losses that this call has found.
     @discardableResult
     package func checkCatalog(onlyIfDue: Bool) async throws -> [DataLoss] {

@@ -25,13 +25,13 @@ package final class BlockingPool<Worker>: Sendable {
 
     deinit { queue.close(threadCount: threads.count, finishesWaiting: false) }
 
-    /// Runs `work` on one of the threads; if the task is cancelled before that, not at all.
+    /// Runs `work` on one of the threads, unless the task is cancelled first.
     ///
     /// - Parameters:
     ///   - limit: Runs while the call waits; if it throws, the call fails with its error.
     ///   - prepare: Called on the thread before `work`. The call still counts as waiting.
-    /// - Throws: The errors of all of them, `CancellationError`, and ``StoreError/unavailable(_:)`` if the pool is closed
-    ///   or too many calls wait.
+    /// - Throws: The errors of the three closures, `CancellationError`, and ``StoreError/unavailable(_:)`` if the pool
+    ///   is closed or too many calls wait.
     package func run<Value: Sendable>(
         within limit: (@Sendable () async throws -> Void)? = nil,
         preparing prepare: @escaping @Sendable (Worker) throws -> Void = { _ in },
@@ -75,7 +75,7 @@ package final class BlockingPool<Worker>: Sendable {
         }
     }
 
-    /// Does nothing if the work has begun.
+    /// Fails the call if `limit` throws before the work has begun.
     private func giveUp(_ id: UInt64, after limit: @Sendable () async throws -> Void) async {
         do { try await limit() } catch { queue.giveUp(id, error) }
     }
