@@ -11,30 +11,30 @@ package import ServiceLifecycle
 package import StorageSchema
 internal import Synchronization
 
-/// Makes the roles of a process and their background work from the settings; it knows no HTTP.
+/// Builds the roles of a process and their background services from the settings, without any HTTP parts.
 ///
-/// The roles share its threads, one account of how long each tenant has computed, and one of what it holds in memory.
+/// The roles share the builder's threads and its per-tenant accounting of CPU time and memory.
 package struct RoleBuilder: Sendable {
     package let settings: RoleSettings
     package let store: any RoleStore
     package let limits: LimitsTable
     package let environment: ProcessEnvironment
-    /// Says where the requests of a tenant run.
+    /// Returns the executor for a tenant's requests.
     package let executors: ProcessThreads.Executors
-    /// Says where writes of ordinary size run.
+    /// Returns the executor for a tenant's writes of ordinary size.
     package let shortWorkExecutors: ProcessThreads.Executors
     /// The memory ledger, which knows the resident memory only if the owner of the process reports it.
     package let ledger: MemoryLedger
     let retention: @Sendable (TenantID) -> RetentionPolicy?
     /// Whether compaction may apply the retention now; queries always do.
     package var appliesRetention: @Sendable () -> Bool = { true }
-    /// Whether the limits in the store have been read; the sizes of shards are unknown before.
+    /// Whether the limits in the store have been read; until then, the sizes of tenant shards are unknown.
     package var areLimitsRead: @Sendable () -> Bool = { true }
-    /// The local copies of the store; nil for a store that is always available.
+    /// The on-disk copies of the store's state, for restarts during an outage; nil if the store is always available.
     package var copies: StoreCopyFiles?
-    /// The follower of the store; nil for a store that cannot go back while the process runs.
+    /// Detects commits that the database has lost; nil if that cannot happen while the process runs.
     let follower: StoreFollower?
-    /// The memory of the ring; nil for a store that cannot go back while the process runs.
+    /// The ingesters that this process has seen on the ring; nil if the store cannot lose commits while it runs.
     let ringMemory: RingMemory?
     package let logger: Logger
     let use: TenantUse
@@ -81,12 +81,12 @@ package struct RoleBuilder: Sendable {
     /// Reads the time of day, in milliseconds since the Unix epoch.
     var now: @Sendable () -> Int64 { { [clock] in clock.wallClock } }
 
-    /// Reads the losses of samples that queries warn of.
+    /// Creates the service that polls the recorded data losses, which queries warn of.
     ///
-    /// - Parameter hasIngester: Whether the disk of an ingester has to remember them.
+    /// - Parameter hasIngester: Whether the process has an ingester, which also saves the losses on its disk.
     package func lossWatch(hasIngester: Bool) -> LossWatch {
         let interval = settings.membership.pollInterval
-        // Ingesters that have recorded a loss wait for two intervals before they answer again.
+        // This age is safe, because an ingester that has recorded a loss waits two intervals before it answers again.
         let copy = LossCopy(
             store: store,
             maximumAge: (interval * 1.5).milliseconds,
@@ -104,9 +104,10 @@ package struct RoleBuilder: Sendable {
         )
     }
 
-    /// The services that tell whether the store answers, and whether it has gone back in time.
+    /// The services that report whether the store responds, and whether it has lost commits.
     ///
-    /// - Parameter hasChecked: Whether an ingester of this process that is on no ring has checked a term.
+    /// - Parameter hasChecked: Whether the ingester of a single `engram` has checked its flushed blocks in a term of
+    ///   the database.
     package func storeWatches(
         hasChecked: @escaping @Sendable (_ term: String) -> Bool
     ) -> [any Service] {
@@ -121,7 +122,7 @@ package struct RoleBuilder: Sendable {
         ]
     }
 
-    /// Reads what was running when the last process ended.
+    /// Creates a crash guard from the file that lists the work that was running when the previous run ended.
     func crashGuard(file: String) -> CrashGuard {
         let isFailing = Atomic(false)
         return CrashGuard(text: environment.disk.text(of: file), now: now) {

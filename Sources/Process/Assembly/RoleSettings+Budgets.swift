@@ -19,10 +19,10 @@ extension RoleSettings {
     /// The bytes that a process needs besides its budgets: threads, connections, the ring.
     private static let fixedSize = 48 << 20
 
-    /// Lowers the budgets of memory to parts of ``resources``; `docs/operation/limits.md#memory-of-a-process` has the table.
+    /// Limits the memory budgets to fractions of ``resources``; see `docs/operation/limits.md#memory-of-a-process`.
     ///
-    /// The budgets of all roles add up to more than there is, because they are rarely used at once. The ledger
-    /// limits their sum.
+    /// The budgets of all roles add up to more than the available memory, because they are rarely used at once. The
+    /// ledger limits their sum.
     package mutating func fitBudgets(to roles: Roles) {
         let isShared = roles == .all
         ingestion.maximumMemory = isShared ? max(usable / 3, usable / 2 - 128 << 20) : usable / 2
@@ -57,11 +57,11 @@ extension RoleSettings {
         lower(\.compactor.maximumInputSize, to: usable / 3)
     }
 
-    /// The ledger of a process, with the limits of the uses that have no setting; each role adds its own.
+    /// Creates the memory ledger, with limits for the uses that have no setting; each role adds its own limits.
     func makeLedger(limits: LimitsTable) -> MemoryLedger {
         let budget = usable / 5 * 4
         let ledger = MemoryLedger(processSize: resources.memory, budget: budget, limits: limits)
-        // This is for the answers of an ingester; a querier has a setting.
+        // This limit applies to an ingester's query responses; a querier has a setting for it.
         ledger.setLimit(usable / 3, for: .queries)
         ledger.setLimit(usable / 8, for: .requests)
         ledger.setLimit(usable / 12, for: .responses)
@@ -80,10 +80,12 @@ extension RoleSettings {
     /// The bytes that are divided into budgets.
     private var usable: Int { max(resources.memory - Self.fixedSize, resources.memory / 2) }
 
-    /// Bytes for each queue of writes: those that wait for the log, and those of one stream.
+    /// The maximum size in bytes of each write queue: the queue of the log, and the queue of each RPC stream.
     package var writeQueueSize: Int { min(64 << 20, resources.memory / 16) }
 
-    /// Bytes for each buffer of a call that reads; these are not charged, and twenty queries may have 200 of them.
+    /// The size in bytes of each buffer of a read RPC.
+    ///
+    /// These buffers are not charged to the memory ledger, and twenty queries may use 200 of them.
     package var callBufferSize: Int { max(resources.memory / 2048, 128 << 10) }
 
     private mutating func lower(_ budget: WritableKeyPath<Self, Int>, to most: Int) {

@@ -16,7 +16,7 @@ package struct SelfMonitoring: Service {
     let clock: any ProcessClock
     let logger: Logger
 
-    /// The first samples, which are a second apart, so that a new user soon sees a graph.
+    /// The number of initial samples that are taken a second apart, so that a new user soon sees a graph.
     private static let quickSamples = 60
 
     package init(
@@ -57,7 +57,7 @@ package struct SelfMonitoring: Service {
         count < quickSamples ? min(interval, .seconds(1)) : interval
     }
 
-    /// - Parameter last: Earlier exemplars are stored already.
+    /// - Parameter last: The time of the previous call; exemplars up to that time are already stored.
     private func store(at now: Int64, exemplarsAfter last: Int64) async {
         var series = [self.series("up", [], 1, at: now)]
         var exemplars: [Int: Exemplar] = [:]

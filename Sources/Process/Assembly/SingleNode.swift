@@ -20,7 +20,7 @@ package struct SingleNode: Sendable {
     package let compactor: Compactor
     /// The background work; it has to stop after whatever sends requests.
     package let services: [any Service]
-    /// Replays the log and then sets the readiness; a server may listen before these begin.
+    /// The services that replay the log and then set the readiness; a server may listen before they start.
     package let replay: [any Service]
     private let node: IngesterNode
     private let local: LocalIngester
@@ -45,7 +45,7 @@ package struct SingleNode: Sendable {
         self.distributor = distributor
         writer = builder.writer(through: distributor)
         let losses = builder.lossWatch(hasIngester: true)
-        // A database server can be away while this process runs.
+        // A database server can become unavailable, so queries need a local copy of the deletion requests.
         let deletionCopy = builder.follower == nil ? nil : DeletionCopy(clock: builder.clock)
         let refreshing: [any Service] = deletionCopy.map { [builder.refreshing($0)] } ?? []
         querier = try builder.querier(local, losses: losses, deletionCopy: deletionCopy)
@@ -82,7 +82,7 @@ package struct SingleNode: Sendable {
         await local.statistics(of: tenant)
     }
 
-    /// Whether the ingester has stored again what a term of the database lacks.
+    /// Whether the ingester has checked this term of the database, and has stored any lost blocks again.
     @Sendable package func hasChecked(_ term: String) -> Bool {
         node.keeper?.hasChecked(term) ?? true
     }

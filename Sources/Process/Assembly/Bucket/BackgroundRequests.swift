@@ -24,7 +24,7 @@ package final class BackgroundRequests: ObjectStore {
         self.clock = clock
     }
 
-    /// Returns how long such requests have been in flight since the last call.
+    /// Returns the time since the last call during which at least one background read or upload was in flight.
     func takeWaitingTime() -> Duration {
         state.withLock { state in
             state.count(adding: 0, at: clock.uptime)

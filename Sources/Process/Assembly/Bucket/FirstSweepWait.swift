@@ -4,13 +4,14 @@ internal import Querying
 internal import StorageSchema
 internal import Synchronization
 
-/// Keeps a new or restored database from answering without a warning, until a sweep has compared its
-/// catalog with the bucket.
+/// Holds back queries on a new or restored database until a sweep has compared its catalog with the bucket.
+///
+/// If the sweep takes too long, the queries continue with a warning.
 final class FirstSweepWait: Sendable {
-    /// The findings in one term of the database.
+    /// The state of the wait in one term of the database (one run of one server on one copy of the data).
     private struct Finding {
         let term: String?
-        /// When a query first asked, as milliseconds of uptime.
+        /// The uptime of the first query in this term, in milliseconds.
         let since: Int64
         var isSettled = false
     }
@@ -29,7 +30,8 @@ final class FirstSweepWait: Sendable {
         self.clock = clock
     }
 
-    /// Returns nil once the copy of the losses has all that the sweep has found.
+    /// Waits for the first sweep and reloads the recorded losses; returns nil on success, otherwise a warning for the
+    /// query.
     func warning() async -> String? {
         let (term, now) = (StoreTerm(of: store).current, clock.uptime)
         let known = finding.withLock { finding in

@@ -7,7 +7,7 @@ internal import MetricsModel
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Looks after the bucket, in loops that do not wait for each other or hold up other work if the bucket is slow.
+/// Runs the maintenance jobs of the bucket, in separate loops so that a slow job does not hold up other work.
 struct MovingService: Service {
     let bucket: ManagedBucket
     /// Whether the first sweep runs even if the database remembers a recent one.
@@ -26,7 +26,7 @@ struct MovingService: Service {
         help: "Objects that this process has removed because the catalog had released them."
     )
 
-    /// A deletion request reaches the bucket within this time.
+    /// The interval at which new deletion requests are written to the bucket.
     private static let deletionInterval = Duration.seconds(5)
     private static let reminderInterval = Duration.seconds(3600)
 
@@ -84,13 +84,13 @@ struct MovingService: Service {
         do {
             try await work()
         } catch is NotOwner {
-            // `claim(_:)` reports it.
+            // `claim(_:)` reports that this database does not own the bucket.
         } catch {
             if !Task.isCancelled { logger.warning(failure, metadata: ["error": "\(error)"]) }
         }
     }
 
-    /// Keeps the owner mark up to date, and finds a bucket that cannot be used before a block is due.
+    /// Keeps the bucket's owner mark up to date, and detects an unusable bucket before a block is due to move.
     private func claim(_ uploader: BlockUploader) async {
         var (waiting, copy) = (false, Reminder(every: Self.reminderInterval, on: clock))
         var owned: DatabaseIdentity?
@@ -119,7 +119,7 @@ struct MovingService: Service {
     private func describeDeletions() async {
         var pause = min(interval, Self.deletionInterval)
         await PeriodicJob(every: pause, jitter: 0.75...1.25, on: clock).run {
-            // The loop of all descriptions reports a failure.
+            // Failures are not logged here, because the loop that calls `describeAll()` logs them.
             var isDone = true
             do { try await BucketDescriber(bucket).describeDeletions() } catch {
                 isDone = if case .waiting = (error as? NotOwner)?.right { true } else { false }

@@ -8,7 +8,7 @@ internal import StorageSchema
 
 /// Merges recent days while the compactor of the process spends most of its time waiting for the bucket.
 ///
-/// It is a second compactor that is given no day with blocks old enough to move.
+/// It is a second compactor that skips the days whose blocks are old enough to move to the bucket.
 struct RecentCompactionService: Service {
     private let compactor: Compactor
     private let reads: BackgroundRequests

@@ -7,9 +7,9 @@ extension RoleBuilder {
     /// The services of a process that reads blocks.
     ///
     /// - Parameters:
-    ///   - bucket: nil if it has none; then it only watches whether it should have one.
+    ///   - bucket: nil if no bucket is configured; the process then only checks whether the catalog refers to one.
     ///   - requests: The requests of the compactor to the same bucket.
-    ///   - compacts: Whether it compacts, and so also moves blocks and sweeps.
+    ///   - compacts: Whether the process compacts, and so also moves blocks and sweeps.
     package func services(
         of bucket: (any ObjectStore)?,
         requests: BackgroundRequests?,
@@ -38,7 +38,7 @@ extension RoleBuilder {
                     objects: bucket,
                     in: environment
                 ),
-                // The file of a single process may have been replaced by a backup.
+                // The SQLite file of a single process may have been replaced by a backup.
                 sweepsAtStart: follower == nil,
                 term: StoreTerm(of: store),
                 interval: compaction.interval,

@@ -2,7 +2,8 @@ internal import BackgroundWork
 internal import Distribution
 internal import ServiceLifecycle
 
-/// Before the process stops, waits for the replica writes that are still in progress after their requests were answered.
+/// Before the process stops, waits for the replica writes that are still in progress after their requests were
+/// answered.
 struct DrainService: Service {
     let distributor: Distributor
 

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Keeps the copy of the elected HA replicas up to date; most polls read only some of them.
+/// Keeps the on-disk copy of the elected HA replicas up to date, by merging the rows that each poll has read.
 struct ElectionCopy {
     private let copies: (any StoreCopies)?
     /// The election rows by tenant and HA cluster; nil before the first read.
@@ -23,7 +23,7 @@ struct ElectionCopy {
         if isChanged { copies.save(all.values.flatMap(\.values), as: .elections) }
     }
 
-    /// Returns the elections of the last run, once, if this run has read none.
+    /// Returns the elections that the previous run saved; empty if this run has already read or restored elections.
     mutating func restore() -> [HAElectionRow] {
         guard rows == nil else { return [] }
         rows = [:]

@@ -4,7 +4,8 @@ internal import Distribution
 internal import Logging
 internal import ServiceLifecycle
 
-/// Shares the elected HA replicas between distributors through the store, and replays the failover buffer after an election.
+/// Shares the elected HA replicas between distributors through the store, and replays the failover buffer after an
+/// election.
 ///
 /// While the store is unavailable, the elections that were read last apply.
 struct HATrackerService: Service {
@@ -35,7 +36,7 @@ struct HATrackerService: Service {
                 if isPoll {
                     let begin = uptime
                     nextPoll = begin + jittered(pollInterval)
-                    // A transaction can commit rows that are older than the last poll.
+                    // The span gets a 30 s margin, because a transaction can commit rows older than the last poll.
                     let span = polls % Self.pollsForAll == 0 ? nil : lastRead.map { begin - $0 }
                     let rows = try await distributor.readElectionRows(
                         changedWithin: span.map { $0 + .seconds(30) },

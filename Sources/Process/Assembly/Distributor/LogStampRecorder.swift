@@ -5,12 +5,13 @@ internal import HashRing
 internal import ServiceLifecycle
 internal import Synchronization
 
-/// Remembers the stamps of the ingesters' logs while the ring cannot, and tells each ingester the last one.
+/// Records the ingesters' log stamps while the ring is unavailable, and sends each ingester its last seen stamp.
 ///
-/// So an ingester notices that it has started on a snapshot from an outage of the store.
+/// A stamp increases as the log grows. So an ingester can detect that it has started from a disk snapshot that was
+/// taken during an outage of the store.
 package final class LogStampRecorder: Service {
     private struct State {
-        /// The stamps by the name of the log; a stamp is dropped when its ingester has confirmed it after the outage.
+        /// The stamps by log ID; a stamp is dropped when its ingester has confirmed it after the outage.
         var stamps: [String: Int64]
         /// The logs whose ingesters have not answered the last call yet.
         var asked: Set<String> = []
@@ -32,7 +33,7 @@ package final class LogStampRecorder: Service {
         state = Mutex(
             State(stamps: builder.copies?.load([String: Int64].self, from: .stamps) ?? [:])
         )
-        // By then, the next read has failed too, or heartbeats have stored the stamps.
+        // Within this time, either the next read of the ring fails too, or heartbeats store the stamps again.
         let time = builder.settings.membership.heartbeatTimeout.milliseconds
         watch.observe { [weak self] event in
             guard let self, case .readingFailed = event else { return }

@@ -4,7 +4,7 @@ internal import Distribution
 internal import Logging
 internal import ServiceLifecycle
 
-/// Logs refused writes: at once, and then one line for each tenant and reason in a minute.
+/// Logs refused writes: the first one at once, then at most one line per minute for each tenant and reason.
 struct RefusedWritesLog: Service {
     let distributor: Distributor
     let clock: any ProcessClock

@@ -4,7 +4,7 @@ package import Distribution
 package import ServiceLifecycle
 
 extension RoleBuilder {
-    /// A distributor for clients, with HA deduplication; its services share elections and log what it refuses.
+    /// Creates the distributor for client writes, with the services that share HA elections and log refused writes.
     package func distributor(to ring: any RingView) -> (Distributor, [any Service]) {
         var tracking = settings.haTracker
         tracking.jitterSeed = clock.randomBits()
@@ -23,7 +23,7 @@ extension RoleBuilder {
         return (distributor, services)
     }
 
-    /// Writes samples of this process, which no HA replica sends, to the ingesters of a cluster.
+    /// Creates a writer that sends this process's own samples to the ingesters, without HA deduplication.
     package func writer(to ring: any RingView) -> (TenantWriter, any Service) {
         let distributor = distributor(to: ring, nil)
         return (writer(through: distributor), drain(of: distributor))

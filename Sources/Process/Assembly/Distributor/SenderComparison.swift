@@ -3,7 +3,7 @@ internal import ClusterInterface
 internal import Distribution
 internal import ServiceLifecycle
 
-/// Lets a distributor find series that it shares with the senders of other distributors.
+/// Periodically looks for series that several senders write through different distributors.
 struct SenderComparison: Service {
     let distributor: Distributor
     let clock: any ProcessClock

@@ -6,6 +6,6 @@ package protocol IngesterTransport: Sendable {
     /// The client of a member; if the member cannot be called, each call fails with the reason.
     func client(of member: RingMember) -> any IngesterClient
 
-    /// Takes the members after each read of the ring, and closes the connections to all others.
+    /// Closes the connections to ingesters that are not in `members`; called after each read of the ring.
     func retain(only members: [RingMember])
 }

@@ -32,7 +32,7 @@ package protocol ReplayableLog: SampleLog {
 
     func readCheckpoint(_ visit: (UnsafeRawBufferPointer) throws -> Void) throws -> Int?
 
-    /// Replays one segment from a position on: a worker reads, and `threads` others call `visit`.
+    /// Replays one segment from `start`: one worker reads the records, and `threads` other threads call `visit`.
     func replay(
         from start: LogPosition,
         on workers: any WorkerPool,
@@ -43,7 +43,7 @@ package protocol ReplayableLog: SampleLog {
     func close()
 }
 
-/// The random name of a log, and what is known of its contents; `LogIdentityFile` describes the calls.
+/// The random ID of a log and the state saved with it; `LogIdentityFile` documents the members.
 package protocol LogIdentity: Sendable {
     var id: String { get }
     var initial: LogIdentityFile.State { get }

@@ -8,7 +8,7 @@ package struct ProcessEnvironment: Sendable {
     package let clock: any ProcessClock
     /// The uptime of ``clock`` as a Swift clock, for roles that measure fractions of a millisecond.
     let timer: any Clock<Duration>
-    /// Reads the time of day in seconds, with all fractions that the clock has.
+    /// Returns the wall-clock time in seconds, at the full precision of the clock.
     package private(set) var seconds: @Sendable () -> Double
     /// Runs the tasks that belong to no service and no request; nil for the global executor.
     let executor: (any TaskExecutor)?

@@ -19,6 +19,6 @@ package protocol ProcessThreads: Sendable {
     /// - Returns: The executors for any work, and those for writes of ordinary size.
     func startForTenants(cores: Int, use: TenantUse) -> (any: Executors, shortWork: Executors)
 
-    /// Ends all threads, and returns when the work that runs has ended.
+    /// Stops all threads, and returns when their current work has finished.
     func stop() async
 }

@@ -7,7 +7,7 @@ internal import Logging
 internal import ServiceLifecycle
 internal import Synchronization
 
-/// Flushes everything when `CopyRepair` finds that other ingesters lack copies.
+/// Flushes all samples when `CopyRepair` finds that other ingesters lack their replicas of some samples.
 final class CopyRepairService: Service {
     private let repair: Mutex<CopyRepair>
     private let ingester: Ingester

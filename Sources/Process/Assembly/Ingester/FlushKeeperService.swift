@@ -6,7 +6,7 @@ internal import MetricsModel
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Lets an ingester check every second that the database still has what it has flushed, and logs what it finds.
+/// Checks every second that the database still has the blocks that this ingester has flushed, and logs the findings.
 struct FlushKeeperService: Service {
     let keeper: FlushKeeper
     /// nil if the ingester is on no ring.
@@ -22,12 +22,12 @@ struct FlushKeeperService: Service {
         var reminder = Reminder(every: Self.reminderInterval, on: clock)
         let job = PeriodicJob(every: Self.interval, jitter: 0.7...1, startsAtOnce: true, on: clock)
         await job.run { await check(&reminder) }
-        // A final check gives the last flush its receipt.
+        // A final check records the receipt of the last flush: the point in the database's history that includes it.
         reminder = Reminder(every: Self.reminderInterval, on: clock)
         await check(&reminder)
     }
 
-    /// - Parameter reminder: Paces the warnings.
+    /// - Parameter reminder: Limits how often the warning is logged.
     private func check(_ reminder: inout Reminder) async {
         guard mayCheck() else { return }
         var failure: String?

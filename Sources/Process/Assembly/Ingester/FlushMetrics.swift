@@ -4,10 +4,12 @@ internal import Telemetry
 
 /// Shows since when flushes fail, and why.
 enum FlushMetrics {
-    /// Characters of an error that a label keeps.
+    /// The maximum number of characters in the `error` label.
     private static let maximumErrorLength = 300
 
-    /// The error has a metric of its own: its text may change with each try, which must not restart an alert.
+    /// Returns the metrics of failing flushes.
+    ///
+    /// The error has a separate metric, because its message may change with each attempt and must not restart an alert.
     static func families(_ failing: FailingFlushes?) -> [MetricFamily] {
         let since = MetricFamily(
             name: "engram_ingester_flushes_failing_since_timestamp_seconds",

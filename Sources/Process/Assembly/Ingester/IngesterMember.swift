@@ -16,7 +16,9 @@ final class IngesterMember: RingParticipant {
     private let readiness: Readiness
     private let clock: any ProcessClock
     private let logger: Logger
-    /// A rollout stops the next ingester as soon as this one is ready, so it is ready only when others know of it.
+    /// Whether the other processes know of this ingester.
+    ///
+    /// Readiness waits for it, because a rollout stops the next ingester as soon as this one is ready.
     private let isKnown = Atomic(false)
     private let hasToldOfHolder = Atomic(false)
 
@@ -93,7 +95,7 @@ final class IngesterMember: RingParticipant {
             if try await node.replay().isDamaged { gaps.noteDamage() }
             return true
         } catch is CancellationError {
-            // The process is to stop. The rest of the log is read at the next start.
+            // The process is stopping. The rest of the log is read at the next start.
         } catch {
             readiness.set(
                 RingMemberService.condition,
@@ -117,9 +119,9 @@ final class IngesterMember: RingParticipant {
         return false
     }
 
-    /// Says that a flush takes long, until the task is cancelled.
+    /// Logs periodically that the flush is still waiting for the store, until the task is cancelled.
     private func reportWaiting() async {
-        // This is no `PeriodicJob`, because it has to continue while the process stops.
+        // This loop is not a `PeriodicJob`, because it has to continue while the process stops.
         while (try? await clock.sleep(Self.reportInterval)) != nil {
             logger.info("waiting for the store to take the blocks", metadata: unstored)
         }

@@ -11,7 +11,7 @@ struct IngesterNode: Sendable {
     let ingester: Ingester
     let identity: any LogIdentity
     let skippedStamps: SkippedStamps
-    /// Keeps flushed blocks for a failover; nil if the store cannot go back while the ingester runs.
+    /// Keeps flushed blocks for a failover; nil if the store cannot lose commits while the ingester runs.
     let keeper: FlushKeeper?
     private let log: any ReplayableLog
     /// The first segment that this process writes; those before it are replayed.
@@ -24,7 +24,8 @@ struct IngesterNode: Sendable {
 
     /// Opens the log, and locks the data directory for this process.
     ///
-    /// - Parameter flushShare: The series that this ingester flushes before its replicas do; nil if there are no replicas.
+    /// - Parameter flushShare: The series that this ingester flushes before its replicas do; nil if there are no
+    ///   replicas.
     init(
         _ settings: RoleSettings,
         limits: LimitsTable,
@@ -72,7 +73,7 @@ struct IngesterNode: Sendable {
         if hasSegments { ingester.beginReplay() }
     }
 
-    /// Rebuilds the memory from the log that the last process left: one thread reads, the others append.
+    /// Rebuilds the heads from the previous run's log: one thread reads records, and other threads apply them.
     ///
     /// Writes can arrive at the same time; they are replayed last.
     func replay() async throws -> ReplayReport {
@@ -91,7 +92,7 @@ struct IngesterNode: Sendable {
         }
     }
 
-    /// Rebuilds the memory from the newest checkpoint, so that only the end of the log has to be replayed.
+    /// Rebuilds the heads from the newest checkpoint, so that only the end of the log has to be replayed.
     private func restoreCheckpoint() async throws -> RestoredLog? {
         let (log, ingester) = (log, ingester)
         do {
@@ -121,7 +122,8 @@ struct IngesterNode: Sendable {
             var start = LogPosition(segment: segment, offset: 0)
             if let restored { start = max(start, restored.start) }
             report.add(try await read(from: start))
-            // A flush may remove series, and others would get their numbers; the ingester still needs these.
+            // Do not flush yet: a flush may free series references for reuse, and the replay still needs the
+            // checkpoint's references.
             if let restored, segment <= restored.end.segment { continue }
             if let flushed = await ingester.relieveReplay() {
                 logger.info(
@@ -139,7 +141,8 @@ struct IngesterNode: Sendable {
         }
     }
 
-    /// Tells the next run what is stored; call it when that is everything, and no more writes are accepted.
+    /// Saves the ingester's `StoredPast` for the next run; call it only after writes have stopped and all samples are
+    /// flushed.
     func rememberStored() {
         do {
             try past.write(ingester.storedPast, after: log.currentSegment)
@@ -164,7 +167,7 @@ struct IngesterNode: Sendable {
 
     /// Watches the log and the memory, and records the metrics of the log.
     ///
-    /// - Parameter readiness: Learns whether the log can be written.
+    /// - Parameter readiness: Set to not ready while the log cannot be written.
     func watch(_ readiness: Readiness) -> LogWatchService {
         LogWatchService(
             ingester: ingester,
@@ -183,7 +186,7 @@ struct IngesterNode: Sendable {
     ///
     /// - Parameters:
     ///   - ring: nil if the ingester is on no ring.
-    ///   - mayCheck: Whether it is known if the disk is an older copy.
+    ///   - mayCheck: Returns true once the ingester knows whether its disk is an older copy; no check runs before that.
     func keeping(
         on ring: (any RingRecovery)? = nil,
         mayCheck: @escaping @Sendable () -> Bool

@@ -6,7 +6,9 @@ internal import Logging
 internal import StorageSchema
 internal import Synchronization
 
-/// An ingester's part in the recovery of a ring that went back; its disk keeps the ``RingMemory`` of the process.
+/// An ingester's part in recovering the ring after the database has lost commits.
+///
+/// It saves the ``RingMemory`` of the process on the ingester's disk.
 final class IngesterRingRecovery: RingRecovery {
     private struct State {
         /// The known ingesters as last saved to disk.
@@ -24,7 +26,7 @@ final class IngesterRingRecovery: RingRecovery {
     private static let fileName = "known-ingesters"
     private static let reminderInterval = Duration.seconds(600)
 
-    /// - Returns: nil if the store cannot go back while the process runs.
+    /// - Returns: nil if the store cannot lose commits while the process runs.
     init?(_ builder: RoleBuilder, control: MemberControl) {
         guard let memory = builder.ringMemory else { return nil }
         self.builder = builder

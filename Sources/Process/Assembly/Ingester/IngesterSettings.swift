@@ -1,15 +1,16 @@
 internal import HashRing
 package import Ingestion
 
-/// Settings of an ingester that do not belong to its role, whose settings are in `Ingestion`.
+/// The settings of an ingester process, except for those in `IngestionSettings`.
 package struct IngesterSettings: Sendable {
     /// When records of the write-ahead log reach the disk.
     package enum WALSync: String, Sendable, CaseIterable {
         /// Records are synced before the write is acknowledged; records that wait together share one `fsync`.
         case batch
-        /// Every ``IngesterSettings/walSyncInterval``; a power failure loses the samples since.
+        /// Records are synced every ``IngesterSettings/walSyncInterval``; a power failure loses the samples since the
+        /// last sync.
         case interval
-        /// When the kernel decides; a power failure loses more.
+        /// The kernel decides when records reach the disk, so a power failure can lose more samples.
         case off
     }
 
@@ -20,9 +21,9 @@ package struct IngesterSettings: Sendable {
     package var maxMemory = 0
     /// The number of tokens that a new ingester takes on the ring.
     package var tokenCount = TokenChoice.defaultCount
-    /// How much of what is flushed stays on the local disk.
+    /// The limits on how long and how many bytes of flushed blocks stay on the local disk.
     package var keeping = FlushKeeper.Settings()
 
-    /// The flushes of tenants are spread over the length of a window divided by this, but at most over 5 min.
+    /// The block duration divided by this value is the time over which tenants' flushes are spread, up to 5 min.
     package static let flushesPerBlockDuration: Int64 = 24
 }

@@ -1,6 +1,6 @@
-/// The file that records a log's name on the ring: one line with the ingester's name, and one with the log's.
+/// The file that records which ingester a log belongs to: one line with the instance name, and one with the log ID.
 package struct InstanceFile: Sendable {
-    /// The log has samples for which queries wait under another name.
+    /// The error for a log that belongs to another instance name, under which queries still expect its samples.
     struct OtherName: Error, CustomStringConvertible {
         let stored: String
         let wanted: String
@@ -17,7 +17,7 @@ package struct InstanceFile: Sendable {
 
     private static let name = "instance"
 
-    /// The name that a data directory remembers, which is the default of `ring.instanceID`.
+    /// Returns the instance name saved in a data directory, which is the default of `ring.instanceID`.
     package static func instance(in directory: String) -> String? {
         fields(LocalDisk(directory: directory).text(of: name))?.instance
     }
@@ -33,10 +33,10 @@ package struct InstanceFile: Sendable {
 
     var isWritten: Bool { disk.text(of: Self.name) == text }
 
-    /// Call it before the ingester takes writes.
+    /// Writes the file if needed; call it before the ingester accepts writes.
     func write() throws { if !isWritten { try disk.setText(text, of: Self.name) } }
 
-    /// Call it when the ingester has left the ring.
+    /// Removes the file; call it when the ingester has left the ring.
     func remove() throws { try disk.setText(nil, of: Self.name) }
 
     private static func fields(_ text: String?) -> (instance: String, logID: String)? {

@@ -7,7 +7,7 @@ internal import Logging
 internal import MetricsModel
 internal import Telemetry
 
-/// Tells the disk and operators that an ingester's log has lost samples.
+/// Reports that an ingester's log has lost samples, in the log's identity file, in log messages and in a metric.
 struct LogGapReport: Sendable {
     private let file: any LogIdentity
     private let keeper: FlushKeeper?

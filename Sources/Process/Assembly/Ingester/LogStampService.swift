@@ -10,7 +10,7 @@ struct LogStampService: Service {
     let node: IngesterNode
     let clock: any ProcessClock
     let logger: Logger
-    /// Whether the stamp has been compared with that in the store; until then it has to stay.
+    /// Whether the log's stamp has been compared with the stamp in the store; it must not advance before that.
     let isCompared: @Sendable () -> Bool
 
     private static let interval = Duration.seconds(1)
@@ -23,7 +23,7 @@ struct LogStampService: Service {
             let end = node.logEnd
             guard end != stamped, isCompared() else { return }
             do {
-                // The stamp is a time, so that a restored copy also advances beyond all other copies.
+                // The stamp follows the clock, so that a restored disk also overtakes the stamps of its other copies.
                 let now = clock.wallClock
                 try await node.saveIdentity { state in
                     state.stamp = max(state.stamp + 1, now)

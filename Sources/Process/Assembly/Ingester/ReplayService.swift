@@ -21,7 +21,7 @@ struct ReplayService: Service {
 
     private func replayAndRecord() async throws {
         let isDamaged = try await node.replay().isDamaged
-        // If the store can be written, already the first query gets the warning of a loss. If not, it is tried again below.
+        // Record a loss now, so that even the first query warns of it. If this fails, `keepUpToDate` retries.
         try? await record.begin(isDamaged: isDamaged)
         node.ingester.setLife(.active)
         readiness.set(RingMemberService.condition, .ready)

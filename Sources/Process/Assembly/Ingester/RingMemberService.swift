@@ -32,7 +32,7 @@ struct RingMemberService: Service {
             return
         }
         if reason == .fenced { throw FencedError() }
-        // Otherwise the log was not read to its end, and there is more to store.
+        // If the ingester does not serve reads, its replay did not finish, and the log still has unflushed samples.
         guard node.ingester.life.takesReads else { return }
         node.rememberStored()
         guard gaps.gap == nil else {
@@ -40,7 +40,7 @@ struct RingMemberService: Service {
                 "this ingester stays on the ring as missing: others have not stored the samples that its log has lost"
             )
         }
-        // If the file stays, the next start only keeps the name.
+        // A failure is harmless: the next run then only has to use the same instance name.
         try? name.remove()
         guard control.wantsStop else { return }
         // The operator ends the process. If it ended by itself, a supervisor would start it again.
@@ -55,7 +55,7 @@ struct RingMemberService: Service {
     }
 }
 
-/// Another process has this ingester's identity; this one must end.
+/// The error that stops this process because another process has taken its ingester's identity.
 struct FencedError: Error, CustomStringConvertible {
     var description: String {
         "another process has taken this ingester's identity (ring.instanceID); this one stops"

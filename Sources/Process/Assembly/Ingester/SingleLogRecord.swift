@@ -10,7 +10,7 @@ internal import Telemetry
 
 /// Records the progress of a single `engram`'s log in the store, and the store's progress in the log.
 ///
-/// So the next process notices if either is new or an older copy, and knows the time range of the loss.
+/// So the next run notices if the log or the store is new or an older copy, and knows the time range of the loss.
 final class SingleLogRecord: Sendable {
     private let node: IngesterNode
     private let store: any SQLStore
@@ -46,7 +46,7 @@ final class SingleLogRecord: Sendable {
     /// Compares store and log, which records a loss if there is one.
     func begin(isDamaged: Bool) async throws {
         let found = node.identity.initial
-        // With a keeper, the blocks that the store has lost are stored again.
+        // A `FlushKeeper` stores lost blocks again, so with one the store's progress is not compared here.
         let stored = node.keeper == nil ? found.storedThrough : 0
         let log = SingleLog(id: node.identity.id, stamp: found.stamp, storedThrough: stored)
         try await store.begin(log, isDamaged: isDamaged, at: start)
@@ -84,8 +84,8 @@ final class SingleLogRecord: Sendable {
         }
     }
 
-    /// - Parameter isClosed: Whether the process takes no more samples.
-    /// - Returns: Whether it has succeeded. Others report a store or a disk that fails.
+    /// - Parameter isClosed: Whether the process has stopped accepting samples.
+    /// - Returns: Whether the progress was recorded. Other services log failures of the store or the disk.
     @discardableResult
     func note(isClosed: Bool) async -> Bool {
         guard isBegun, node.ingester.life.takesReads else { return false }

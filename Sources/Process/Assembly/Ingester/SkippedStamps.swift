@@ -1,8 +1,8 @@
 internal import Synchronization
 
-/// The stamps between the one that a process has found on its disk and the first one that it has set.
+/// The range between the log stamp that this process found on its disk and the first stamp that it wrote.
 ///
-/// If anybody has seen one of them, the disk is an older copy.
+/// If another process has seen a stamp in this range, the disk is an older copy.
 final class SkippedStamps: Sendable {
     private let found: Int64
     private let end = Atomic(Int64.max)
@@ -11,7 +11,7 @@ final class SkippedStamps: Sendable {
 
     func end(at stamp: Int64) { end.min(stamp, ordering: .relaxed) }
 
-    /// Whether a stamp is one of the skipped ones; it is true only once, because one gap covers them all.
+    /// Returns whether a stamp is in the skipped range; true at most once, because one log gap covers the whole range.
     func revealsCopy(_ stamp: Int64) -> Bool {
         guard found < stamp, stamp < end.load(ordering: .relaxed) else { return false }
         end(at: found)

@@ -1,6 +1,6 @@
 internal import Ingestion
 
-/// The file that tells the next run of an ingester what this one has stored; it is beside the log.
+/// The file beside the log that passes an ingester's `StoredPast` to its next run.
 struct StoredPastFile: Sendable {
     let disk: any ProcessDisk
 
@@ -8,10 +8,10 @@ struct StoredPastFile: Sendable {
 
     /// Returns what earlier runs have stored, and removes the file; nil if it is not known.
     ///
-    /// So nothing is known if a run ends without storing everything.
+    /// The file is removed so that a run that ends without flushing everything leaves no outdated state.
     ///
-    /// - Parameter segment: The first log segment of this run. After a loss of power, an old file may be back; then its
-    ///   segment is not the one before.
+    /// - Parameter segment: The first log segment of this run. After a loss of power, an old file may reappear; it is
+    ///   ignored because it does not name `segment - 1`.
     func take(before segment: UInt64) -> StoredPast? {
         guard let text = disk.text(of: Self.name), (try? disk.setText(nil, of: Self.name)) != nil
         else { return nil }

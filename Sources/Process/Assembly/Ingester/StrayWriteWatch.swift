@@ -8,7 +8,7 @@ internal import ServiceLifecycle
 
 /// Makes queries ask all ingesters if this one gets samples of a tenant whose shard does not include it.
 ///
-/// A distributor that has lost the database sends such writes; see `docs/design/tenant-shards.md`.
+/// A distributor that cannot reach the database sends such writes; see `docs/design/tenant-shards.md`.
 package struct StrayWriteWatch: Service {
     private let node: RingIngester
     private let builder: RoleBuilder
@@ -40,7 +40,7 @@ package struct StrayWriteWatch: Service {
         }
     }
 
-    /// - Returns: The tenants with stray writes since the time; nil if that is not known yet.
+    /// - Returns: The tenants with writes outside their shard since `time`; nil if that is not known yet.
     private func announceStrays(since time: Int64) async throws -> [TenantID]? {
         let (watch, instance) = (node.watch, builder.settings.instanceID)
         let written = node.ingester.tenants(writtenSince: time)

@@ -1,14 +1,14 @@
 internal import Querying
 
-/// Settings of the read path that do not belong to the querier itself, whose settings are in `Querying`.
+/// The settings of a querier process, except for those in `QueryingSettings`.
 package struct QuerierSettings: Sendable {
     /// The roles of the process, a subset of ``allRoles``; never empty.
     package var roles = Self.allRoles
     /// Whether a request may read the data of several tenants.
     package var allowsFederation = true
-    /// Size of the cache on the local disk, below `data.directory`, in bytes; 0 is none.
+    /// Size of the cache on the local disk, below `data.directory`, in bytes; 0 disables the cache.
     package var diskCacheSize = 0
-    /// How long a querier of a cluster uses the catalog that it has read.
+    /// How long a querier in a cluster caches the catalog.
     ///
     /// A single `engram` takes as long to notice what other processes change in SQLite.
     package var catalogCacheTime = Duration.milliseconds(100)

@@ -6,7 +6,7 @@ package import ServiceLifecycle
 internal import StorageSchema
 
 extension RoleBuilder {
-    /// The number of parked threads, enough for 15 tenants with heavy queries at the same time.
+    /// The maximum number of threads that wait for a time slice, enough for 15 tenants with concurrent heavy queries.
     private static let parkedThreads = 30
 
     /// - Parameters:
@@ -23,7 +23,7 @@ extension RoleBuilder {
         querying.losses = losses.copy
         querying.bucketDoubt =
             FirstSweepWait(store: store, losses: losses.copy, clock: clock).warning
-        // After a failover, queries wait for ingesters.
+        // After a failover, queries wait until the ingesters have checked the catalog.
         let sleep: @Sendable (Duration) async throws -> Void = { [clock] in
             try await clock.sleep($0)
         }

@@ -2,7 +2,7 @@ internal import Logging
 internal import Querying
 internal import Telemetry
 
-/// Logs queries that took long, with what took the time.
+/// Logs slow queries with their queue time, CPU time, sample count and memory.
 struct SlowQueryLog {
     /// Shorter queries are not logged; zero logs none.
     private let threshold: Duration

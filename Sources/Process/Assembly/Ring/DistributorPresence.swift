@@ -65,7 +65,8 @@ package struct DistributorPresence: Service {
         }
     }
 
-    /// The timeout, which is at least three heartbeats, so that a late one does not change the count.
+    /// The time after which a silent distributor is no longer counted; at least four poll intervals, so that a late
+    /// heartbeat does not change the count.
     private var timeout: Duration {
         max(settings.heartbeatTimeout, settings.pollInterval * 4)
     }

@@ -4,9 +4,9 @@ internal import HashRing
 internal import Logging
 internal import Synchronization
 
-/// Remembers which ingesters a process has seen on the ring, and tells a database that has forgotten some.
+/// Remembers which ingesters a process has seen on the ring, and reports those that the database has lost.
 ///
-/// `KnownIngesters` decides; see `docs/design/failover.md`.
+/// `KnownIngesters` determines which registrations are lost; see `docs/design/failover.md`.
 final class RingMemory: Sendable {
     private struct State {
         var known = KnownIngesters(text: "")
@@ -28,29 +28,29 @@ final class RingMemory: Sendable {
 
     var known: KnownIngesters { state.withLock { $0.known } }
 
-    /// Takes what an earlier process knew; call it before the services start.
+    /// Restores the ingesters that an earlier run knew; call it before the services start.
     func restore(_ known: KnownIngesters) { state.withLock { $0.known = known } }
 
-    /// Begins with what the last run knew, and saves each change; call it before the services start.
+    /// Loads the known ingesters from `copies`, and saves each later change there; call it before the services start.
     func keep(in copies: StoreCopyFiles?) {
         restore(KnownIngesters(text: copies?.saved(String.self, as: .registrations) ?? ""))
         state.withLock { $0.copies = copies }
     }
 
-    /// Takes a reading of the ring.
+    /// Updates the known ingesters after a read of the ring.
     func take(_ members: [RingMember]) {
         let now = clock.wallClock
         change { $0.take(members, at: now) }
     }
 
-    /// Lists the ingesters that the database has forgotten, unless that was done in the term.
+    /// Calls ``compare()``, unless it has already succeeded in this term of the database.
     func compare(in term: String) async throws {
         guard state.withLock({ $0.comparedTerm }) != term else { return }
         try await compare()
         state.withLock { $0.comparedTerm = term }
     }
 
-    /// Lists the ingesters that the database has forgotten.
+    /// Finds the ingester registrations that the database has lost, and records them in the database.
     ///
     /// An ingester calls it before each registration, which could give out a lost epoch again.
     func compare() async throws {

@@ -4,7 +4,7 @@ internal import Logging
 internal import ServiceLifecycle
 internal import StorageSchema
 
-/// Records a loss if the catalog lacks rows: at once in a new term of the database, and otherwise now and then.
+/// Records a loss if the catalog lacks rows: at once in a new term of the database, and otherwise periodically.
 struct CatalogWatch: Service {
     let store: any RoleStore
     let clock: any ProcessClock
@@ -20,7 +20,7 @@ struct CatalogWatch: Service {
             let term = StoreTerm(of: store).current
             if let last, last.term == term, clock.uptime - last.uptime < Self.interval { return }
             do {
-                // `LossWatch` reports what it finds.
+                // The result is ignored, because `LossWatch` reports the recorded losses.
                 _ = try await store.checkCatalog(onlyIfDue: true)
             } catch {
                 // `StoreWatch` reports a database that does not answer.

@@ -12,7 +12,7 @@ struct DeletionCopyService: Service {
     let clock: any ProcessClock
     let logger: Logger
 
-    /// The oldest that the copy can be when the store becomes unavailable.
+    /// The time between refreshes, and so the maximum age of the copy when the store becomes unavailable.
     private static let interval = Duration.seconds(10)
 
     func run() async throws {

@@ -25,7 +25,7 @@ package struct FlushRequestService: Service {
         let intervals = FlushRequests.intervals
         var quickLooks = 0
         await PeriodicJob(every: quickLooks > 0 ? intervals.busy : intervals.idle, on: clock).run {
-            // The import reports a request without an answer, and others report a store that fails.
+            // Errors are ignored: the import reports an unanswered request, and other services report store failures.
             let wasAsked = try? await FlushRequests(store).answer {
                 try await ingesters.storeSamples(of: $0, on: store)
             }

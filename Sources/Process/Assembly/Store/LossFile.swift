@@ -1,15 +1,15 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The file by which an ingester's disk remembers losses, so that they outlast a database that goes back or is replaced.
+/// The file in which an ingester saves data losses, so that they survive a rollback or replacement of the database.
 ///
-/// The first line has the cluster and ``Contents/earlierBlocksEnd``; each other one has start, end, cause and tenant of a
-/// loss.
+/// The first line has the cluster ID and ``Contents/earlierBlocksEnd``; each further line has the start, end, cause and
+/// tenant of a loss.
 struct LossFile: Sendable {
     struct Contents: Sendable, Equatable {
         /// The random name of the database's cluster.
         var cluster: String
-        /// When this disk was first used with the database, if that had blocks then; otherwise 0.
+        /// When this disk was first used with the database, if the database already had blocks; otherwise 0.
         ///
         /// The disk knows nothing of those blocks, except that a new database lacks them.
         var earlierBlocksEnd: Int64

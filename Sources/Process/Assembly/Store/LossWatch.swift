@@ -40,13 +40,14 @@ package struct LossWatch: Service {
             count.record(losses.count)
             for loss in losses where !reported.contains(loss) { logger.report(loss) }
             reported = Set(losses)
-            // The bucket is the record of unknown objects, and a recovery ends that loss without an acknowledgement.
+            // Unknown objects are not saved: the bucket itself is their record, and a recovery ends that loss without
+            // an acknowledgement.
             known?.losses = losses.filter { $0.cause != .objectsUnknown }
             if let known, known != saved, save(known, &reminder) { saved = known }
         }
     }
 
-    /// Records the losses that the disk knows of and the store may not.
+    /// Records the losses from the file in the store, which may lack them.
     ///
     /// - Returns: The state of this store to save on disk, without losses.
     private func restore(_ known: LossFile.Contents?) async throws -> LossFile.Contents {
@@ -67,7 +68,7 @@ package struct LossWatch: Service {
         return LossFile.Contents(cluster: cluster, earlierBlocksEnd: 0)
     }
 
-    /// - Returns: Whether the file has the contents.
+    /// - Returns: Whether the write succeeded.
     private func save(_ contents: LossFile.Contents, _ reminder: inout Reminder) -> Bool {
         do {
             try file?.write(contents)

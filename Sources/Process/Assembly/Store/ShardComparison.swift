@@ -6,7 +6,8 @@ internal import MetricsModel
 internal import ServiceLifecycle
 package import StorageSchema
 
-/// Keeps a hash of the sizes of shards in the store, and compares it with those of other distributors and queriers.
+/// Publishes a digest of the tenant shard sizes in the store, and compares it with the digests of other distributors
+/// and queriers.
 package struct ShardComparison: Service {
     private let shards: TenantShards
     private let store: any SQLStore & RoleStore

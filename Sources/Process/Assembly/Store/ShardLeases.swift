@@ -21,7 +21,8 @@ struct ShardLeases: Sendable {
     }
 
     func announce(_ digest: String) async throws {
-        // Processes share the leases of a digest, and a held one cannot be acquired. So leases take turns and overlap.
+        // Processes with the same digest share its leases, and a held lease cannot be acquired again. So they rotate
+        // through four lease names, whose lifetimes overlap.
         let turn = clock.wallClock / max(1, (interval * 3).milliseconds) % 4
         _ = try await store.acquireLease(
             "\(Self.prefix)\(digest)/\(turn)",

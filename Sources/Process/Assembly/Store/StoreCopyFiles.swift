@@ -5,9 +5,9 @@ package import Logging
 internal import ServiceLifecycle
 internal import Synchronization
 
-/// Keeps the copies of the store as JSON files, with a mark that says until when the process ran.
+/// Keeps copies of the store's state as JSON files, with a marker file that records when the process last ran.
 ///
-/// A process that was down for long may have missed any change, such as a revoked token, so it drops its copies.
+/// A process that was down for a long time may have missed any change, such as a revoked token, so it drops its copies.
 package final class StoreCopyFiles: StoreCopies, Service {
     private struct Mark: Codable {
         var version = 1
@@ -42,7 +42,7 @@ package final class StoreCopyFiles: StoreCopies, Service {
         let (now, limit) = (clock.wallClock, Self.maximumDowntime.milliseconds)
         if let mark = read(Mark.self, from: Self.markFile), mark.version == 1, mark.store == store,
             (now - limit...now + limit).contains(mark.time),
-            // The last run could not update files that cannot be written.
+            // If the files are not writable, the previous run could not update them, so they may be outdated.
             write(mark, to: Self.markFile)
         {
             usable.withLock { $0 = Set(StoreCopyName.allCases) }
@@ -56,7 +56,7 @@ package final class StoreCopyFiles: StoreCopies, Service {
         clock: any ProcessClock,
         logger: Logger
     ) {
-        // The first write reports a failure.
+        // An error is ignored here, because the first write will report it.
         try? FileManager.default.createDirectory(
             atPath: directory,
             withIntermediateDirectories: true,
@@ -90,7 +90,7 @@ package final class StoreCopyFiles: StoreCopies, Service {
         return value
     }
 
-    /// Reads a copy that does not replace the store, and so needs no warning; nil if this run may use none.
+    /// Reads a copy without the warning that it stands in for the store; nil if it is missing or outdated.
     func saved<Value: Decodable>(_ type: Value.Type, as name: StoreCopyName) -> Value? {
         usable.withLock { $0.contains(name) } ? read(type, from: name.file) : nil
     }
@@ -108,7 +108,7 @@ package final class StoreCopyFiles: StoreCopies, Service {
             try disk.setText(text, of: file)
             return true
         } catch {
-            // The next run must not take the old file for the latest state.
+            // Remove the old file, so that the next run does not mistake it for the latest state.
             try? disk.setText(nil, of: file)
             guard !hasWarned.exchange(true, ordering: .relaxed) else { return false }
             logger.warning(

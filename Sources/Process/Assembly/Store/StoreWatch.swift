@@ -5,7 +5,7 @@ internal import Logging
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Asks the store regularly whether it answers, and compares its clock with that of this machine.
+/// Checks periodically that the store responds, and compares its clock with the local clock.
 struct StoreWatch: Service {
     let interval: Duration
     let clock: any ProcessClock
@@ -13,7 +13,7 @@ struct StoreWatch: Service {
     /// The time by the store's clock, in milliseconds since the Unix epoch.
     let storeClock: @Sendable () async throws -> Int64
 
-    /// Offsets above this are worth a warning, in milliseconds.
+    /// The largest clock offset that causes no warning, in milliseconds.
     private static let tolerance: Int64 = 5000
     private static let reminderInterval = Duration.seconds(3600)
 
@@ -40,9 +40,9 @@ struct StoreWatch: Service {
         return Self.offset(of: before...max(before, clock.wallClock), from: time)
     }
 
-    /// How far the own clock is ahead of the store's, in milliseconds.
+    /// How far the local clock is ahead of the store's, in milliseconds.
     ///
-    /// - Parameter span: The own times before and after the call; any of them may belong to the store's time.
+    /// - Parameter span: The local times before and after the call; the store read its clock somewhere in between.
     static func offset(of span: ClosedRange<Int64>, from time: Int64) -> Int64 {
         if span.lowerBound > time { return span.lowerBound - time }
         return min(0, span.upperBound - time)

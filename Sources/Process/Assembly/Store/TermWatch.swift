@@ -6,10 +6,12 @@ internal import MetricsModel
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Follows the terms of the database, and tells when it has gone back in time.
+/// Follows the terms of the database, and reports when it has lost commits.
+///
+/// A term is one run of one server on one copy of the data; see `docs/design/failover.md`.
 struct TermWatch: Service {
     let follower: StoreFollower
-    /// Whether the ingester of this process has checked a term.
+    /// Whether the ingester of this process has checked its flushed blocks in a term.
     let hasChecked: @Sendable (_ term: String) -> Bool
     let clock: any ProcessClock
     let logger: Logger
@@ -20,7 +22,7 @@ struct TermWatch: Service {
     )
 
     private static let tick = Duration.milliseconds(250)
-    /// The database is looked at after this many ticks, and after each while queries wait.
+    /// The number of ticks between checks of the database; while queries wait, it is checked at every tick.
     private static let ticksPerLook = 4
     private static let reminderInterval = Duration.seconds(600)
 

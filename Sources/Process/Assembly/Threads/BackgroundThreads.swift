@@ -5,7 +5,8 @@ internal import Glibc
 struct BackgroundThreads: WorkerPool {
     private let threads: any WorkerPool
 
-    /// The nice value of background threads; at 10, a thread gets about a tenth of the time of one with normal priority.
+    /// The nice value of background threads; at 10, a thread gets about a tenth of the time of one with normal
+    /// priority.
     private static let niceness: Int32 = 10
 
     init(_ threads: any WorkerPool) { self.threads = threads }

@@ -46,13 +46,13 @@ package struct WorkerThreads: WorkerPool, EvaluationWorkers {
 
 /// The calls of one loop body, shared by several threads.
 ///
-/// The calling thread runs every call that no other thread has taken. So it never waits for a thread that has not begun: if
-/// all threads are busy, it runs all calls itself.
+/// The calling thread runs every call that no other thread has taken. So it never waits for a thread that has not
+/// begun: if all threads are busy, it runs all calls itself.
 private final class SharedRun: Sendable {
     private let count: Int
     private let body: @Sendable (Int) -> Void
     private let next = Atomic(0)
-    /// Threads inside ``help()``; the calling thread has left it when it waits.
+    /// The number of threads inside ``help()``; the calling thread is no longer counted when it waits.
     private let helpers = Mutex(0)
     private let idle = ConditionLock(value: 0)
 
