@@ -7,12 +7,12 @@ internal import MetricsModel
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Checks the TLS files regularly, loads them when they have changed, and warns before a certificate ends.
+/// Checks the TLS files regularly, loads them when they have changed, and warns before a certificate expires.
 package struct IdentityWatch: Service {
     let identity: TransportIdentity
     let logger: Logger
 
-    /// Short, so that a new certificate is soon in use; checking three small files costs little.
+    /// The time between checks; it is short so that a new certificate is soon in use, and the check is cheap.
     static let interval = Duration.seconds(3)
     private static let reminderInterval = Duration.seconds(86_400)
 

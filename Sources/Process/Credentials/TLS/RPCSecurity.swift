@@ -5,7 +5,7 @@ package import Logging
 package import Settings
 package import Telemetry
 
-/// The TLS of calls between processes, by the configuration.
+/// The configured transport security for RPC between processes.
 package struct RPCSecurity: Sendable {
     package let transport: TransportSecurity
     /// Reloads changed TLS files while the process runs; nil without TLS.
@@ -30,7 +30,7 @@ package struct RPCSecurity: Sendable {
     /// The name of ``protection`` in `/ready`.
     package static let condition = "rpc"
 
-    /// Whether this process may call the ingesters of a ring; nil if it may call all.
+    /// A readiness check that fails if an ingester is on another machine; nil if calls may leave this machine.
     package var protection: (@Sendable ([RingMember]) -> Readiness.Condition)? {
         guard transport == .plaintextOnLoopback else { return nil }
         return { members in

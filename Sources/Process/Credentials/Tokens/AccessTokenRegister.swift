@@ -16,7 +16,7 @@ package final class AccessTokenRegister: AccessTokenDirectory {
     }
 
     private let state = Mutex(State())
-    /// Knows the callers of JSON Web Tokens; nil if these are not accepted.
+    /// The verifier of JSON Web Tokens; nil if they are not accepted.
     private let webTokens: JWTVerifier?
     private let logger: Logger
     private let pace = LogPace()
@@ -52,7 +52,7 @@ package final class AccessTokenRegister: AccessTokenDirectory {
         for path: String
     ) {
         refusals[refusal.reason]?.increment()
-        // Browsers and some other clients send credentials only after a request without them was refused.
+        // Missing credentials are not logged: browsers and some other clients send them only after a refusal.
         guard refusal != .missing, let silent = pace.next() else { return }
         logger.warning(
             "request refused",
@@ -88,7 +88,7 @@ package final class AccessTokenRegister: AccessTokenDirectory {
         state.withLock { $0.uses.noteWritten(due) }
     }
 
-    /// nil if this version does not understand the token, which may then allow more than it should.
+    /// Converts a row; nil if its selector cannot be parsed, because the token could then allow more than it should.
     private func token(_ row: AccessTokenRow) -> AccessToken? {
         let definition = row.definition
         do {
@@ -115,9 +115,9 @@ package final class AccessTokenRegister: AccessTokenDirectory {
     }
 }
 
-/// When tokens were last used, and what the store knows of it.
+/// The last use of each token, and the last use that was written to the store.
 ///
-/// All times are in milliseconds since the Unix epoch, by ID.
+/// All times are in milliseconds since the Unix epoch, keyed by token ID.
 struct AccessTokenUses {
     private var last: [String: Int64] = [:]
     private var written: [String: Int64] = [:]

@@ -10,8 +10,8 @@ internal import Telemetry
 
 /// Reads access tokens from the store when they have changed, and writes when they were used.
 ///
-/// While the store is unavailable, the known tokens stay in force, and the revoked ones stay refused. If a store
-/// that went back has a revoked token again, it stays refused too, and is revoked once more.
+/// While the store is unavailable, the known tokens stay in force, and the revoked ones stay refused. If a revoked
+/// token reappears because the store has lost commits, the token stays refused too, and is revoked once more.
 package final class AccessTokenWatch: Service {
     private struct State {
         /// The tokens as last read; nil before the first read.
@@ -24,7 +24,7 @@ package final class AccessTokenWatch: Service {
         var term: String?
         /// IDs of the tokens that this process has seen revoked, oldest first.
         var revoked: [String] = []
-        /// Whether the store may still have some of these.
+        /// Whether the store may still have some of the tokens in `revoked`.
         var hasRevoked = false
         /// nil if the process keeps no files.
         var file: RevokedTokensFile?
@@ -44,7 +44,7 @@ package final class AccessTokenWatch: Service {
 
     /// Longest time between two polls.
     ///
-    /// It is short, so that new tokens soon work, and revoked ones soon do not.
+    /// It is short, so that new tokens and revocations take effect quickly.
     private static let interval = Duration.seconds(1)
     /// The number of polls per read of all tokens: a restored backup may have the known version with other tokens.
     private static let pollsForAll = 30
@@ -134,7 +134,7 @@ package final class AccessTokenWatch: Service {
             guard !state.hasTokens, let tokens = copies?.load([AccessTokenRow].self, from: .tokens)
             else { return }
             state.hasTokens = true
-            // The last run may have been unable to update the copy.
+            // Filter out revoked tokens, because the previous run may have been unable to update the copy.
             let revoked = Set(state.revoked)
             register.replace(tokens.filter { !revoked.contains($0.definition.id) })
         }
@@ -152,9 +152,10 @@ package final class AccessTokenWatch: Service {
         }
     }
 
-    /// Logs changes to the tokens; their creator has access to the store, so the servers' logs serve as the audit trail.
+    /// Logs changes to the tokens; their creator has access to the store, so the servers' logs serve as the audit
+    /// trail.
     ///
-    /// - Parameter isOnward: Whether the store cannot have gone back, so that the tokens that are gone were revoked.
+    /// - Parameter isOnward: Whether the store cannot have lost commits, so that the tokens that are gone were revoked.
     /// - Returns: The IDs of the tokens that are gone.
     private func logChanges(
         from before: AccessTokenList?,

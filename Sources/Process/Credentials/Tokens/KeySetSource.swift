@@ -11,7 +11,7 @@ package import Settings
 package struct KeySetSource: Sendable {
     /// A path, or a URL with `http` or `https`.
     let location: String
-    /// Authorities for the URL besides those of the system; empty if there are none.
+    /// The file with certificate authorities to trust for the URL besides the system's; empty if there is none.
     var trustRootsFile = ""
     /// The file with the bearer token for the URL; empty if it needs none.
     var tokenFile = ""
@@ -24,7 +24,7 @@ package struct KeySetSource: Sendable {
 
     func readFile() throws(KeySetUnavailable) -> [UInt8] { try Self.bytes(of: location) }
 
-    /// The authorities that are in their file now.
+    /// Reads the current certificate authorities from ``trustRootsFile``.
     func readTrustRoots() throws(KeySetUnavailable) -> [NIOSSLCertificate] {
         let bytes = try Self.bytes(of: trustRootsFile)
         guard !bytes.isEmpty, let found = try? NIOSSLCertificate.fromPEMBytes(bytes), !found.isEmpty
@@ -34,7 +34,7 @@ package struct KeySetSource: Sendable {
         return found
     }
 
-    /// The token that is in its file now; Kubernetes replaces it every hour.
+    /// Reads the current bearer token from ``tokenFile``; Kubernetes replaces it every hour.
     func readToken() throws(KeySetUnavailable) -> String {
         let token = String(decoding: try Self.bytes(of: tokenFile), as: UTF8.self)
             .trimmingCharacters(in: .whitespacesAndNewlines)

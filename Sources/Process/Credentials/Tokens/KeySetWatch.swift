@@ -22,7 +22,7 @@ package final class KeySetWatch: Service {
         var pause: Duration
 
         static let file = Pace(interval: .seconds(3), pause: .seconds(1))
-        /// Anyone can send tokens by unknown keys, so these must not cause too many requests.
+        /// The slower pace for a URL: a token with an unknown key triggers a read, and anyone can send such tokens.
         static let url = Pace(interval: .seconds(300), pause: .seconds(5))
     }
 
@@ -51,10 +51,10 @@ package final class KeySetWatch: Service {
         failures.increment(by: 0)
     }
 
-    /// Makes it read the key set again soon.
+    /// Requests a reload of the key set.
     package func reload() { wish.yield() }
 
-    /// Reads a file now, so that it is in force when the server starts; a URL may be unavailable for long.
+    /// Loads a key set file before the server starts; a URL is not awaited, because it may be down for a long time.
     package func prepare() async {
         if source.isFile { await load() }
     }
@@ -149,7 +149,7 @@ extension KeySetWatch {
 }
 
 extension JWTVerifier {
-    /// A verifier whose tokens have selectors as queries have them.
+    /// Creates a verifier that parses the selector claim of tokens as PromQL.
     package static func parsingSelectors(
         _ policy: JWTPolicy,
         onUnknownKey: @escaping @Sendable () -> Void = {}
