@@ -11,7 +11,7 @@ final class CallGate: Sendable {
 
     private let state = Mutex(State())
 
-    /// - Throws: The error that the gate was closed with first, or that of the call.
+    /// - Throws: The error passed to the first ``close(with:)`` if the gate is closed; otherwise any error of `call`.
     func pass<Value>(_ call: () async throws -> Value) async throws -> Value {
         try state.withLock { state in
             if let refusal = state.refusal { throw refusal }

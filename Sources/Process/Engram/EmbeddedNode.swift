@@ -13,7 +13,7 @@ struct EmbeddedNode: Sendable {
     let roles: SingleNode
     let gate = CallGate()
     private let group: ServiceGroup
-    /// Ends after all files are closed.
+    /// The task that runs the services; it ends after all files are closed.
     private let background: Task<Void, any Error>
 
     /// Returns when the log has been replayed.
@@ -47,7 +47,7 @@ struct EmbeddedNode: Sendable {
         do {
             try await node.waitForReplay()
         } catch {
-            // The error of the background work, if it has one, is the cause.
+            // If the background work has failed, `close()` throws its error, which is the real cause.
             try await node.close()
             throw error
         }
@@ -62,13 +62,13 @@ struct EmbeddedNode: Sendable {
     ) {
         self.roles = roles
         group = ServiceGroup(services: roles.services + roles.replay, logger: logger)
-        // Detached, so that its work is no part of a trace of the caller.
+        // The task is detached, so that its work does not become part of the caller's trace.
         background = Task.detached { [group, gate] in
             var failure: MetricsStoreError?
             do {
                 try await group.run()
             } catch let error as ServiceGroupError where error.errorCode == .alreadyFinished {
-                // Closed before the services began.
+                // The store was closed before the services started.
             } catch {
                 failure = .failed(cause: "\(error)")
             }
@@ -92,7 +92,7 @@ struct EmbeddedNode: Sendable {
         }
     }
 
-    /// The program may change its working directory later, and SQLite would take `file:…` for a URI.
+    /// Makes a path absolute, because the working directory may change and SQLite would read `file:…` as a URI.
     private static func absolutePath(_ path: String) throws(MetricsStoreError) -> String {
         guard !path.isEmpty, !path.utf8.contains(0) else { throw .invalidDirectory(path) }
         guard path.utf8.first != UInt8(ascii: "/") else { return path }

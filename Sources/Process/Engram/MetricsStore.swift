@@ -36,7 +36,7 @@ public final class MetricsStore: Sendable {
         Task { [node] in try? await node.close() }
     }
 
-    /// The time that a write or a query has by default.
+    /// The current time, which is the default for writes and queries.
     public static var now: Int64 { SystemClock.now() }
 
     /// Stores samples of many series; returns when they are on the disk.
@@ -97,7 +97,7 @@ public final class MetricsStore: Sendable {
     /// A program that ends without this call loses nothing that was written.
     public func close() async throws { try await node.close() }
 
-    /// Times and their negatives up to this one can be added without an overflow.
+    /// The maximum magnitude of a time or step, small enough that adding them cannot overflow.
     private static let latestTime: Int64 = 1 << 60
 
     private func run(

@@ -1,6 +1,7 @@
 /// Why a call of a ``MetricsStore`` has failed.
 public enum MetricsStoreError: Error, Equatable, CustomStringConvertible {
-    /// Some samples were refused for good, and all others are stored; the message names the first and counts the reasons.
+    /// Some samples were permanently refused, and all others are stored; the message names the first refused sample and
+    /// counts the refusals by reason.
     case refused(count: Int, message: String)
     /// The path is empty or has a null byte, or it is relative and there is no working directory.
     case invalidDirectory(String)
