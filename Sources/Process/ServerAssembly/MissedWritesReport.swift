@@ -6,7 +6,7 @@ internal import Distribution
 internal import HashRing
 internal import ServiceLifecycle
 
-/// Tells the ingesters which of them a distributor does not reach, for their `CopyRepair`.
+/// Reports the ingesters that this distributor cannot reach to the other ingesters, for their `CopyRepair`.
 struct MissedWritesReport: Service {
     let distributor: Distributor
     let watch: RingWatch
@@ -23,7 +23,7 @@ struct MissedWritesReport: Service {
             await withDiscardingTaskGroup { calls in
                 for member in watch.ring.members {
                     let client = transport.client(of: member)
-                    // The next report makes up for one that fails.
+                    // Errors are ignored, because the next report replaces a failed one.
                     calls.addTask {
                         for name in unreached where name != member.instance && !Task.isCancelled {
                             try? await client.noteMissedWrites(of: name)

@@ -11,7 +11,9 @@ package import StorageSchema
 internal import Synchronization
 internal import Traffic
 
-/// Records the events of objectives and the traffic of tenants with `limits.recordServices`, which also get its alerts.
+/// Records the events of service level objectives, and the service traffic of tenants with `limits.recordServices`.
+///
+/// These tenants also get the built-in mesh alerts.
 package final class RecordingService: Service {
     private let builder: RoleBuilder
     private let store: any SQLStore
@@ -25,9 +27,9 @@ package final class RecordingService: Service {
     private static let leaseName = "recordings/services"
     /// The maximum number of tenants whose recordings are updated at the same time.
     private static let concurrency = 4
-    /// The milliseconds after which a tenant begins no further step until it is served again.
+    /// The length of a tenant's time slice in milliseconds; no further step begins after it has passed.
     private static let timeSlice: Int64 = 1000
-    /// The milliseconds that a tenant waits if the store is away, or if a deletion or another process is in the way.
+    /// The delay in milliseconds after a store failure, or if a deletion or another process's lease blocks a tenant.
     private static let pause: Int64 = 30_000
 
     /// - Parameters:
@@ -79,7 +81,8 @@ package final class RecordingService: Service {
         }
     }
 
-    /// Serves a few tenants at a time, the longest waiting first, so that a slow step of one does not hold up the others.
+    /// Serves a few tenants at a time, the longest waiting first, so that one tenant's slow step does not hold up the
+    /// others.
     private func record(with writer: any SampleWriter) async {
         await withDiscardingTaskGroup { tasks in
             for _ in 0..<Self.concurrency {
@@ -133,7 +136,7 @@ package final class RecordingService: Service {
         queue.update(for: recordings, oldBlockAt: storedAt ?? 0, at: now)
     }
 
-    /// Returns false if the tenant has to wait.
+    /// Runs recording steps for one time slice; returns false if a deletion or another process's lease prevents it.
     ///
     /// The lease only saves work: two processes would write the same samples.
     private func runSteps(
@@ -143,7 +146,7 @@ package final class RecordingService: Service {
     ) async throws -> Bool {
         let (store, clock) = (builder.store, builder.clock)
         let own = recordings.withLock { $0[tenant] ?? [] }.lazy.flatMap(\.ownSelectors)
-        // Such a deletion also takes what is written now, which could leave a part of an hour.
+        // A pending deletion also removes samples written now, which could leave an hour partly recorded, so wait.
         if try await store.deletionsInForce(of: tenant, overlapping: .all).contains(where: {
             $0.phase == .ordered && own.contains(where: $0.mayConcern)
         }) {

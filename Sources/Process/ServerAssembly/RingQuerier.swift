@@ -9,7 +9,7 @@ package import ServiceLifecycle
 package import StorageSchema
 internal import Telemetry
 
-/// A querier of a cluster, which answers queries, evaluates rules and compacts as far as `querier.roles` says.
+/// A querier of a cluster, which answers queries, evaluates rules and compacts as configured in `querier.roles`.
 package struct RingQuerier: Sendable {
     package let watch: RingWatch
     package let deletionCopy: DeletionCopy
@@ -26,7 +26,7 @@ package struct RingQuerier: Sendable {
 
     /// - Parameters:
     ///   - process: Where others reach this process.
-    ///   - peers: The queriers that take parts of large queries; nil if this one shares none.
+    ///   - peers: The queriers that compute parts of large queries; nil if this querier does not split queries.
     ///   - rules: Evaluated only if the process evaluates rules.
     package init(
         _ server: ServerBuilder,

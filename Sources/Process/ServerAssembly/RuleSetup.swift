@@ -14,7 +14,7 @@ package struct RuleSetup: Sendable {
     /// Wraps the writer of recordings; the simulation observes evaluations there.
     package var wrapWriter: @Sendable (any SampleWriter) -> any SampleWriter = { $0 }
 
-    /// - Parameter sender: Delivers the alerts that the sink has taken.
+    /// - Parameter sender: Delivers the alerts that the sink has received.
     package init(
         settings: RulingSettings,
         sources: RuleSources,
@@ -31,7 +31,7 @@ package struct RuleSetup: Sendable {
     ///
     /// - Parameters:
     ///   - leases: nil if this process evaluates all groups.
-    ///   - hasDistributor: Whether any distributor runs; nil if this process takes the writes itself.
+    ///   - hasDistributor: Whether any distributor runs; nil if this process accepts writes itself.
     package func ruler(
         in server: ServerBuilder,
         querier: Querier,

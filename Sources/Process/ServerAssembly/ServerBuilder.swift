@@ -9,18 +9,19 @@ package import ServiceLifecycle
 package import StorageSchema
 package import Telemetry
 
-/// Makes what a server has besides the roles of the embedded store: limits that change, a bucket, and readiness.
+/// Builds the parts that a server needs in addition to its roles: reloadable limits, a bucket, and readiness.
 package struct ServerBuilder: Sendable {
     package let roles: RoleBuilder
     package let limits: LimitsInForce
-    /// Its first poll has to follow as soon as the schema of the store is ready.
+    /// The limit overrides in the store; poll them as soon as the store's schema is ready.
     package let storedOverrides: StoredOverrides
     package let readiness = Readiness()
     private let bucket: (any ObjectStore)?
     private let requests: BackgroundRequests?
     private let moving: MovingSettings
 
-    /// - Parameter bucket: Has the bytes of old blocks; nil without `store.objects`, and in roles that read none.
+    /// - Parameter bucket: Holds the bytes of old blocks; nil without `store.objects`, and in roles that read no
+    ///   blocks.
     package init(
         _ settings: RoleSettings,
         overrides: TenantOverrides,
@@ -71,7 +72,8 @@ package struct ServerBuilder: Sendable {
 
     /// The services that keep the limits and the view of the store up to date; they have to stop after the roles.
     ///
-    /// - Parameter hasChecked: Whether an ingester of this process that is on no ring has checked a term.
+    /// - Parameter hasChecked: Whether the ingester of a single `engram` has checked its flushed blocks in a term of
+    ///   the database.
     package func storeServices(
         hasChecked: @escaping @Sendable (_ term: String) -> Bool = { _ in true }
     ) -> [any Service] {
