@@ -5,7 +5,7 @@ internal import Settings
 internal import Synchronization
 internal import Telemetry
 
-/// Prints the first steps of a user, once `engram` listens and is ready.
+/// Prints getting-started instructions once `engram` listens and is ready.
 final class Announcement: Service, CustomStringConvertible {
     private let readiness: Readiness
     private let text: @Sendable (_ url: String) -> String
@@ -32,7 +32,7 @@ final class Announcement: Service, CustomStringConvertible {
         await GracefulStop.wait()
     }
 
-    /// Lines that work as they are printed.
+    /// Returns the getting-started text, whose commands can be pasted unchanged.
     ///
     /// - Parameters:
     ///   - hasPages: Whether the web interface is on.
@@ -45,7 +45,7 @@ final class Announcement: Service, CustomStringConvertible {
         ownTenant: String?
     ) -> String {
         let tenant = ownTenant ?? "anonymous"
-        // A tenant may have characters that mean something to a shell.
+        // A tenant name may contain shell metacharacters.
         let quoted = tenant.replacing("'", with: #"'\''"#)
         var parts = [hasPages ? "Open \(url) in a browser." : "Engram is ready at \(url)"]
         var (header, sender) = ("", "")

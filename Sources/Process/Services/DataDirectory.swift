@@ -14,7 +14,7 @@ package enum DataDirectory {
         var description: String { "data.directory: \(cause)" }
     }
 
-    /// Whether a process cannot work without it.
+    /// Whether the process needs the data directory in order to run.
     static func isUsed(_ settings: ServiceSettings, by executable: Executable) -> Bool {
         executable == .engram || executable == .ingester
             || executable == .querier && settings.roles.querier.diskCacheSize > 0
@@ -26,7 +26,8 @@ package enum DataDirectory {
             ? settings.roles.directory : lastKnown(settings, of: executable)
     }
 
-    /// The copies with which a process starts while PostgreSQL is unavailable; several roles may share a directory.
+    /// The copies of the store's state with which a process starts while PostgreSQL is unavailable; several roles may
+    /// share a directory.
     static func storeCopies(
         _ settings: ServiceSettings,
         of executable: Executable,

@@ -10,9 +10,9 @@ internal import Querying
 internal import ServiceLifecycle
 internal import StorageSchema
 
-/// Tells other queriers where this one takes parts of queries, and keeps a connection to each of them.
+/// Publishes the address at which this querier accepts query parts, and keeps a connection to every other querier.
 ///
-/// Each holds a lease whose holder is its address, its key and its build.
+/// Each querier holds a lease whose `holder` field contains its address, its key and its build.
 struct PeerService: Service {
     let server: RPCServer
     /// Where other machines reach the server.
@@ -82,9 +82,9 @@ struct PeerService: Service {
         )
     }
 
-    /// Logs each querier that cannot be reached once.
+    /// Logs each unreachable querier, unless it is in `told`.
     ///
-    /// - Returns: The names of all of them.
+    /// - Returns: The names of all unreachable queriers.
     private func report(_ peers: [QuerierPeers.Peer], except told: Set<String>) -> Set<String> {
         var names: Set<String> = []
         for peer in peers {

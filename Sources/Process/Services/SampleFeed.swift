@@ -3,9 +3,9 @@ package import Distribution
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Makes samples inside `engram` in place of clients, as `engram demo` does.
+/// Generates samples inside `engram` without any client, as `engram demo` does.
 package protocol SampleFeed: Sendable {
-    /// Writes what has to be there before the process is ready and evaluates rules.
+    /// Writes the historical samples that must exist before the process is ready and evaluates rules.
     func writePast(to distributor: Distributor, limits: LimitsTable) async throws
 
     /// Continues writing until its task is cancelled.

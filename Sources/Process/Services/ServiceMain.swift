@@ -28,7 +28,7 @@ package enum ServiceMain {
         await run(.engram, arguments)
     }
 
-    /// Threads that wait for name servers.
+    /// The number of threads for blocking DNS lookups.
     private static let lookupThreads = 4
 
     private static var arguments: [String] { Array(CommandLine.arguments.dropFirst()) }

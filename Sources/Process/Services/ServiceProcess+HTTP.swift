@@ -81,7 +81,7 @@ extension ServiceProcess {
         let (ring, membership) = (store.kind, settings.roles.membership)
         return RingAPI(
             members: {
-                // While the store is unavailable, the page shows the last copy.
+                // While the store is unavailable, the page shows the ring as last read.
                 try? await watch.refreshAll()
                 return watch.members
             },

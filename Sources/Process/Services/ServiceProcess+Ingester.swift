@@ -13,7 +13,7 @@ internal import Settings
 internal import Telemetry
 
 extension ServiceProcess {
-    /// An ingester needs long to stop, because it flushes everything.
+    /// The time that an ingester gets to shut down; it is long because the ingester flushes all samples.
     private static let shutdownBound = Duration.seconds(1200)
 
     /// Runs `engram-ingester`.

@@ -23,14 +23,14 @@ extension ServiceProcess {
         }
     }
 
-    /// The server that takes query parts from other queriers, and the service that discovers these queriers.
+    /// The server that accepts query parts from other queriers, and the service that discovers these queriers.
     func sharing(_ querier: Querier, with peers: QuerierPeers) throws -> [any Service] {
         let listen = settings.rpc.querierAddress(beside: settings.http.listen)
         let key = (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }.joined()
         var transport = transport
-        // The querier that sent an unfinished part computes it itself.
+        // A short drain is enough: if a part is not finished, the querier that sent it computes it itself.
         transport.drainTimeout = .seconds(1)
-        // A firewall or a certificate may keep queriers apart for good.
+        // A firewall or a certificate may block a peer permanently, so reconnect slowly.
         transport.longestReconnectDelay = .seconds(5)
         let server = try RPCServer(
             querier: querier.partTaker,

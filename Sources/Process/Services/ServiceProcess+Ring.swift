@@ -15,7 +15,7 @@ extension ServiceProcess {
         var result = TransportSettings()
         result.writeTimeout = settings.roles.writeTimeout
         result.readTimeout = .milliseconds(settings.roles.querying.timeout)
-        // Writes that wait in a distributor count as in flight, by tenant.
+        // Only ingesters need this limit: in a distributor, waiting writes count as in flight for their tenant.
         if configuration.executable == .ingester {
             result.maximumPendingBytes = settings.roles.writeQueueSize
         }

@@ -16,7 +16,7 @@ internal import Settings
 extension ServiceProcess {
     private var ruling: RulingSettings {
         var ruling = settings.ruling
-        // The tenant's own labels count more than those of all tenants.
+        // A tenant's own external labels override the global ones.
         let common = settings.rules.externalLabels.pairs.map { ($0.name, $0.value) }
         ruling.externalLabels = { [limits = limits.table] tenant in
             let own = limits.limits(for: tenant).externalLabels.pairs.map { ($0.name, $0.value) }

@@ -112,7 +112,8 @@ struct ServiceProcess {
 
     /// Runs services; the last of the list stops first.
     ///
-    /// - Parameter shutdownBound: By default the delay, and then time for the requests that are under way.
+    /// - Parameter shutdownBound: The time limit for the shutdown; by default `http.drainDelay` plus 30 s for in-flight
+    ///   requests.
     func run(_ services: [any Service], shutdownBound: Duration? = nil) async -> ExitCode {
         await ServiceRunner.run(
             services,
@@ -139,7 +140,7 @@ struct ServiceProcess {
             keySet?.reload()
         }
         var services: [any Service] = [hangups]
-        // It stops after the roles, so that it sends the spans of the last flush.
+        // The span sender stops after the roles, so that it sends the spans of the last flush.
         if let sender = telemetry.spanSender(configuration) { services.append(sender) }
         if !settings.overrides.file.isEmpty { services.append(overridesWatch) }
         if let watch = security.watch { services.append(watch) }

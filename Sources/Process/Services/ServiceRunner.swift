@@ -23,7 +23,7 @@ enum ServiceRunner {
         logger: Logger,
         shutdownBound: Duration
     ) async -> ExitCode {
-        // A peer that closes its connection while we write causes an error of that write, not the end of the process.
+        // Ignore SIGPIPE, so that writing to a closed connection fails the write instead of killing the process.
         signal(SIGPIPE, SIG_IGN)
         let watch = ShutdownWatch()
         var configuration = ServiceGroupConfiguration(
@@ -67,6 +67,6 @@ private final class ShutdownWatch: Service, CustomStringConvertible {
         start.withLock { $0 = .now }
     }
 
-    /// nil if there was no shutdown.
+    /// Returns the time since the shutdown began; nil if it has not begun.
     func sinceShutdown() -> Duration? { start.withLock { $0.map { .now - $0 } } }
 }

@@ -7,7 +7,8 @@ internal import Machine
 internal import ServiceLifecycle
 internal import StorageSchema
 
-/// Keeps other servers off the database of a single `engram`; neither would see the recent samples of the other.
+/// Prevents a single `engram` from sharing its database with other servers, which would not see each other's recent
+/// samples.
 struct SingleUse {
     private struct Conflict: Error, CustomStringConvertible { let description: String }
 
@@ -18,10 +19,10 @@ struct SingleUse {
     private static let leasePrefix = "single/"
     private static let leaseDuration = Duration.seconds(8)
 
-    /// Throws if a cluster or another single `engram` is at work, and this process cannot work beside it.
+    /// Throws if another single `engram` uses the database, or if this process is a single `engram` and a cluster does.
     func check() async throws {
         if singleName != nil { try await requireNoCluster() }
-        // The lease of a dead process ends meanwhile.
+        // Wait long enough for the lease of a dead process to expire.
         let end = ContinuousClock.now + Self.leaseDuration + .seconds(1)
         while let holder = try await patiently(otherSingles).first {
             guard .now < end else {
@@ -34,7 +35,7 @@ struct SingleUse {
         }
     }
 
-    /// Checks before the process takes any request, unless the store is unavailable or has no schema yet.
+    /// Runs ``check()`` before the process accepts any request, unless the store is unavailable or has no schema yet.
     func checkIfStoreAnswers() async throws {
         let (answers, feed) = AsyncStream.makeStream(of: Bool.self)
         // These tasks are not structured, because the start must not wait for a connection that hangs.
@@ -67,7 +68,7 @@ struct SingleUse {
         )
     }
 
-    /// Shows others that this single `engram` runs, until it stops.
+    /// Holds a lease that shows other processes that this single `engram` is running.
     func hold(logger: Logger) async throws {
         guard let singleName else { return }
         var timing = MembershipSettings()
@@ -84,7 +85,7 @@ struct SingleUse {
         ).run()
     }
 
-    /// Waits for a store that is unavailable; the services that need a table report any other error.
+    /// Retries `read` while the store is unavailable; returns no rows for other errors, which other services report.
     private func patiently<Row>(_ read: () async throws -> [Row]) async throws -> [Row] {
         while true {
             do { return try await read() } catch StoreError.unavailable {

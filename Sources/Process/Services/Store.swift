@@ -17,7 +17,7 @@ package struct Store: Sendable {
     ///   - clientName: See ``PostgresSettings/clientName``.
     ///   - isAlone: Whether only this process stores samples in an SQLite file.
     ///   - position: See ``PostgresSettings/knownPosition``.
-    /// - Throws: `StoreInUse` if another process does as well.
+    /// - Throws: `StoreInUse` if `isAlone` is set and another process is the main writer of the file.
     package init(
         _ settings: StoreSettings,
         clientName: String = "",
