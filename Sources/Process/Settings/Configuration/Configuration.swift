@@ -16,7 +16,7 @@ package enum Configuration {
     ///   - environment: The environment variables. Besides `ENGRAM_…`, only those of OpenTelemetry and of
     ///     Kubernetes' API server are read.
     ///   - host: For defaults that depend on the machine.
-    /// - Throws: The mistakes, with the status to exit with.
+    /// - Throws: An error that lists the mistakes and carries the exit status.
     package static func load(
         executable: Executable,
         arguments: [String],
@@ -58,7 +58,7 @@ package enum Configuration {
                 }
             }
         }
-        // The defaults of other keys depend on these.
+        // Read the `process` keys first, because the defaults of other keys depend on them.
         reading.settings.roles.resources = host.resources
         take(ProcessResources.keys)
         reading.settings.fitDefaults(
@@ -147,7 +147,7 @@ package enum Configuration {
             settings.roles.membership.limitsInterval = settings.overrides.reloadInterval
             let address = settings.http.listen.reachable(on: host)
             settings.roles.compactor.holder = address.description
-            // Port 0 is chosen later, and another one at each start.
+            // Port 0 gives no usable URL: the real port is chosen later, and differs at each start.
             if sources["rules.externalURL"] == nil, settings.ui.isEnabled, address.port != 0 {
                 settings.ruling.externalURL = "\(settings.http.scheme)://\(address)"
             }

@@ -11,7 +11,7 @@ struct ConfigurationFile {
     struct Entry {
         /// `section.someKey`.
         let key: String
-        /// Starts at 1.
+        /// The line number, starting at 1.
         let line: Int
         let value: YAMLNode
     }
@@ -22,7 +22,7 @@ struct ConfigurationFile {
     let path: String
     /// All keys but the limits of tenants.
     let entries: [Entry]
-    /// The limits of tenants, which have several names and may have values of several parts.
+    /// The tenant limits, kept separately because they have alternative names and may have structured values.
     let limits: [(name: LimitsReader.Name, value: YAMLNode)]
 
     /// Reads and parses a file.
@@ -67,7 +67,7 @@ struct ConfigurationFile {
         var waiting: [(prefix: String, node: YAMLNode)] = [("", root)]
         while let (prefix, node) = waiting.popLast() {
             for entry in node.mapping ?? [] {
-                // No real key is that long, and the name of a section is repeated in each of its keys.
+                // Truncate long names: no valid key is affected, and a section's name is repeated in each of its keys.
                 let key = MessageLimits.excerpt(prefix + entry.name)
                 let line = entry.position.line
                 if key.hasPrefix("limits."), !otherLimitKeys.contains(key) {

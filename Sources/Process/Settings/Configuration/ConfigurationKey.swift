@@ -33,7 +33,7 @@ package struct ConfigurationKey: Sendable {
     ///
     /// - Parameters:
     ///   - default: Describes a default that is not a fixed value, such as the host name.
-    ///   - masking: Hides the secrets of a value that has more of them than the password of a URL.
+    ///   - masking: Hides the secrets in a value; needed if masking the password of a URL is not enough.
     init<Value>(
         _ name: String,
         _ path: any WritableKeyPath<ServiceSettings, Value> & Sendable,
@@ -121,7 +121,7 @@ package struct ConfigurationKey: Sendable {
         describedDefault ?? property.text(ServiceSettings(defaultsFor: executable))
     }
 
-    /// A value of this key as it may be shown.
+    /// Returns a value of this key with its secrets masked.
     func shown(_ value: String) -> String {
         masking?(value) ?? (holdsSecret ? StoreURL.masked(value) : value)
     }

@@ -6,7 +6,7 @@ internal import YAMLCoding
 
 /// The three sources of values, in order of precedence: flags, environment variables, file.
 struct ConfigurationSources {
-    /// A value as written, and its place.
+    /// A value as written, and its source.
     struct Found {
         let text: String
         let source: ValueSource
@@ -19,7 +19,7 @@ struct ConfigurationSources {
     /// The limits of the file, by key.
     private let fileLimits: [String: LimitsReader.Value]
 
-    /// Looks for unknown names.
+    /// Collects the sources, and reports unknown keys and variables.
     ///
     /// The file and the environment may have keys of other executables, so that one file can serve every process of a
     /// cluster.

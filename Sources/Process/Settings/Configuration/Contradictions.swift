@@ -29,7 +29,7 @@ enum Contradictions {
         }
     }
 
-    /// Why a key of a TLS file must be set; nil if it is, or need not be.
+    /// Returns the error message for a required TLS file that is not set; nil if it is set or not required.
     ///
     /// - Parameters:
     ///   - files: The TLS files of a port by their keys.
@@ -142,7 +142,7 @@ enum Contradictions {
                 "expected at least distributor.maxRequestSize, which is \(ByteCount(bytes: size))"
         case "haTracker.failoverTimeout":
             let tracker = settings.roles.haTracker
-            // Polls have a jitter of a fifth.
+            // The poll interval has up to 20% jitter.
             let known =
                 tracker.updateTimeoutMilliseconds + tracker.updateJitterMilliseconds
                 + tracker.pollMilliseconds * 6 / 5

@@ -17,7 +17,7 @@ package struct LoadedConfiguration: Sendable {
     /// The sources of the values that are not defaults, by key.
     package let sources: [String: ValueSource]
     package internal(set) var action: Action
-    /// The limits of single tenants in the overrides file.
+    /// The per-tenant limits from the overrides file.
     package let overrides: TenantOverrides
     /// Warnings about settings in the files that may not do what their author expects.
     package internal(set) var warnings: [ConfigurationWarning] = []

@@ -68,7 +68,7 @@ struct OpenTelemetryVariables {
         set("tracing.endpoint", from: origin, to: url)
     }
 
-    /// The first exporter of a list that Engram has.
+    /// Returns the format of the first supported exporter in the variable's list, and warns of the others.
     private mutating func format(of exporter: Variable) -> TraceFormat? {
         let names = exporter.value.lowercased().split { $0 == "," || $0 == " " }.map(String.init)
         let format = names.lazy.compactMap(TraceFormat.init).first
@@ -145,12 +145,12 @@ struct OpenTelemetryVariables {
         environment[name].flatMap { $0.isEmpty ? nil : (name, $0) }
     }
 
-    /// The variable for traces, or else that for all signals.
+    /// Returns the OTLP variable for traces if it is set, otherwise the general variable for all signals.
     private func otlpVariable(_ name: String) -> Variable? {
         variable("OTEL_EXPORTER_OTLP_TRACES_" + name) ?? variable("OTEL_EXPORTER_OTLP_" + name)
     }
 
-    /// - Parameter text: The value as the key takes it; nil for that of the variable.
+    /// - Parameter text: The value in the key's syntax; nil to use the variable's value unchanged.
     private mutating func set(_ name: String, from variable: Variable?, to text: String? = nil) {
         guard let variable, sources[name] == nil,
             let key = TracingSettings.keys.first(where: { $0.name == name })

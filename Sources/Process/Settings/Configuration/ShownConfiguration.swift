@@ -14,7 +14,7 @@ package struct ShownConfiguration: Sendable {
 
     /// YAML that the same executable accepts as a file.
     ///
-    /// A comment after each value names its place, unless it is the default.
+    /// A comment after each value names its source, unless it is the default.
     package var yaml: String {
         var text = ""
         var section = ""

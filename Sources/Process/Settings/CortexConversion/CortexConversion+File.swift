@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import YAMLCoding
 
 extension CortexConversion {
-    /// A file that is read.
+    /// An input file of the conversion.
     package struct File: Sendable {
         /// The path of the file, for messages.
         package var path: String
@@ -21,7 +21,8 @@ extension CortexConversion {
         func configuration() throws(ConfigurationError) -> YAMLNode {
             guard let root = try document(limits: .standard) else { return YAMLNode(.mapping([])) }
             guard let entries = root.mapping else { throw refusal("expected sections with keys") }
-            // The charts have sections with the names of roles too.
+            // Check for Helm values first: they also have sections named after roles, so they would pass the next
+            // check.
             for section: ByteString in ["config", "mimir"] where root[section]?.mapping != nil {
                 throw refusal(
                     "these are the values of a Helm chart; pass the configuration that it makes, "

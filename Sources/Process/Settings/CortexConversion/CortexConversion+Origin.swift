@@ -8,9 +8,9 @@ extension CortexConversion {
         case cortex
         case mimir
 
-        /// The origin of a configuration, with a sentence for the operator if its keys contradict the expected one.
+        /// Determines the origin of a configuration, with a note for the operator if its keys contradict `expected`.
         ///
-        /// Cortex is only the default of the command, so keys of Mimir overrule it; `--mimir` always counts.
+        /// Cortex is only the default of the command, so keys of Mimir overrule it; `--mimir` is never overruled.
         static func of(_ root: YAMLNode, expected: Origin) -> (origin: Origin, note: String?) {
             switch (expected, cortex.ownKey(in: root), mimir.ownKey(in: root)) {
             case (.cortex, nil, let key?):
@@ -40,7 +40,7 @@ extension CortexConversion {
         private var guards: [String: String] {
             switch self {
             case .cortex:
-                // In Engram, a tenant's out-of-order samples and exemplars harm no other tenant.
+                // These two are skipped: in Engram, a tenant's out-of-order samples and exemplars harm no other tenant.
                 LimitKey.all.filter { !["lateWindow", "maxExemplars"].contains($0.name) }
                     .reduce(into: [:]) { $0[$1.name] = $1.definition.cortexDefault }
             case .mimir:
@@ -53,7 +53,7 @@ extension CortexConversion {
             }
         }
 
-        /// The first key of a configuration that the other program does not have.
+        /// Returns the first key that is unique to this system and occurs in the configuration.
         private func ownKey(in root: YAMLNode) -> String? {
             ownKeys.first { key in
                 key.split(separator: ".").reduce(Optional(root)) { node, name in

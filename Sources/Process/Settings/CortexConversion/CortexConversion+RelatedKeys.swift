@@ -11,7 +11,7 @@ extension CortexConversion {
     }
 
     mutating func takeRelatedKeys() {
-        // Fallbacks come first, because the others change the values that they set.
+        // Apply fallbacks first, because the other related keys modify the values that fallbacks set.
         for related in relatedKeys {
             if case .fallback(let key) = related.setting.fate { takeFallback(related, for: key) }
         }

@@ -1,11 +1,13 @@
 internal import Limits
 internal import YAMLCoding
 
-/// Values such as `${KEEP:30d}`, which files cannot have here.
+/// Expands variables such as `${KEEP:30d}`, which Engram's configuration files do not support.
 extension CortexConversion {
-    /// The value of an entry with the defaults of its variables, or nil if one has none; both cases are listed.
+    /// Returns an entry's value with each variable replaced by its default; nil if a variable has no default.
     ///
-    /// - Parameter key: The key here whose environment variable can have the value instead; nil if there is none.
+    /// Every entry that contains a variable is reported in ``leftOut``.
+    ///
+    /// - Parameter key: The Engram key whose environment variable can supply the value instead; nil if there is none.
     mutating func expand(
         _ entry: YAMLNode.Entry,
         at place: String,
@@ -25,7 +27,7 @@ extension CortexConversion {
         return expansion.value
     }
 
-    /// The entry of a limit with the defaults of its variables; nil if one has none.
+    /// Returns a limit's entry with each variable replaced by its default; nil if a variable has no default.
     ///
     /// - Parameter isForAllTenants: Whether the limit is in the configuration, so that the environment can set it.
     mutating func expand(
@@ -34,7 +36,7 @@ extension CortexConversion {
         in file: String,
         isForAllTenants: Bool
     ) -> YAMLNode.Entry? {
-        // Other names are listed anyway, whatever their values are.
+        // Entries that set no Engram limit are reported anyway, so their values need no expansion.
         guard let limit = LimitsReader.key(setBy: entry.name) else { return entry }
         let key = isForAllTenants ? "limits." + limit.name : nil
         guard let value = expand(entry, at: section + "." + entry.name, in: file, key: key) else {
@@ -45,7 +47,8 @@ extension CortexConversion {
         return entry
     }
 
-    /// A part of a runtime configuration with the defaults of its variables, and without limits that have none.
+    /// Replaces the variables in a part of a runtime configuration by their defaults, and drops limits with a variable
+    /// that has no default.
     mutating func expandLimits(
         in node: YAMLNode,
         below section: String?,

@@ -3,17 +3,17 @@ package import ConfigurationText
 internal import Limits
 internal import YAMLCoding
 
-/// The configuration of Cortex or Mimir as Engram needs it, with a list of what is different.
+/// A Cortex or Mimir configuration converted for Engram, with a list of the differences.
 package struct CortexConversion: Sendable {
     /// The configuration as YAML.
     package private(set) var configuration = ""
     /// The overrides file as YAML; nil if there was none.
     package private(set) var overrides: String?
-    /// Keys that the files did not have, with the values that are defaults there: `limits.maxSeries: 5000000`.
+    /// The settings that were added to preserve defaults of Cortex or Mimir, such as `limits.maxSeries: 5000000`.
     package private(set) var added: [String] = []
     /// The settings that were dropped or changed, each with its location and the reason.
     package private(set) var leftOut: [String] = []
-    /// A sentence for the operator if the configuration has keys of the other program; nil if it has none.
+    /// A note for the operator if the configuration's keys contradict the expected origin; otherwise nil.
     package let originNote: String?
 
     /// The values, as text, by key.
@@ -26,7 +26,7 @@ package struct CortexConversion: Sendable {
     private let path: String
     /// The number of dropped keys that ``leftOut`` has no room for.
     private var unlistedCount = 0
-    /// Where the values come from, as far as they are in the first file.
+    /// The locations of the values that come from the main configuration file, by Engram key.
     private var sources: [String: ValueSource] = [:]
     private var hosts: [String: String] = [:]
     private var ports: [String: String] = [:]
@@ -65,7 +65,7 @@ package struct CortexConversion: Sendable {
 
     /// Walks a mapping down to the keys that ``CortexSetting`` lists.
     ///
-    /// - Parameter prefix: The names above, each with a dot after it.
+    /// - Parameter prefix: The names of the enclosing sections, each followed by a dot.
     private mutating func take(_ node: YAMLNode, below prefix: String) {
         for entry in node.mapping ?? [] { take(entry, below: prefix) }
     }
@@ -88,7 +88,7 @@ package struct CortexConversion: Sendable {
     private mutating func take(_ entry: YAMLNode.Entry, as setting: CortexSetting) {
         let line = entry.position.line
         if case .none(let reason) = setting.fate { return omit(setting.path, line, reason) }
-        // An empty text is not set either.
+        // An empty string also counts as not set.
         guard let value = expand(entry, at: setting.path, in: path, key: setting.fate.key),
             value.text != ""
         else { return }
@@ -109,7 +109,7 @@ package struct CortexConversion: Sendable {
         }
     }
 
-    /// Gives a key the value of a key of the file, or lists why it cannot have it.
+    /// Sets an Engram key to a value from the file, or reports in ``leftOut`` why the value is invalid.
     mutating func take(
         _ value: YAMLNode,
         as key: String,
@@ -161,9 +161,9 @@ package struct CortexConversion: Sendable {
         }
     }
 
-    /// Sets a key to a value, if it accepts it.
+    /// Sets a key if the value is valid for it.
     ///
-    /// - Returns: Why it does not; nil if it does.
+    /// - Returns: The reason why the value is invalid; nil on success.
     @discardableResult
     mutating func set(_ name: String, _ text: String) -> String? {
         var settings = ServiceSettings(defaultsFor: .distributor)
@@ -183,7 +183,7 @@ package struct CortexConversion: Sendable {
         return key
     }
 
-    /// The new file has values as they are shown, which is without passwords.
+    /// Tells the operator if passwords in Alertmanager URLs are masked in the new file.
     private mutating func noteHiddenPasswords() {
         let key = "rules.alertmanagers"
         guard Self.key(named: key).property.text(settings).contains("***") else { return }
@@ -233,12 +233,12 @@ package struct CortexConversion: Sendable {
         return nil
     }
 
-    /// All values in the form that processes have.
+    /// The converted values, parsed into settings.
     private var settings: ServiceSettings {
         var settings = ServiceSettings(defaultsFor: .distributor)
         for key in ConfigurationKey.all {
             guard let text = texts[key.name] else { continue }
-            // The value was accepted before.
+            // This cannot fail, because `set` has validated the value.
             do { try key.property.assign(text, &settings) } catch { continue }
         }
         return settings

@@ -5,23 +5,23 @@ internal import ConfigurationText
 /// This table has only those keys of the section `limits` that are settings in Engram; ``LimitsReader`` reads the rest.
 struct CortexSetting: Sendable {
     enum Fate: Sendable {
-        /// The key here with the same meaning, and how its value is written.
+        /// The Engram key with the same meaning, and how its value is written.
         case key(String, Spelling = Spelling())
         /// A part of an address: `http.listen` or `rpc.listen`.
         case host(of: String)
         case port(of: String)
         /// One of several durations that map to the same Engram key; the longest is used.
         case longest(String)
-        /// The value of a key here, unless another key of the file sets it.
+        /// The value is used for this Engram key, unless another key of the file sets it.
         case fallback(String)
         /// Whether the hosts of Alertmanagers are names of SRV records.
         case alertmanagerDiscovery
         /// Whether clients of the HTTP server need certificates.
         case clientCertificates
-        /// Engram has no such setting; the clause says why, or what there is instead.
+        /// Engram has no such setting; the string gives the reason or the alternative.
         case none(String)
 
-        /// The key here that gets the value or a part of it; nil if there is none.
+        /// The Engram key that gets the value or a part of it; nil if there is none.
         var key: String? {
             switch self {
             case .key(let key, _), .host(let key), .port(let key), .longest(let key),
@@ -32,13 +32,13 @@ struct CortexSetting: Sendable {
         }
     }
 
-    /// How a value is written on both sides, if it differs.
+    /// The conversions for a value that Cortex and Engram write differently.
     struct Spelling: Sendable {
-        /// Turns a value of Cortex into one of ours.
+        /// Converts a Cortex value to Engram's spelling.
         var ours: @Sendable (String) -> String = { $0 }
-        /// Turns a value of ours into one of Cortex.
+        /// Converts an Engram value to Cortex's spelling.
         var cortex: @Sendable (String) -> String = { $0 }
-        /// The form of the value in Cortex; nil if it is the same as here.
+        /// The form of the value in Cortex; nil if it is the same as in Engram.
         var form: ValueForm?
     }
 
@@ -63,7 +63,7 @@ struct CortexSetting: Sendable {
         var values: [(path: String, text: String)] = []
         for setting in settings {
             switch setting.fate {
-            // If a setting has two names, the second one is Mimir's.
+            // Return the first match: if a setting has two names, the second one is Mimir's.
             case .key(key, let spelling): return [(setting.path, spelling.cortex(text))]
             case .host(of: key): values.append((setting.path, NetworkAddress(text)?.host ?? ""))
             case .port(of: key):
@@ -81,7 +81,7 @@ struct CortexSetting: Sendable {
     private static let settings = general + tls + rules
 
     private static let general: [CortexSetting] = [
-        // The second name is that of Mimir, here and below.
+        // If two entries map to the same key, the second is Mimir's name.
         CortexSetting("auth_enabled", .key("auth.mode", mode)),
         CortexSetting("multitenancy_enabled", .key("auth.mode", mode)),
         CortexSetting("server.http_listen_address", .host(of: "http.listen")),
@@ -167,7 +167,7 @@ struct CortexSetting: Sendable {
         CortexSetting("server.grpc_tls_config.cert_file", .key("rpc.tlsCertificateFile")),
         CortexSetting("server.grpc_tls_config.key_file", .key("rpc.tlsKeyFile")),
         CortexSetting("server.grpc_tls_config.client_ca_file", .key("rpc.tlsTrustRootsFile")),
-        // Here, the same keys serve both ends of a call.
+        // Engram uses the same TLS keys for the RPC client and the RPC server.
         CortexSetting("\(ingesterClient).tls_cert_path", .fallback("rpc.tlsCertificateFile")),
         CortexSetting("\(ingesterClient).tls_key_path", .fallback("rpc.tlsKeyFile")),
         CortexSetting("\(ingesterClient).tls_ca_path", .fallback("rpc.tlsTrustRootsFile")),

@@ -52,10 +52,10 @@ extension ShownConfiguration {
         }
     }
 
-    /// A limit as YAML; programs for Cortex expect lists where it has lists.
+    /// Formats a limit as YAML; lists stay YAML lists, because tools written for Cortex expect that.
     private static func value(_ text: String, _ form: ValueForm) -> String {
         switch form {
-        // JSON is YAML.
+        // The text is JSON, which is valid YAML.
         case .structure: text
         case .list:
             "["

@@ -14,7 +14,8 @@ struct VariableExpansion {
         value = isIncomplete ? nil : expanded
     }
 
-    /// - Parameter hasGroups: Whether `${name}` stands for a group of a regular expression, and so stays.
+    /// - Parameter hasGroups: Whether `${name}` stands for a capture group of a regular expression, and so is not
+    ///   expanded.
     private mutating func expand(_ node: YAMLNode, hasGroups: Bool) -> YAMLNode {
         var node = node
         switch node.content {
@@ -33,7 +34,7 @@ struct VariableExpansion {
 
     private mutating func expand(_ text: String, hasGroups: Bool) -> String {
         guard text.utf8.contains(UInt8(ascii: "$")) else { return text }
-        // Later in a value, a `$` without braces is more likely a part of a password or a regular expression.
+        // `$NAME` counts as a variable only at the start; elsewhere it is more likely part of a password or a regex.
         if !hasGroups, text.hasPrefix("$"), text.dropFirst().first?.isLetter == true {
             isIncomplete = true
         }

@@ -16,9 +16,9 @@ package struct AuthSettings: Sendable, Equatable {
     package var mode = Mode.none
     /// The file or the URL with the keys for JSON Web Tokens; empty if there are none.
     package var jwtKeySet = ""
-    /// Authorities for that URL besides those of the system; empty if there are none.
+    /// The file with certificate authorities to trust for the key set URL besides the system's; empty if there is none.
     package var jwtKeySetTrustRootsFile = ""
-    /// The file with the bearer token for that URL; empty if it needs none.
+    /// The file with the bearer token for the key set URL; empty if it needs none.
     package var jwtKeySetTokenFile = ""
     package var jwt = JWTPolicy()
     package var mesh = MeshAccess()
@@ -157,7 +157,7 @@ package struct AuthSettings: Sendable, Equatable {
 }
 
 extension ServiceSettings {
-    /// Warns of clients that the settings name, and that the server refuses all the same.
+    /// Returns warnings for JWT or mesh clients that are configured, but that other settings cause to be refused.
     func accessWarnings(sources: [String: ValueSource]) -> [ConfigurationWarning] {
         var refusals: [(key: String, text: String)] = []
         if !auth.jwtKeySet.isEmpty, let refusal = auth.jwt.missingSettings {

@@ -4,23 +4,23 @@ package import ConfigurationText
 package struct HTTPSettings: Sendable, Equatable {
     /// `engram` listens on loopback only, the other executables on every interface.
     package var listen = NetworkAddress(host: "127.0.0.1", port: 9009)
-    /// The names that `Host` may have; empty for the rule in `HostPolicy`.
+    /// The accepted names in the `Host` header; empty for the default rule of `HostPolicy`.
     package var hostNames: [String] = []
     /// Origins of web pages that may read responses; `*` is every origin.
     package var corsOrigins: [String] = []
     /// How long requests are served while `/ready` already says that the process stops.
     ///
-    /// `engram` is usually alone, so its clients have no other server to go to.
+    /// The default is zero because `engram` usually runs alone, so its clients have no other server to go to.
     package var drainDelay = Duration.zero
-    /// 0 if the memory of the process decides.
+    /// The maximum number of open connections; 0 derives it from `process.memory`.
     package var maximumConnections = 0
     /// The server certificate; it and the key file are set together, or not at all.
     package var tlsCertificateFile = ""
     package var tlsKeyFile = ""
-    /// The authorities whose clients may connect; empty if clients need no certificate.
+    /// The file with the certificate authorities for client certificates; empty if clients need no certificate.
     package var tlsTrustRootsFile = ""
 
-    /// How URLs of the server begin.
+    /// The URL scheme of the server.
     package var scheme: String { tlsCertificateFile.isEmpty ? "http" : "https" }
 
     static let keys = [

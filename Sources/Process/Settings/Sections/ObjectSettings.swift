@@ -1,12 +1,12 @@
 internal import ConfigurationText
 package import ObjectStorage
 
-/// The bucket that has the bytes of old blocks, and what is done with it.
+/// The settings of the bucket for old blocks, and of moving, checking and removing its objects.
 package struct ObjectSettings: Sendable, Equatable {
     package var bucket = S3Settings()
     /// The age at which merged blocks move to the bucket.
     package var moveAfter = Duration.seconds(3 * 86_400)
-    /// How long an object stays that the catalog has released.
+    /// How long an object is kept after the catalog has released it.
     package var removeAfter = Duration.seconds(35 * 86_400)
     /// How often each object is read and compared with its hash; never if it is zero.
     package var checkEvery = Duration.seconds(30 * 86_400)

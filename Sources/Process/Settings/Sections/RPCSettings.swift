@@ -3,7 +3,7 @@ package import ConfigurationText
 /// RPC between the processes of a cluster.
 package struct RPCSettings: Sendable, Equatable {
     package var listen = NetworkAddress(host: "", port: 9021)
-    /// Where a querier takes parts of queries; nil for the default.
+    /// The address at which a querier accepts query parts from other queriers; nil for the default.
     package var querierListen: NetworkAddress?
     /// The certificate; it, the key file and the trust roots are set together, or not at all.
     package var tlsCertificateFile = ""
@@ -17,11 +17,11 @@ package struct RPCSettings: Sendable, Equatable {
     /// Whether calls use TLS.
     package var hasTLS: Bool { !tlsCertificateFile.isEmpty }
 
-    /// Where a querier takes parts of queries.
+    /// Returns ``querierListen``, or its default for the given HTTP address.
     package func querierAddress(beside http: NetworkAddress) -> NetworkAddress {
         if let querierListen { return querierListen }
         guard hasTLS || plaintext else { return NetworkAddress(host: "127.0.0.1", port: 0) }
-        // Calls are taken only at addresses, and not at names.
+        // The RPC server can only listen on an IP address, so a host name is replaced by all interfaces.
         let isAddress =
             http.isLoopback || http.host.contains(":") || !http.host.contains(where: \.isLetter)
         return NetworkAddress(host: isAddress ? http.host : "", port: 0)

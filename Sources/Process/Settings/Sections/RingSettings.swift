@@ -2,11 +2,11 @@ internal import Assembly
 internal import ClusterMembership
 package import ConfigurationText
 
-/// Where an ingester is; the settings of the whole ring are `MembershipSettings`.
+/// The zone and address of an ingester; the settings of the whole ring are `MembershipSettings`.
 package struct RingSettings: Sendable, Equatable {
     /// Empty if the ingester is in no zone.
     package var zone = ""
-    /// Always set in a loaded configuration.
+    /// The address at which other processes reach the ingester; always set in a loaded configuration.
     ///
     /// Port 0 is the port that the system chose for ``RPCSettings/listen``.
     package var advertise: NetworkAddress?

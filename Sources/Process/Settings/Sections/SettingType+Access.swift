@@ -2,7 +2,7 @@ internal import AccessControl
 internal import ConfigurationText
 
 extension SettingType where Value == [String] {
-    /// Texts without commas.
+    /// A comma-separated list of strings.
     static var texts: Self {
         Self("LIST", "a list, separated by commas, or nothing", .list) { text in
             text.split(separator: ",").map { String($0.drop { $0 == " " }) }

@@ -22,7 +22,7 @@ extension SettingType where Value == ServiceURL? {
 }
 
 extension SettingType where Value == Secret {
-    /// Formatted values are shown to users, so they are masked.
+    /// A secret, which is masked when formatted because formatted values are shown to users.
     static var secret: Self {
         Self("SECRET", "a text, or nothing", read: { Secret($0) }, format: { $0.description })
     }
@@ -43,7 +43,7 @@ extension SettingType where Value == String {
         }
     }
 
-    /// A storage class of S3 whose objects can be read at once.
+    /// An S3 storage class whose objects can be read without restoring them first.
     static var storageClass: Self {
         Self("CLASS", "a storage class other than GLACIER and DEEP_ARCHIVE, or nothing") { text in
             let isArchive = ["GLACIER", "DEEP_ARCHIVE"].contains(text.uppercased())

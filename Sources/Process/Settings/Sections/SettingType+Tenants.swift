@@ -19,7 +19,7 @@ extension TenantID {
 }
 
 extension SettingType where Value == [TenantID: String] {
-    /// One label name for each of some tenants.
+    /// A list of `TENANT=LABEL` entries, with at most one entry per tenant.
     static var labelsOfTenants: Self {
         Self("LIST", "entries such as mesh=namespace, one for a tenant, separated by commas", .list)
         { text in

@@ -59,7 +59,8 @@ extension StoreSettings {
 
     /// Takes the URL from its file, and checks that both files can be read.
     mutating func readFiles(_ sources: inout [String: ValueSource]) throws(ConfigurationError) {
-        // A flag of a command may name another database than the configuration does.
+        // `store.urlFile` applies only if its source has higher precedence than that of `store.url`, so that a
+        // command's flag can name another database.
         switch (sources["store.url"], sources["store.urlFile"]) {
         case (nil, _), (.file, .environment), (.file, .flag), (.environment, .flag): break
         default: urlFile = ""
@@ -76,7 +77,7 @@ extension StoreSettings {
         (url, sources["store.url"]) = (found, .file(path: urlFile, line: 1))
     }
 
-    /// The first line of a file, without a byte order mark; spaces may be part of a password.
+    /// The first line of a file, without a byte order mark; spaces are kept because they may be part of a password.
     private static func line(in path: String) throws(ConfigurationError) -> String? {
         guard !path.isEmpty else { return nil }
         let bytes = try YAMLFile.read(path, maxSize: 64 << 10).trimmingPrefix([0xEF, 0xBB, 0xBF])

@@ -6,13 +6,13 @@ internal import QueryClient
 /// The web interface.
 package struct UISettings: Sendable, Equatable {
     package var isEnabled = true
-    /// A folder that replaces the files in the executable; empty if there is none.
+    /// A folder to serve instead of the embedded web files; empty if there is none.
     package var directory = ""
-    /// The address of a trace; empty if there is none.
+    /// The URL template of a trace, containing `{trace_id}`; empty if there is none.
     package var traceLink = ""
     /// See ``SettingType/traceService``.
     package var traceService = "{app}.{namespace}"
-    /// The template of a search for traces; empty for that of Jaeger.
+    /// The URL template of a trace search; empty for Jaeger's format.
     package var traceSearch = ""
     package var jaegerURLs: [TenantID: String] = [:]
     /// A sentence at the top of every page; empty if there is none.
