@@ -23,7 +23,8 @@ package struct TrafficMetric: Sendable {
         (self.measure, self.matchers) = (measure, matchers)
     }
 
-    /// Refuses a query that looks at single samples of these metrics, because those depend on its windows.
+    /// Rejects uses of these metrics outside `rate` and `increase`, because their samples depend on
+    /// the query's windows.
     package static func checkUses(in expression: Expression) throws {
         var unexplained = expression.selectors.count { TrafficMetric($0) != nil }
         _ = expression.contains { part in
@@ -98,7 +99,7 @@ package struct TrafficMetric: Sendable {
         )
     }
 
-    /// All flows get the bounds of all buckets and those that the selector names, so that they can be added up.
+    /// The `le` bounds that all flows share, so that they can be summed: every bucket bound, and any in the selector.
     private func bounds(of counts: TrafficCounts) throws -> [(value: Double, text: String)] {
         guard measure.hasBuckets else { return [(.infinity, "")] }
         let wanted = matchers.filter { $0.name == "le" }

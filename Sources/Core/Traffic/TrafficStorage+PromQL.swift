@@ -25,7 +25,7 @@ extension TrafficStorage {
         let control = EvaluationControl(memory: memory, isCancelled: { (try? giveWay()) == nil })
         return try await compute { [sources] check in
             let result = Result { try Evaluator.evaluate(plan, sources: sources, control: control) }
-            // The request knows better than the evaluation why it had to end.
+            // If the evaluation was stopped, prefer the error from `check`, which has the specific reason.
             try check()
             return try result.get()
         }

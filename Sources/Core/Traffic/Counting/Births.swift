@@ -1,12 +1,12 @@
 internal import MetricsModel
 
-/// Decides whether the first value of a series counts.
+/// Decides whether the first value of a series counts as new events.
 ///
-/// A proxy creates a series with its first event, so that value is new if its target was scraped before. But a target that
-/// is scraped for the first time, or under new labels, may have been counting for weeks.
+/// A proxy creates a series with its first event, so the first value is new if the target was scraped before. But a
+/// target that is scraped for the first time, or under new labels, may have been counting for weeks.
 struct Births {
     private struct Target {
-        /// The times at which one of its series had a sample of an earlier scrape, and went on.
+        /// The times from the second to the last sample of each uninterrupted run of the target's series.
         var watched = Coverage()
         var interval: Int64?
         /// The first sample of each series, and how fast the series grew after it.
@@ -16,9 +16,11 @@ struct Births {
         var newAt: Set<Int64> = []
     }
 
-    /// So many events may come before a first scrape whatever follows: in any new pod, in a running one, and in a short job.
+    /// The extra events that first values may contain and still count as new, whatever the later rate is.
+    ///
+    /// `young` applies to a new pod, `watched` to a pod that was already being scraped, and `job` to a short job.
     private static let burst = (young: 10.0, watched: 10_000.0, job: 100_000.0)
-    /// The milliseconds for which a short job is scraped at most.
+    /// A target that is scraped for longer than this many milliseconds is not a short job.
     private static let jobTime = 10 * Slots.minute
 
     private var targets: [Labels: Target] = [:]
@@ -38,17 +40,19 @@ struct Births {
         targets[labels] = target
     }
 
-    /// The scrape interval of a target in milliseconds, or a usual one.
+    /// The scrape interval of a target in milliseconds; one minute if it is unknown.
     func interval(of labels: Labels) -> Int64 { targets[labels]?.interval ?? Slots.minute }
 
-    /// Whether other targets were scraped before a time.
+    /// Whether any target was already being scraped at `time`.
     func isWatched(at time: Int64) -> Bool { watched.contains(time) }
 
     func isScraped(_ target: Labels, at time: Int64) -> Bool {
         targets[target]?.watched.contains(time) == true
     }
 
-    /// Whether the series of a target that begin at a time have only new events; call ``finish()`` before.
+    /// Whether the first values of the target's series that begin at `time` are new events.
+    ///
+    /// Call ``finish()`` first.
     func isNew(at time: Int64, on target: Labels) -> Bool {
         targets[target]?.newAt.contains(time) == true
     }
@@ -61,7 +65,10 @@ struct Births {
         }
     }
 
-    /// A young process has counted no more than it goes on to count in two scrapes and a minute.
+    /// Returns the times of the target's first scrapes if its process has just started; otherwise an empty array.
+    ///
+    /// A process has just started if its first values are at most what it then counts in two scrape intervals plus a
+    /// minute, plus the allowance in `burst`.
     private func firstScrapes(of target: Target) -> [Int64] {
         let (start, interval) = (
             target.beginnings.lazy.map(\.time).min() ?? 0, target.interval ?? Slots.minute
@@ -74,7 +81,10 @@ struct Births {
             + burst ? first.map(\.time) : []
     }
 
-    /// Old counters appear on a scraped target too if a rule no longer drops them; these have far more than a scrape's events.
+    /// Returns the times at which series with new events appear on a target that was already being scraped.
+    ///
+    /// Old counters also appear if a relabeling rule no longer drops them. They are recognized, and excluded, because
+    /// their values far exceed the events of one scrape interval.
     private func laterScrapes(of target: Target) -> [Int64] {
         let most =
             10 * target.beginnings.map(\.rate).sum * Double(target.interval ?? Slots.minute)

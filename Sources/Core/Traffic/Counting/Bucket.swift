@@ -2,7 +2,9 @@ internal import Glibc
 internal import MetricsModel
 internal import PromQL
 
-/// The observations above one bound and up to another; unlike Prometheus' buckets, those of different layouts can be added.
+/// A histogram bucket for the observations above `lower` and up to `upper`.
+///
+/// Unlike Prometheus' buckets it is not cumulative, so histograms with different layouts can be added.
 struct Bucket: Hashable, Comparable, Sendable {
     let lower: Double
     let upper: Double
@@ -21,7 +23,7 @@ struct Bucket: Hashable, Comparable, Sendable {
 }
 
 extension Bucket {
-    /// Exponential buckets are widened to four for each doubling, which keeps recordings small.
+    /// Converts a native bucket, reducing the resolution to four buckets per power of two to keep recordings small.
     init(_ bucket: HistogramBucket, of histogram: Histogram, unit: Double) {
         var (lower, upper) = (max(0, bucket.lower), max(0, bucket.upper))
         if histogram.schema > 2, lower > 0 {

@@ -1,7 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// The samples of one counter from all its HA replicas; one value is reused for many counters.
+/// The samples of one counter from all its HA replicas.
+///
+/// One `CounterReading` is reused to read many counters.
 struct CounterReading {
     struct Point {
         let time: Int64
@@ -14,16 +16,16 @@ struct CounterReading {
         var followsOmitted: Bool
     }
 
-    /// After a longer pause, the time between two samples counts as not seen; in milliseconds.
+    /// The longest gap between two samples, in milliseconds, that still counts as covered by the series.
     static let longestPause = 15 * Slots.minute
     static let skippedValues: ByteString =
         "Some samples are negative, NaN, or 1e30 and more. No counter has such values, so they are left out."
-    /// The clocks of two replicas may differ by so many milliseconds.
+    /// The maximum expected difference between the clocks of two HA replicas, in milliseconds.
     private static let clockSkew: Int64 = 30_000
 
     private(set) var points: [Point] = []
     private(set) var histograms: [Histogram] = []
-    /// The scrape interval in milliseconds; nil if no two samples tell it.
+    /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
     private(set) var interval: Int64?
     /// Whether any series that was read had a value that no counter can have.
     private(set) var hasSkippedValues = false
@@ -114,7 +116,9 @@ struct CounterReading {
         return count > 0 ? shortest : nil
     }
 
-    /// Replicas scrape the same counter, so their samples are one series, except where their clocks disagree.
+    /// Merges the samples of all HA replicas, which scrape the same counter, into one series.
+    ///
+    /// Drops samples that repeat another replica's timestamp, or that clock skew would make look like a counter reset.
     private mutating func joinReplicas() {
         points.sort { $0.time < $1.time }
         var count = 0

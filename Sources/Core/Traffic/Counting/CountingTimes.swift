@@ -1,11 +1,11 @@
 internal import MetricsModel
 
-/// The slots of one count, and the samples that it needs.
+/// The time slots in which events are counted, and the range of samples that must be read for them.
 struct CountingTimes: Sendable {
     let slots: Slots
-    /// The times in which reporters are compared; the first one has all samples before the slots.
+    /// The intervals in which reporters are compared; the first cell covers the lookback before the slots.
     let cells: Slots
-    /// Earlier samples tell what is new, and later ones who else reports.
+    /// The range to read: samples before the slots show which series are new, and later ones reveal other reporters.
     let samples: TimeRange
 
     /// - Parameter lookback: Milliseconds.

@@ -1,7 +1,8 @@
-/// What some reporters have seen of one edge, in each cell of time.
+/// The events that reporters have seen on one edge (a caller and a callee), for each cell (an interval of time).
 ///
-/// A later reporter normally repeats the requests of an earlier one, and adds failed attempts that were retried. What it has
-/// beyond that comes from callers whose own proxy is missing or not scraped, and counts too.
+/// Reporters are ordered by rank, such as source before destination. A later reporter normally repeats the requests of
+/// an earlier one, and adds failed attempts that were retried. Any further events come from callers whose own proxy is
+/// missing or not scraped, and are counted too.
 struct EdgeActivity {
     private struct Events {
         var all = 0.0
@@ -16,14 +17,14 @@ struct EdgeActivity {
     }
 
     static let bytesPerCell = 2 * MemoryLayout<Events>.size + 16
-    /// More attempts for each request are not taken for retries.
+    /// The maximum number of attempts per request that retries can explain.
     private static let mostAttempts = 11.0
 
     /// The events of the samples in a cell.
     private var exact: [Events]
     /// All events that another reporter, which is scraped at other moments, could have in that cell.
     private var possible: [Events]
-    /// The first cell whose events a cell may have, because scrapes were missed.
+    /// For each cell, the earliest cell whose events it may contain because scrapes were missed.
     private var origins: [Int]
 
     init(_ cells: Slots) {
@@ -86,7 +87,7 @@ struct EdgeActivity {
         }
     }
 
-    /// Whether the cells together have an excess that was too small to count in each of them.
+    /// Whether this reporter exceeds `earlier` over the whole range, by amounts too small to count in any single cell.
     func hasUncountedExcess(over earlier: EdgeActivity, shares: [Double]) -> Bool {
         let (cells, last) = (exact.indices.dropFirst(), exact.count - 1)
         let own = cells.map { exact[$0].successes * (1 - shares[$0]) }.sum
@@ -99,7 +100,7 @@ struct EdgeActivity {
         return own > 1.02 * most.sum + lead + 10
     }
 
-    /// What earlier reporters have counted while this one was not scraped, and what it now repeats at most.
+    /// The events that earlier reporters counted while this reporter was not scraped, and that it may repeat in `cell`.
     private func missed(before cell: Int, of earlier: EdgeActivity) -> Events {
         var missed = Events()
         for index in origins[cell]..<cell {

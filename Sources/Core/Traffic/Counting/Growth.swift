@@ -1,10 +1,11 @@
 /// Finds the events in the samples of a counter.
 ///
-/// Events count at the time of the first sample that has them. Nothing is extrapolated, so the slots add up to the truth.
+/// Events count at the time of the first sample that includes them. Nothing is extrapolated, so the slots add up to the
+/// exact increase.
 struct Growth {
     typealias Point = CounterReading.Point
 
-    /// The events of `weight` times the difference of two samples.
+    /// An increase of the counter, which stands for `weight * (point - base)` events.
     struct Step {
         /// The events happened after this time.
         let start: Int64
@@ -19,14 +20,16 @@ struct Growth {
     let interval: Int64
     /// Whether the first value counts; see ``Births``.
     let isBorn: Bool
-    /// The pauses in which its target was not scraped and another reporter was; their events count there.
+    /// The gaps in which the counter's target was not scraped, and whose events are counted from another reporter.
     var replacedPauses = Coverage()
-    /// The part of its events that counts in each cell; nil for all.
+    /// The fraction of the counter's events that counts in each cell; nil if all events count.
     var shares: (cells: Slots, values: [Double])?
     /// Later samples are ignored.
     var end = Int64.max
 
-    /// Calls the body for each sample that may have events, and returns whether the values fall as no counter does.
+    /// Calls `body` for each sample that may have events.
+    ///
+    /// - Returns: Whether the values decrease in a way that ordinary counter resets do not explain.
     @inline(__always)
     func forEachSample(of reading: CounterReading, _ body: (Step) throws -> Void) rethrows -> Bool {
         var (previous, hasDip, resets) = (Point?.none, false, 0)
@@ -56,7 +59,7 @@ struct Growth {
         return hasDip || resets >= max(10, reading.points.count / 3)
     }
 
-    /// Does the same with as few steps as possible, each within one slot and with its share.
+    /// Like ``forEachSample(of:_:)``, but applies `shares` and merges consecutive steps within a slot.
     func forEachStep(
         of reading: CounterReading,
         in slots: Slots,

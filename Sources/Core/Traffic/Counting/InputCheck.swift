@@ -3,13 +3,13 @@ internal import MetricsModel
 /// Finds signs that the stored series have some requests twice, in ways that the counting cannot undo.
 struct InputCheck {
     private var firstSeen: [Labels: (labels: Labels, life: Lifetime)] = [:]
-    /// The edges whose requests have arrived, by their caller's word, each with its workload.
+    /// The edges for which the caller reports successful requests, each with the labels of the called workload.
     private var arrivals: [Labels: Labels] = [:]
     private var confirmedEdges: Set<Labels> = []
     private var calledByUnknown: Set<Labels> = []
     private var doublingLabel: String?
 
-    /// How the names of labels begin that describe a request, and not its collection.
+    /// The name prefixes of labels that describe a request itself, rather than how it was scraped.
     private static let requestLabels = [
         "connection_", "destination_", "grpc_", "request_", "response_", "source_",
     ]
@@ -50,7 +50,7 @@ struct InputCheck {
         }
     }
 
-    /// Whether two counters end at the same time, and differ by no more than two scrapes would.
+    /// Whether two series seem to be the same counter: their last runs overlap, and end within two scrapes' increase.
     private static func areTwins(_ one: Lifetime, _ other: Lifetime) -> Bool {
         guard let interval = one.interval, let run = one.runs.last,
             other.runs.last?.overlaps(run) == true

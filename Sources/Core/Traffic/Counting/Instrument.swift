@@ -3,10 +3,10 @@ internal import PromQL
 
 /// One counter or histogram of one process, with the series of all its buckets and HA replicas.
 struct Instrument: Sendable {
-    /// The series of one bucket; a counter and a native histogram have a single one with an infinite bound.
+    /// The series of one classic bucket; a counter or a native histogram has a single part with an infinite bound.
     struct Part: Sendable {
         let bound: Double
-        /// Indexes in the source.
+        /// The index in `source` of each HA replica's series.
         var replicas: [Int]
     }
 
@@ -15,10 +15,10 @@ struct Instrument: Sendable {
 
     let source: any SeriesSource
     let labels: Labels
-    /// By ascending bound, so the last one counts all events.
+    /// Sorted by ascending bound, so the last part counts all events.
     private(set) var parts: [Part] = []
 
-    /// The process that was scraped.
+    /// The labels that identify the scraped process.
     var target: Labels { labels.keeping(Self.targetLabels) }
 
     var isOfDeltas: Bool { labels.value(of: "__temporality__") == "delta" }
@@ -27,7 +27,7 @@ struct Instrument: Sendable {
         "__tenant_id__", "cluster", "instance", "job", "namespace", "pod",
     ])
 
-    /// Groups the series of a metric.
+    /// Groups the series of a metric into instruments, ignoring `le` and the replica labels.
     static func all(
         in source: any SeriesSource,
         joining replicaLabels: [String] = replicaLabels,

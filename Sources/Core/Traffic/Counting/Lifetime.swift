@@ -1,12 +1,12 @@
-/// When an instrument has samples, and how it begins.
+/// The time spans in which an instrument has samples, with its first and last values.
 struct Lifetime {
-    /// The times from the first to the last sample between pauses; not empty.
+    /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
-    /// The scrape interval in milliseconds; nil if no two samples tell it.
+    /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
     let interval: Int64?
     let firstValue: Double
     let lastValue: Double
-    /// The highest mean rate from the first sample to one of the next, in events a millisecond.
+    /// The highest mean rate from the first sample to any of the next nine, in events per millisecond.
     let firstRate: Double
 
     init?(_ reading: CounterReading) {
@@ -28,9 +28,9 @@ struct Lifetime {
 
     var start: Int64 { runs[0].lowerBound }
 
-    /// The times whose events the samples have, or the next one will have.
+    /// The time spans whose events are included in the samples, or will be included in the next scrape.
     ///
-    /// - Parameter usual: The interval of a series that has only one sample.
+    /// - Parameter usual: The scrape interval to assume if the series' own is unknown.
     func coverage(interval usual: Int64) -> Coverage {
         var coverage = Coverage()
         let interval = interval ?? usual

@@ -10,7 +10,7 @@ struct SeriesCounting {
     private let memory: MemoryAccount
     private var counts: TrafficCounts
     private var reading: CounterReading
-    /// The events of the last series in each slot, and those of the bucket below it.
+    /// The events per slot of the series that was read last; `rowBelow` holds the same for the next lower bucket.
     private var row: [Double]
     private var rowBelow: [Double]
 
@@ -146,7 +146,9 @@ struct SeriesCounting {
         }
     }
 
-    /// The buckets of a scrape arrive in different requests, so a scrape counts only once all of them have it.
+    /// Counts a classic histogram up to the last scrape that all its buckets have.
+    ///
+    /// The buckets of one scrape arrive in different write requests, so the newest scrape may be incomplete.
     private mutating func countBuckets(
         _ entry: Entry,
         _ growth: Growth,
@@ -163,7 +165,7 @@ struct SeriesCounting {
             for part in entry.instrument.parts {
                 try check()
                 try fillRow(part, of: entry, growth)
-                // A bucket that was dropped long ago, or added later, would move its requests to the next one.
+                // Skip a bucket that was dropped long ago or added later: it would shift requests to the next bucket.
                 guard let last = reading.points.last?.time,
                     newest - last <= CounterReading.longestPause,
                     reading.points[0].time - entry.life.start <= CounterReading.longestPause

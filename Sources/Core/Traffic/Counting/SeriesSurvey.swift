@@ -7,13 +7,13 @@ struct SeriesSurvey {
         let instrument: Instrument
         let metric: StoredMetric
         let report: SeriesReport
-        /// The rank of the reporter, and then that of the metric.
+        /// Orders entries by the rank of the reporter, then by the index of the metric.
         let rank: Int
         let life: Lifetime
 
         var form: StoredMetric.Form { instrument.isOfDeltas ? .delta : metric.form }
 
-        /// The events of a step, or their seconds.
+        /// The number of events in a step or, with `isSum`, their total duration in seconds.
         func amount(of step: Growth.Step, _ histograms: [Histogram], isSum: Bool) -> Double {
             func value(_ point: Growth.Point) -> Double {
                 isSum && point.histogram >= 0 ? histograms[Int(point.histogram)].sum : point.value
@@ -27,13 +27,13 @@ struct SeriesSurvey {
     private struct Edge {
         var coverage: [Int: Coverage] = [:]
         var interval: Int64 = 0
-        /// The events of the ranks that are decided.
+        /// The events counted from the ranks that have been processed so far.
         var activity: EdgeActivity?
     }
 
     private(set) var entries: [Entry] = []
     private(set) var births = Births()
-    /// A flow of each edge of which a later reporter has more events than are counted.
+    /// One flow for each edge on which a later reporter has more events than were counted.
     private(set) var undercounted: [Flow] = []
     private let selection: TrafficSelection
     private let times: CountingTimes
@@ -47,7 +47,7 @@ struct SeriesSurvey {
         )
     }
 
-    /// - Parameter number: The place of the metric among those of its measure.
+    /// - Parameter number: The index of the metric among the metrics of its measure.
     mutating func add(_ instrument: Instrument, of metric: StoredMetric, _ number: Int) throws {
         try read(instrument)
         guard let life = Lifetime(reading) else { return }
@@ -72,7 +72,7 @@ struct SeriesSurvey {
         }
     }
 
-    /// Returns the instruments of which anything may count.
+    /// Returns the instruments whose events count at least in part, each with the ``Growth`` that counts them.
     mutating func decide(check: () throws -> Void) throws -> [(entry: Entry, growth: Growth)] {
         births.finish()
         var decided: [(entry: Entry, growth: Growth)] = []
@@ -115,7 +115,9 @@ struct SeriesSurvey {
         return growth
     }
 
-    /// Compares one rank of an edge with the earlier ones, and notes it for the later ones; nil if it is the first.
+    /// Returns, for each cell, the fraction of a rank's events that the earlier ranks of the edge do not explain.
+    ///
+    /// Returns nil for the first rank. Also stores the rank's events for the comparison with later ranks.
     private mutating func shares(
         of members: [(entry: Entry, growth: Growth)],
         on edge: Labels,
@@ -150,7 +152,7 @@ struct SeriesSurvey {
                 )
             }
         }
-        // Two proxies measure different times and bytes of the same requests.
+        // Two proxies measure different durations and sizes for the same requests, so these get more tolerance.
         let tolerance = isSum || selection.measure == .tcpBytes ? 1.5 : 1.05
         let shares = earlier.map {
             activity.shares(

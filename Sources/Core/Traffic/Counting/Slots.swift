@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Consecutive spans of time; each ends with its edge, and begins after the edge before.
+/// Consecutive spans of time; slot `i` begins after `edges[i]` and ends with `edges[i + 1]`, inclusive.
 struct Slots: Sendable {
     static let minute: Int64 = 60_000
     static let hour = 60 * minute
@@ -42,7 +42,9 @@ struct Slots: Sendable {
         Slots(edges: [part.lowerBound] + edges[indices(in: part).dropFirst()] + [part.upperBound])
     }
 
-    /// Adds samples that each have the events of `length` milliseconds before them; one with an edge inside is divided by time.
+    /// Adds samples to `row`, where each sample holds the events of the `length` milliseconds before it.
+    ///
+    /// A sample that spans several slots is divided among them in proportion to time.
     func spread(_ columns: SampleColumns, length: Int64, into row: inout [Double]) {
         let (first, last) = (edges[0], edges[count] + length)
         var slot = 0

@@ -1,14 +1,14 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Counts any range, a few days at a time: from recordings where there are some, and otherwise from the series as sent.
+/// Counts events in any range, a few days at a time: from recordings if they exist, otherwise from the raw series.
 struct TrafficCounter: Sendable {
     let storage: any TrafficStorage
 
-    /// A range up to this length is counted from the series as sent while these exist, because they are more exact.
+    /// A range up to this length is counted from the raw series if they still exist, because they are more exact.
     static let shortRange = 6 * Slots.hour
 
-    /// Refuses ranges whose times could overflow, or whose days would take long even if they are empty.
+    /// Rejects ranges whose timestamps could overflow, or that have so many days that even an empty count is slow.
     static func check(_ range: ClosedRange<Int64>) throws {
         guard range.lowerBound > -(1 << 50), range.upperBound < 1 << 50,
             (1...3700 * Slots.day).contains(range.length)
@@ -47,7 +47,7 @@ struct TrafficCounter: Sendable {
         var sent: TrafficCounts?
         if range.length <= Self.shortRange { sent = try await countSent(selection, in: slots) }
         let reader = RecordingReader(recording: recording, storage: storage)
-        // While the store is away, alerts go on with the series in memory.
+        // Errors are ignored so that alerts keep working from the series in memory while the store is unavailable.
         if let sent, sent.sampled.contains(range.lowerBound),
             (try? await reader.removals(around: range))?.concern(range) != true
         {
@@ -76,8 +76,8 @@ struct TrafficCounter: Sendable {
     ) async throws -> TrafficCounts {
         let matchers = try selection.storedMatchers()
         let counts = try await count(selection, from: matchers, CountingTimes(slots), memory)
-        // That a pod was scraped before may show only in its calls to other workloads, or before an outage. For buckets,
-        // this search would take too long.
+        // The evidence that a pod was scraped before may be in its calls to other workloads, or precede an outage, so
+        // count again with more series and a longer lookback. For buckets, that would take too long.
         guard counts.hasUnexplainedBirths, !selection.measure.hasBuckets
         else { return counts }
         let all = try TrafficSelection(kind: selection.kind, measure: selection.measure).sources()

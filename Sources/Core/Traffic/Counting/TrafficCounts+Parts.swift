@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 
 extension TrafficCounts {
-    /// The next part of a range is longer if the last one took fewer bytes.
+    /// If a part of the range needs less memory than this many bytes, the next part covers more days.
     private static let smallPartSize = 24 << 20
 
     /// Counts a span a few days at a time, so that the samples of only one part are in memory.

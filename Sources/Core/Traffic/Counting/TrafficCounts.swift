@@ -28,7 +28,7 @@ struct TrafficCounts: Sendable {
     private var indexes: [Labels: Int] = [:]
     private let memory: MemoryAccount
 
-    /// A smaller count is what remains if fractions and their corrections cancel out.
+    /// Counts below this value are floating-point residue from fractions and corrections that cancel out.
     static let roundingError = 1e-9
 
     init(_ slots: Slots, in memory: MemoryAccount) {
@@ -73,7 +73,7 @@ struct TrafficCounts: Sendable {
         for counts in part.flows {
             let flow = try flow(counts.labels, covering: counts.coverage)
             for (bucket, values) in counts.rows {
-                // Series that should fit together may not, such as buckets of which one has missed a reset.
+                // Skip negative counts. They come from inconsistent series, such as a bucket that missed a reset.
                 try change(flow, bucket) { row in
                     for (slot, value) in values.enumerated()
                     where value > Self.roundingError && value.isFinite {

@@ -4,12 +4,12 @@ internal import MetricsModel
 struct TrafficSelection: Sendable {
     let kind: MetricKind
     let measure: Measure
-    /// For the labels of a ``Flow``.
+    /// Matchers for the labels of a ``Flow``.
     var matchers: [LabelMatcher] = []
-    /// Matchers for the labels of stored series, which only save reading those that cannot count.
+    /// Matchers for the labels of stored series; they only avoid reading series that would not be counted.
     var seriesMatchers: [LabelMatcher] = []
 
-    /// Lists of matchers that together find the stored series of any of its metrics, each series once.
+    /// Selectors without a metric name that together match each relevant stored series exactly once.
     func storedMatchers() throws -> [[LabelMatcher]] {
         try kind.storedMatchers(for: matchers).map { $0 + seriesMatchers }
     }

@@ -15,7 +15,7 @@ extension TrafficStorage {
         return false
     }
 
-    /// The start of the first hour with samples, or that of the span if it is later; nil if there are no samples.
+    /// The start of the first hour with samples, clamped to `span`; nil if there are no samples.
     func firstHour(
         of selectors: [[LabelMatcher]],
         in span: ClosedRange<Int64>
@@ -37,7 +37,9 @@ extension TrafficStorage {
         return max(low, span.lowerBound)
     }
 
-    /// The milliseconds before a time that tell whether a series is new: a day, or up to 32 days if all series have paused.
+    /// Returns how many milliseconds to look back from `time` to decide whether a series is new.
+    ///
+    /// The lookback doubles from one day up to 32 days until it includes samples; it is one day if none are found.
     func lookback(of selectors: [[LabelMatcher]], before time: Int64) async throws -> Int64 {
         for days: Int64 in [1, 2, 4, 8, 16, 32]
         where try await hasSamples(selectors, in: time - days * Slots.day...time) {

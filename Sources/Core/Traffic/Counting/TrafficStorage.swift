@@ -4,7 +4,7 @@ package import PromQL
 /// The stored series that one request may read.
 package protocol TrafficStorage: Sendable {
     var memory: MemoryAccount { get }
-    /// Whether the request sees all series of exactly one tenant; recordings are sums of just these.
+    /// Whether the request sees all series of exactly one tenant; only then may it use recordings, which sum them all.
     var isWholeTenant: Bool { get }
 
     /// Whether the request will have a warning that samples of a range are lost or were not read.
@@ -16,13 +16,13 @@ package protocol TrafficStorage: Sendable {
     /// The times in a range from which deletions or the retention may have removed samples of some selectors.
     func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals
 
-    /// The blocks with the metrics of some selectors, once for each selector, and their numbers of samples of these metrics.
+    /// For each selector, the blocks that contain its metric, with the block's number of samples of that metric.
     func blocks(
         with selectors: [[LabelMatcher]],
         in range: TimeRange
     ) async throws -> [(range: TimeRange, sampleCount: Int)]
 
-    /// Whether ingesters have samples of some selectors.
+    /// Whether ingesters have samples that match any of the selectors.
     func hasUnflushedSamples(
         of selectors: [[LabelMatcher]],
         in range: TimeRange
@@ -42,16 +42,18 @@ package protocol TrafficStorage: Sendable {
         in range: TimeRange
     ) async throws -> [String]
 
-    /// The exemplars of matching series; if the range has too many, only those of its end.
+    /// The exemplars of matching series; only the newest ones if the range has too many.
     func exemplars(
         _ matchers: [LabelMatcher],
         in range: TimeRange
     ) async throws -> [(Labels, [Exemplar])]
 
-    /// Lets other requests compute first if it is their turn, and throws if this one has to end; only for work in ``compute(_:)``.
+    /// Yields to other requests if the time slice is used up, and throws if this request must stop.
+    ///
+    /// Call it only from work inside ``compute(_:)``.
     func giveWay() throws
 
-    /// Runs long work in the time slices of the tenant; the work calls its argument often.
+    /// Runs long work in the time slices of the tenant; the work must call `check` often.
     func compute<Value: Sendable>(
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
     ) async throws -> Value

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Requests with the same ends and the same response; a value is empty if it is not known.
+/// Requests with the same caller, callee and response; a field is empty if it is unknown.
 struct Flow: Sendable {
     enum Outcome: String {
         case success
@@ -9,12 +9,12 @@ struct Flow: Sendable {
         case failure
     }
 
-    /// One end of a request.
+    /// The caller or the callee of a request.
     struct End: Sendable {
         var name = ""
         var namespace = ""
         var cluster = ""
-        /// What the versions of a workload have in common.
+        /// The application name, which all versions of a workload share.
         var app = ""
     }
 
@@ -62,7 +62,7 @@ struct Flow: Sendable {
 }
 
 extension Labels {
-    /// The value of the first of these labels that has one other than `unknown`; otherwise the empty text.
+    /// The value of the first named label that is set and is not `unknown`; otherwise an empty string.
     func first(of names: String...) -> String {
         for name in names {
             if let value = value(of: name), value != "unknown" { return value }

@@ -39,7 +39,7 @@ extension MetricKind {
         let caller = [
             ("a", flow.caller.name), ("b", flow.caller.namespace), ("c", flow.caller.cluster),
         ]
-        // A destination names only the first of its hosts, so the host is no part of a workload's edge.
+        // A destination proxy reports only the first of its hosts, so the edge to a workload omits the host.
         var report = SeriesReport(
             flow: flow,
             edge: Labels(caller + [("d", flow.callee.name), ("e", flow.callee.namespace)]),
@@ -64,7 +64,7 @@ extension MetricKind {
         case .requests, .attempts: [StoredMetric(name: "istio_requests_total")]
         case .connections: [StoredMetric(name: "istio_tcp_connections_opened_total")]
         case .failedConnections:
-            // ztunnel sets its flag only when it closes a connection.
+            // ztunnel sets `response_flags` only when it closes a connection, so the `closed` counter comes first.
             ["closed", "failed", "opened"].map {
                 StoredMetric(name: "istio_tcp_connections_\($0)_total")
             }
@@ -100,7 +100,7 @@ extension MetricKind {
     }
 
     private static func end(_ side: String, _ labels: Labels) -> Flow.End {
-        // Without the label of the workload, which people drop to save series, the canonical service stands for it.
+        // Users drop the workload label to save series; the canonical service then serves as the name.
         let name =
             labels.value(of: side + "_workload") ?? labels.first(of: side + "_canonical_service")
         guard !name.isEmpty, name != "unknown" else { return Flow.End() }

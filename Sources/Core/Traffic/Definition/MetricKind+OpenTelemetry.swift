@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The names of OpenTelemetry's metrics and labels depend on how they were translated, so each spelling is tried.
 extension MetricKind {
-    /// What comes before `calls` in the name of a counter of spans; nil for other names.
+    /// The prefix before `calls` or `calls_total` in the name of a span counter; nil for other names.
     static func spanPrefix(of name: String) -> String? {
         guard let ending = ["calls_total", "calls"].first(where: name.hasSuffix) else { return nil }
         let prefix = String(name.dropLast(ending.count))

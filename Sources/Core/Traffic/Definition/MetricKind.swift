@@ -38,7 +38,7 @@ package enum MetricKind: Sendable, Equatable {
 
     var hasCallers: Bool { isOfIstio || self == .serviceGraph }
 
-    /// What a reader of its numbers has to know.
+    /// A caveat to show with numbers that come from this kind of metrics.
     var remark: String? {
         let sampled =
             "From spans: if they are sampled, the rates are too low, and with tail sampling the failures too high."
@@ -57,7 +57,7 @@ package enum MetricKind: Sendable, Equatable {
         isOfIstio ? istioMetrics(of: measure) : telemetryMetrics(of: measure)
     }
 
-    /// What a series counts; nil if that is not part of the measure.
+    /// Describes the flow that a series counts; nil if the series does not contribute to the measure.
     func report(of labels: Labels, for measure: Measure) -> SeriesReport? {
         guard var report = isOfIstio ? istioReport(labels, measure) : telemetryReport(labels) else {
             return nil
@@ -80,7 +80,7 @@ package enum MetricKind: Sendable, Equatable {
         return report
     }
 
-    /// Lists of matchers that together find the stored series behind some flows, each series once.
+    /// Translates matchers on flow labels into selectors that together match each underlying stored series once.
     func storedMatchers(for matchers: [LabelMatcher]) throws -> [[LabelMatcher]] {
         // A flow has an empty value where the series has `unknown`.
         let usable = matchers.filter {
@@ -115,7 +115,7 @@ package enum MetricKind: Sendable, Equatable {
         return [scope]
     }
 
-    /// For some labels of flows, the labels of series that they come from; the first one that a series has counts.
+    /// Maps flow labels to the stored labels that they come from; the first stored label that a series has is used.
     private var storedLabels: [(String, [String])] {
         switch self {
         case .istio, .recordedRates, .federatedSums:

@@ -28,7 +28,7 @@ struct ResponseCode: Sendable {
     /// Whether a proxy has answered or refused in place of the destination.
     var neverArrived: Bool { parts.contains(where: Self.undelivered.contains) }
 
-    /// The meaning for people; empty if it is not known.
+    /// A human-readable description of the response; empty if the code is unknown.
     var words: String {
         let code = parts.first ?? ""
         let meaning =

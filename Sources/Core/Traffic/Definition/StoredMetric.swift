@@ -2,26 +2,26 @@ internal import MetricsModel
 
 /// A metric from which a measure is counted.
 struct StoredMetric: Sendable {
-    /// What the samples are, unless their series is marked as one of deltas.
+    /// The meaning of the sample values, unless the series has `__temporality__="delta"`.
     enum Form {
         case counter
-        /// A sum of counters, which falls by a part when a pod goes.
+        /// A sum of counters, which decreases without a full reset when a pod disappears.
         case sumOfCounters
-        /// Events a second.
+        /// Events per second.
         case rate
         case delta
     }
 
     let name: String
     var form = Form.counter
-    /// Its bounds or sums are divided by this, for seconds.
+    /// The divisor that converts the metric's bucket bounds or sums to seconds.
     var unit = 1.0
-    /// Takes the place of the flow's operation; metrics with different ones are added up.
+    /// If not empty, replaces the flow's operation; metrics with different operations are added up.
     var operation = ""
-    /// Whether it counts the failed ones among requests that another metric counts as successes.
+    /// Whether the metric counts only failures, which must be subtracted from the successes of the total metric.
     var isFailedPart = false
 
-    /// The native histogram with a name, and the part of the classic one that a measure needs.
+    /// Returns the native histogram `name`, and the classic `_bucket`, `_sum` or `_count` metric for the measure.
     static func histogram(_ name: String, unit: Double = 1, for measure: Measure) -> [StoredMetric]
     {
         let suffix = measure.hasBuckets ? "_bucket" : measure == .durationSum ? "_sum" : "_count"
@@ -34,9 +34,9 @@ struct StoredMetric: Sendable {
 /// What one stored series says about a flow.
 struct SeriesReport: Sendable {
     var flow: Flow
-    /// Series with the same edge and different ranks report the same requests.
+    /// Identifies the caller and callee; series with the same edge and different ranks report the same requests.
     var edge: Labels
-    /// The lowest rank of an edge counts, and of the others what it does not explain; see ``EdgeActivity``.
+    /// The lowest rank of an edge counts in full; higher ranks add only the events it lacks (see ``EdgeActivity``).
     var rank = 0
     /// The edges under which later ranks report these requests, if they lack the workload or the caller's cluster.
     var aliases: [Labels] = []

@@ -1,7 +1,7 @@
 internal import JSONCoding
 internal import MetricsModel
 
-/// The course of one budget over its period, the incidents that used it, and the periods before.
+/// The history of one error budget over its period, the incidents that consumed it, and the earlier periods.
 struct BudgetHistory {
     let report: ObjectiveReport
     let objective: Objective
@@ -31,7 +31,7 @@ struct BudgetHistory {
                 : $0.lowerBound - span.length...$0.lowerBound
         }.prefix(Self.earlierCount + 1).dropFirst().map(\.self)
         let slots = Self.slots(of: span)
-        // A rolling budget at any time of this period also has events of the one before.
+        // A rolling window that ends within this period also includes events of the previous period.
         let edges =
             earlier.map(\.lowerBound)
             + (isMonthly ? [span.lowerBound] : slots.edges.map { $0 - span.length })

@@ -56,7 +56,9 @@ struct BudgetWarnings {
         return text + " The name of a classic histogram ends in _bucket."
     }
 
-    /// A series of bad events need not exist before the first one, but its metric and the names of its labels usually do.
+    /// Returns a warning if the selector of bad events names a metric or label that does not exist.
+    ///
+    /// The series of bad events may not exist before the first bad event, but its metric and label names usually do.
     private static func misspellings(
         in counters: CounterIndicator,
         _ span: ClosedRange<Int64>,

@@ -10,7 +10,7 @@ struct CounterIndicator: Sendable {
     /// The labels whose values get budgets of their own, sorted.
     let grouping: [String]
 
-    /// The further matchers by which ``part`` selects among the series of ``total``; nil if it has series of its own.
+    /// The extra matchers with which ``part`` filters the series of ``total``; nil if it must be read separately.
     var partFilter: [LabelMatcher]? {
         func has(_ list: [LabelMatcher], _ one: LabelMatcher) -> Bool {
             list.contains {
@@ -22,7 +22,7 @@ struct CounterIndicator: Sendable {
             total.matchers.allSatisfy({ has(part.matchers, $0) })
         else { return nil }
         let further = part.matchers.filter { !has(total.matchers, $0) }
-        // An instrument lacks these labels.
+        // `Instrument.labels` omits `le` and the replica labels, so a filter cannot test them.
         return further.contains { $0.name == "le" || Instrument.replicaLabels.contains($0.name) }
             ? nil : further
     }

@@ -3,11 +3,11 @@ internal import PromQL
 
 /// Selects counters, or the observations of histograms up to a bound.
 struct CounterSelector: Sendable {
-    /// The matchers without one for the bound.
+    /// The matchers, without the `le` matcher that gave the bound.
     let matchers: [LabelMatcher]
     /// nil for counters.
     let bound: Double?
-    /// These matchers select only a classic histogram's bucket with the bound.
+    /// The matchers, restricted to the classic bucket with exactly the bound and to series without `le`.
     let exactMatchers: [LabelMatcher]
 
     init(_ matchers: [LabelMatcher], bound: Double?) throws {
@@ -16,7 +16,7 @@ struct CounterSelector: Sendable {
             exactMatchers = matchers
             return
         }
-        // Prometheus 3 writes `250.0` for `250`, and native histograms have no such label.
+        // Prometheus 3 writes `250.0` for `250`, and native histograms have no `le` label.
         let pattern = "|\(text)|\(text).0".replacing(".", with: #"\."#).replacing("+", with: #"\+"#)
         exactMatchers =
             matchers + [try LabelMatcher(name: "le", operation: .matches, value: pattern)]

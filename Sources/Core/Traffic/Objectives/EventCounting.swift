@@ -21,10 +21,10 @@ struct EventCounting {
     private var reading: CounterReading
     private var births = Births()
     private var row: [Double]
-    /// The times with samples of buckets; nil if the good events are no buckets.
+    /// The times at which the histogram buckets have samples; nil unless good events are counted from buckets.
     private var measured: Coverage?
 
-    /// Applications use the label `replica` for their own things.
+    /// The HA replica labels without `replica`, which applications use for other purposes.
     private static let replicaLabels = Instrument.replicaLabels.filter { $0 != "replica" }
 
     init(_ indicator: CounterIndicator, _ times: CountingTimes, in memory: MemoryAccount) {
@@ -101,7 +101,9 @@ struct EventCounting {
             }
     }
 
-    /// The series of a scrape arrive in different requests, and good events that are still on their way must not count as bad.
+    /// Returns the time of a target's last scrape that has arrived in full; `.max` if no cutoff is needed.
+    ///
+    /// The series of a scrape arrive in different requests, and good events still in transit must not count as bad.
     private func lastWholeScrape(of entries: [Entry]) -> Int64 {
         let ends = entries.filter { !$0.instrument.isOfDeltas }.compactMap {
             $0.life.runs.last?.upperBound
@@ -199,7 +201,7 @@ struct EventCounting {
         }
     }
 
-    /// The first value of a target that is scraped for the first time may be old.
+    /// Notes that a first value was not counted because it may contain events from before the target's first scrape.
     private mutating func noteBirth(of entry: Entry, _ growth: Growth, _ budget: Labels) throws {
         let life = entry.life
         guard growth.form == .counter, !growth.isBorn, life.firstValue > 0,

@@ -1,11 +1,13 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Tells the flows of one budget apart.
+/// The role of a flow's events in an error budget.
 enum EventKind: String {
     case all
     case bad
-    /// The events that are bad unless they are ``good``; both stay apart, because they may be scraped at different times.
+    /// Events that are bad unless also counted as ``good``.
+    ///
+    /// The two kinds are counted separately because they may be scraped at different times.
     case tested
     case good
     /// These events are not counted as bad, but may be.
@@ -16,7 +18,7 @@ enum EventKind: String {
     func labels(of budget: Labels) -> Labels { budget.setting(Self.label, to: rawValue) }
 }
 
-/// The events of one budget in some time.
+/// The event counts of one error budget in a span of time.
 struct Events: Sendable {
     var all = 0.0
     var bad = 0.0
@@ -40,7 +42,7 @@ struct Events: Sendable {
 /// The events of an indicator, by budget and time.
 struct EventCounts: Sendable {
     struct Budget: Sendable {
-        /// The events up to each edge of the slots.
+        /// The cumulative event counts at each edge of the slots.
         var sums: [Events]
         var coverage = Coverage()
     }
@@ -50,7 +52,7 @@ struct EventCounts: Sendable {
     let slots: Slots
     let doubts: Set<ByteString>
     private(set) var budgets: [Labels: Budget] = [:]
-    /// The bytes that it holds.
+    /// The memory size of the counts in bytes.
     private(set) var size = 0
     /// nil if the counts outlive their request.
     var memory: MemoryAccount?
@@ -80,7 +82,7 @@ struct EventCounts: Sendable {
             }
             budgets[labels] = budget
         }
-        // `or vector(0)` in a query of bad events has no labels.
+        // Drop empty budgets, such as the one without labels that `or vector(0)` creates in a query of bad events.
         budgets = budgets.filter {
             !$1.coverage.isEmpty || $1.sums[counts.slots.count].bad > 0
                 || $1.sums[counts.slots.count].all > 0
@@ -97,7 +99,7 @@ struct EventCounts: Sendable {
         )
     }
 
-    /// The events after the start of a span and up to its end; a slot that it cuts is divided by time.
+    /// The events after the start of a span and up to its end; a partly covered slot counts proportionally.
     func events(of labels: Labels, in span: ClosedRange<Int64>) -> Events {
         guard let sums = budgets[labels]?.sums else { return Events() }
         func sum(upTo time: Int64) -> Events {

@@ -10,14 +10,15 @@ package struct Indicator: Sendable {
     }
 
     let source: Source
-    /// Its id depends only on the events, so the counts survive any other change of the objective.
+    /// The recording of the events; its ID depends only on what is counted, so it survives other
+    /// edits of the objective.
     package let recording: Recording
-    /// The bytes of its names, selectors or queries.
+    /// The size in bytes of the names, selectors or queries that define the indicator.
     let textSize: Int
 
-    /// Queries have this text in place of the length of their window.
+    /// The placeholder that queries use for the duration of a range selector.
     package static let window = "{{.window}}"
-    /// The milliseconds of the past that are recorded for a new indicator; older events are counted from their series.
+    /// How far back a new indicator is recorded, in milliseconds; older events are counted from the raw series.
     private static let reach = 400 * Slots.day
 
     private init(_ source: Source, identity: [String], sources: [[LabelMatcher]]) {
@@ -34,9 +35,9 @@ package struct Indicator: Sendable {
         }
     }
 
-    /// The requests to or from a workload, of which the failed ones are bad.
+    /// Counts the requests to or from a workload; failed requests are bad.
     ///
-    /// - Parameter latency: If given, the requests that take more seconds are bad instead.
+    /// - Parameter latency: If given, requests that take longer than this many seconds are bad instead.
     package init(workload party: Party, isCaller: Bool, kind: MetricKind, latency: Double?) throws {
         let workload = WorkloadIndicator(
             party: party,
@@ -131,7 +132,7 @@ package struct Indicator: Sendable {
     /// The selectors of the stored series that it counts.
     package var selectors: [[LabelMatcher]] { recording.sources }
 
-    /// Whether a selector has exactly the counters of all events.
+    /// Whether `matchers` equal the indicator's counter selector for total events.
     package func isTotal(_ matchers: [LabelMatcher]) -> Bool {
         guard case .counters(let counters) = source, counters.total.bound == nil else {
             return false
@@ -139,7 +140,7 @@ package struct Indicator: Sendable {
         return (try? CounterSelector(matchers))?.text.hasSameBytes(as: counters.total.text) == true
     }
 
-    /// Counts from the recording where it exists, and otherwise from the series as sent.
+    /// Counts from the recording where it exists, and otherwise from the raw series.
     func count(in slots: Slots, from storage: any TrafficStorage) async throws -> EventCounts {
         try TrafficCounter.check(slots.range)
         let reader = RecordingReader(recording: recording, storage: storage)
@@ -150,10 +151,10 @@ package struct Indicator: Sendable {
         return try EventCounts(counts, in: storage.memory)
     }
 
-    /// Counts a short, recent range from the series as sent, unless some of these were removed.
+    /// Counts a short, recent range from the raw series; uses the recording if raw samples may have been removed.
     func countRecent(in slots: Slots, from storage: any TrafficStorage) async throws -> EventCounts
     {
-        // While the store is away, alerts go on with the series in memory.
+        // Errors are ignored so that alerts keep working from the series in memory while the store is unavailable.
         let removals = try? await RecordingReader(recording: recording, storage: storage).removals(
             around: slots.range
         )

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The months of a time zone; a month is numbered as twelve times its year, plus the months before it.
+/// The months of a time zone, numbered as `12 * year + month` with January as month 0.
 package struct MonthCalendar: Sendable {
     package let zone: String
     /// The first millisecond of a month, since the Unix epoch.
@@ -29,7 +29,7 @@ package struct MonthCalendar: Sendable {
         "\(month / 12)-\(month % 12 < 9 ? "0" : "")\(month % 12 + 1)"
     }
 
-    /// The month of the events in a sample; those of a sample at midnight happened on the day before.
+    /// The month to which the events of a sample at `time` belong; a sample at midnight counts for the day before.
     func month(at time: Int64) -> Int64 {
         let date = CalendarDate(seconds: (time + Slots.day) / 1000)
         let latest = 12 * date.year + date.month - 1

@@ -12,12 +12,12 @@ package struct Objective: Sendable {
     package let indicator: Indicator
     /// The labels that its series and alerts get.
     package var labels = Labels.empty
-    /// The lengths in milliseconds for which the burn rate is a series.
+    /// The window lengths in milliseconds; each gets a burn rate series.
     package var windows: Set<Int64> = [Slots.hour]
 
     package static let burnRateName = "engram:objective:burn_rate"
     package static let budgetName = "engram:objective:budget_left"
-    /// The labels that tell its series from each other and from those of other objectives.
+    /// The names of the labels that distinguish the objective's series from each other and from other objectives.
     package static let ownLabels = (
         name: "objective", namespace: "objective_namespace", indicator: "indicator",
         window: "window"
@@ -25,14 +25,14 @@ package struct Objective: Sendable {
     package static let ownLabelNames = [
         ownLabels.name, ownLabels.namespace, ownLabels.indicator, ownLabels.window,
     ]
-    /// The milliseconds that a period or a window may have.
+    /// The allowed lengths of a period or window, in milliseconds.
     package static let lengths = Slots.minute...366 * Slots.day
 
     package init(name: String, target: Double, indicator: Indicator) {
         (self.name, self.target, self.indicator) = (name, target, indicator)
     }
 
-    /// About the bytes that it takes, with its parsed queries.
+    /// The approximate memory size in bytes, including the parsed queries.
     package var memorySize: Int { 4096 + 2 * description.utf8.count + 16 * indicator.textSize }
 
     /// The share of events that may be bad.
@@ -43,7 +43,9 @@ package struct Objective: Sendable {
         period.map { time - $0...time } ?? calendar.span(of: calendar.month(at: time))
     }
 
-    /// Nine decimals hide that a target such as 99.9 is no binary fraction; nil without events.
+    /// The error ratio divided by ``allowedRatio``; nil without events.
+    ///
+    /// Rounded to nine decimals to hide the floating-point error of a target such as 99.9.
     func burnRate(of events: Events) -> Double? {
         events.errorRatio.map { ($0 / allowedRatio * 1e9).rounded() / 1e9 }
     }

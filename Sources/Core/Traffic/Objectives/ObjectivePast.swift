@@ -1,8 +1,8 @@
 internal import MetricsModel
 
-/// The older counts that the evaluations of an objective need for up to an hour.
+/// Cached counts of older events, which the evaluations of an objective reuse for up to an hour.
 ///
-/// It has only the few slots through which the starts of the windows will move, so its size does not depend on the period.
+/// It has only the few slots through which the window starts will move, so its size does not depend on the period.
 package final class ObjectivePast: Sendable, Equatable {
     /// Everything that decides which counts are needed.
     struct Plan: Equatable {
@@ -10,10 +10,10 @@ package final class ObjectivePast: Sendable, Equatable {
         let windows: Set<Int64>
         let period: Int64?
         let zone: String
-        /// The evaluation times for which it holds.
+        /// The evaluation times for which the plan is valid.
         let times: ClosedRange<Int64>
 
-        /// Later events are counted again by each evaluation.
+        /// The end of the cached counts; each evaluation counts the later events itself.
         var end: Int64 {
             times.lowerBound.roundedDown(to: Recording.interval) - Slots.hour - Recording.interval
         }
@@ -21,7 +21,7 @@ package final class ObjectivePast: Sendable, Equatable {
         init(of objective: Objective, at time: Int64) {
             (indicator, windows) = (objective.indicator.recording.id, objective.windows)
             (period, zone) = (objective.period, objective.calendar.zone)
-            // Objectives read their past at different minutes of the hour.
+            // The offset spreads the cache refreshes of different objectives over the hour.
             let offset = Int64((UInt64(indicator, radix: 16) ?? 0) % UInt64(Slots.hour))
             let start = (time - offset).roundedDown(to: Slots.hour) + offset
             times = start...start + Slots.hour
@@ -29,11 +29,13 @@ package final class ObjectivePast: Sendable, Equatable {
     }
 
     let plan: Plan
-    /// Whether samples existed just after its end; if they appear later, a sender has caught up or imported its past.
+    /// Whether samples existed just after `plan.end` when the counts were cached.
+    ///
+    /// If such samples appear later, a sender has caught up or old data was imported, and the counts are outdated.
     let wasContinued: Bool
     let counts: EventCounts
 
-    /// The bytes that it holds.
+    /// The memory size in bytes.
     package var size: Int { counts.size + 8 * counts.slots.edges.count }
 
     init(

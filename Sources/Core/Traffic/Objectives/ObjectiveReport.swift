@@ -2,13 +2,13 @@ package import JSONCoding
 internal import MetricsModel
 internal import PromQL
 
-/// The budgets of some objectives, the most endangered first; `docs/guides/objectives.md` has the form.
+/// The error budgets of objectives, the least remaining first; `docs/guides/objectives.md` describes the JSON.
 package struct ObjectiveReport: Sendable {
     /// Later events are not counted; milliseconds since the Unix epoch.
     package let time: Int64
     /// A month of ``MonthCalendar`` that takes the place of each objective's period.
     package var month: Int64?
-    /// The labels of the budget that gets its history, as a selector; the empty text for the worst one, and nil for none.
+    /// The selector of the budget whose history is included; empty for the worst budget, nil for no history.
     package var detailed: String?
 
     /// The number of objectives that are counted at once; each waits for many small reads.
@@ -53,7 +53,7 @@ package struct ObjectiveReport: Sendable {
             try storage.memory.charge(budgets.count * (4096 + 2 * objective.description.utf8.count))
             return budgets.map(head.appending)
         } catch {
-            // The whole request fails if its time is over.
+            // If the request has timed out, fail it as a whole instead of returning an error row.
             try await storage.compute { try $0() }
             return [head.appending(["error": "\(error)"])]
         }

@@ -7,7 +7,7 @@ package struct ObjectiveSample: Sendable {
     package private(set) var series: [SeriesSamples] = []
     /// For each budget, its labels without ``Objective/ownLabels``, and the burn rate for each length of a window.
     package private(set) var burnRates: [(labels: Labels, byWindow: [Int64: Double])] = []
-    /// Whether a series of all events has a sample of the last scrape.
+    /// Whether any series of total events is still being scraped at the evaluation time.
     package let isScraped: Bool
     /// Says why the recent numbers may be wrong.
     package let warning: String?
@@ -15,7 +15,7 @@ package struct ObjectiveSample: Sendable {
 
     private static let ownNames = LabelNameSet(Objective.ownLabelNames)
 
-    /// - Parameter known: The past of the previous evaluation.
+    /// - Parameter known: The ``past`` of the previous evaluation, which is reused if it is still valid.
     package init(
         of objective: Objective,
         in namespace: String,

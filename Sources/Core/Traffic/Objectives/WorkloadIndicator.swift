@@ -6,7 +6,7 @@ struct WorkloadIndicator: Sendable {
     /// Whether the requests that it sends are counted, as for a gateway.
     let isCaller: Bool
     let kind: MetricKind
-    /// Seconds; nil if failures are bad.
+    /// Requests that take longer than this many seconds are bad; nil if failed requests are bad instead.
     let latency: Double?
 
     private var selection: TrafficSelection {
@@ -68,7 +68,7 @@ struct WorkloadIndicator: Sendable {
         let own =
             literal(party.name + (party.namespace.isEmpty ? "" : "." + party.namespace))
             + #"(\..*)?"#
-        // Hosts have short names if the label with the full one was dropped.
+        // Hosts have short names if `destination_service`, which holds the full name, was dropped.
         let label =
             hosts.contains { !$0.isEmpty } && !hosts.contains { $0.contains(".") }
             ? "destination_service_name" : "destination_service"

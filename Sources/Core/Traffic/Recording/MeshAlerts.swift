@@ -39,7 +39,7 @@ package enum MeshAlerts {
         """
 
     private static let workload = "namespace, workload"
-    /// Without buckets, the mean takes its place.
+    /// The query for the p99 duration; the alert falls back to the mean if there are no buckets.
     private static let p99 =
         #"histogram_quantile(0.99, sum by (le, \#(workload)) (rate(engram:request_seconds_bucket{workload!=""}[5m])))"#
     private static let name = "{{ $labels.namespace }}/{{ $labels.workload }}"

@@ -1,8 +1,8 @@
 package import MetricsModel
 
-/// Counts that are stored for each five minutes, so that they outlive the series that they come from.
+/// Event counts that are stored at five-minute intervals, so that they outlive the series that they come from.
 ///
-/// `docs/design/services.md` has their form.
+/// `docs/design/services.md` describes the format.
 package struct Recording: Sendable {
     /// Unique within a tenant.
     package let id: String
@@ -16,7 +16,7 @@ package struct Recording: Sendable {
     /// Counts from the sources, without any recording.
     let countSent: @Sendable (Slots, any TrafficStorage) async throws -> TrafficCounts
 
-    /// Each sample has the events of so many milliseconds before it.
+    /// The time between recorded samples in milliseconds; each sample holds the events of the preceding interval.
     static let interval = 5 * Slots.minute
     static let prefix = "engram:recorded:"
     /// At the end of each recorded hour, this metric has the number of samples that the sources had in it.
@@ -30,7 +30,10 @@ package struct Recording: Sendable {
     /// This metric has a sample at the end of each hour whose counts may be wrong, and the reason in a label.
     static let doubts = (name: prefix + "doubts", label: "text")
     static let idLabel = "engram_recording"
-    /// A sample cannot be overwritten, so corrections go to series with another value of this label, and all add up.
+    /// The label that numbers the passes over an hour.
+    ///
+    /// A sample cannot be overwritten, so a correction is written as a difference in a new pass.
+    /// Readers sum all passes.
     static let passLabel = "engram_pass"
     /// The labels for the bounds of a ``Bucket``; `le` would say that buckets are cumulative.
     static let boundLabels = (lower: "above", upper: "up_to")

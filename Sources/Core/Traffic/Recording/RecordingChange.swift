@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// The difference between a recording and a new count of its sources.
 ///
-/// In a protected hour, only new subjects are added. A subject is a workload in a cluster, a host, or a budget.
+/// In a protected hour (see ``SourceHour/isProtected``), only new subjects are added. A subject is a workload in a
+/// cluster, a host, or a budget.
 struct RecordingChange {
     let known: TrafficCounts
     let counts: TrafficCounts
@@ -18,7 +19,7 @@ struct RecordingChange {
         }
     }
 
-    /// The new flows, and an empty one for each that only the recording has.
+    /// The newly counted flows, plus an empty flow for each flow that exists only in the recording.
     var flows: [FlowCounts] {
         counts.flows
             + known.flows.filter { counts[$0.labels] == nil }.map { FlowCounts(labels: $0.labels) }
@@ -62,7 +63,7 @@ struct RecordingChange {
             for slot in wanted {
                 let (end, value) = (slots[slot].upperBound, values?[slot] ?? 0)
                 let change = value - (recorded?[slot] ?? 0)
-                // A zero tells an idle workload from one without samples.
+                // Zeros are written too, to distinguish an idle workload from a workload without samples.
                 let isNewlySeen =
                     !hasBuckets && flow.coverage.contains(end)
                     && known?.coverage.contains(end - 1) != true

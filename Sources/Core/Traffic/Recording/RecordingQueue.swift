@@ -15,13 +15,15 @@ package struct RecordingQueue: Sendable {
     private var rounds: [(round: RecordingRound, notBefore: Int64)] = []
     private var updatedAt: Int64 = 0
 
-    /// The milliseconds between two looks at the blocks; an import counts as finished if it stores none for so long.
+    /// The interval between checks for new blocks, in milliseconds.
+    ///
+    /// An import counts as finished once it has stored no block for this long.
     private static let pause: Int64 = 30_000
     private static let retryPause: Int64 = 120_000
 
     package init() {}
 
-    /// Readers count later samples from their sources, so blocks after this time need no round of their own.
+    /// The time before which a new block triggers a round; readers count later samples from the raw series anyway.
     package static func oldTime(at now: Int64) -> Int64 { now - Slots.day }
 
     package func needsUpdate(for wanted: [Recording], at now: Int64) -> Bool {
@@ -55,7 +57,7 @@ package struct RecordingQueue: Sendable {
 
     package mutating func putBack(_ round: RecordingRound, hasFailed: Bool, at now: Int64) {
         var round = round
-        // The next hour brings a new round, which also knows the blocks that were stored meanwhile.
+        // Drop a failed round once another hour is due: the new round also sees the blocks stored meanwhile.
         if hasFailed, causes[ByteString(round.recording.id)]?.dueHour != cause.dueHour { return }
         if hasFailed { round.shortenStep() }
         if !round.isDone { rounds.append((round, hasFailed ? now + Self.retryPause : now)) }

@@ -6,12 +6,14 @@ struct RecordingReader: Sendable {
     let recording: Recording
     let storage: any TrafficStorage
 
-    /// Late samples are usual in so many milliseconds before the newest recorded hour, and are recorded only after their flush.
+    /// The milliseconds before the newest recorded hour in which the raw series are preferred to the recording.
+    ///
+    /// Late samples are common in this span, and are recorded only after their flush.
     private static let provisionalTime = 26 * Slots.hour
-    /// A read counts the samples of at most so many unchecked days; with more, it warns without counting.
+    /// The maximum number of unchecked days whose sample counts a read compares; with more, it always warns.
     private static let maximumComparedDays = 3
 
-    /// Counts some spans of the slots from the recording, and lets a function count the others.
+    /// Counts the `recorded` spans from the recording, and the rest of the slots with `countRest`.
     ///
     /// - Parameter recorded: The result of ``times(within:)``.
     func count(
@@ -84,11 +86,13 @@ struct RecordingReader: Sendable {
         )
     }
 
-    /// The end of the first of the newest hours from which on the sources still have all that was recorded.
+    /// Returns the end of the first hour from which the raw series can replace the recording; nil if there is none.
+    ///
+    /// From that hour on, the sources still have all samples that were recorded.
     private func firstSentHour(among ends: [Int64]) async throws -> Int64? {
         guard let first = ends.first, let last = ends.last else { return nil }
         let removals = try await removals(around: first - Slots.hour...last)
-        // These hours may be the last ones of sources that ended long ago.
+        // If rounds ran long after these hours, the sources have ended and the recording is no longer provisional.
         guard
             try await !storage.hasSamples(
                 [recording.selector(Recording.roundsName)],
@@ -189,7 +193,7 @@ struct RecordingReader: Sendable {
         }
     }
 
-    /// A doubt holds only if its value is that of the last count of its hour.
+    /// Returns the recorded warnings of a range, except for those that a newer count of their hour has superseded.
     private func doubts(in range: ClosedRange<Int64>) async throws -> Set<ByteString> {
         let (ends, (name, label)) = (
             range.lowerBound...range.upperBound + Slots.hour - 1, Recording.doubts

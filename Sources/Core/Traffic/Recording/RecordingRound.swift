@@ -18,17 +18,20 @@ package struct RecordingRound: Sendable {
     /// The hours that remain to be looked at; nil before the first step.
     private var pending: [ClosedRange<Int64>]?
     private var stepLength = 6 * Slots.hour
-    /// Whether the last hour with samples has got new ones; the next one may have counted their events after a pause.
+    /// Whether the previous hour with samples has gained samples.
+    ///
+    /// The next hour must then be counted again, because it may have recorded the same events after a gap.
     private var followsChange = false
     private var hasSeries = false
 
-    /// Steps grow while their sources have fewer samples.
+    /// `stepLength` grows while a step covers fewer source samples than this.
     private static let smallStep = 1e6
-    /// A block may become visible so many milliseconds after the time that the store gives it.
+    /// The allowed delay in milliseconds between a block's storage timestamp and the moment it becomes visible.
     private static let commitTime = 5 * Slots.minute
-    /// Every round checks the days of so many milliseconds.
+    /// Every round checks for changed days at least this many milliseconds back.
     private static let recentTime = 2 * Slots.day
-    /// Ingesters usually have samples of so many milliseconds, which are checked again only after their flush.
+    /// The usual age limit of samples in ingesters, in milliseconds; newer samples are rechecked
+    /// only after their flush.
     private static let unflushedTime = 6 * Slots.hour
 
     /// - Parameter oldBlockAt: When the tenant's last block with samples of more than a day ago was stored.
@@ -38,7 +41,7 @@ package struct RecordingRound: Sendable {
         bounds = min(end, max(0, now - recording.reach).roundedDown(to: Slots.hour))...end
     }
 
-    /// An hour is recorded a quarter of an hour after its end.
+    /// The end of the latest hour that is due; an hour is recorded 15 minutes after its end.
     static func lastDueHour(at now: Int64) -> Int64 {
         (now - CounterReading.longestPause).roundedDown(to: Slots.hour)
     }
@@ -118,7 +121,7 @@ package struct RecordingRound: Sendable {
 
     private mutating func markDays(until end: Int64, _ write: TrafficRecorder.Write) async throws {
         let samples = unchecked.markChecked(until: end, at: now)
-        // If a sample of another process is in the way, a later round checks its day again.
+        // If the write conflicts with a sample of another process, a later round checks the day again.
         if !samples.isEmpty { _ = try await write([(labels(of: Recording.daysName), samples)]) }
     }
 
@@ -161,7 +164,7 @@ package struct RecordingRound: Sendable {
         _ reader: RecordingReader,
         _ write: TrafficRecorder.Write
     ) async throws {
-        // A tenant without samples, such as a deleted one, must not get any.
+        // Write nothing for a tenant without samples, such as a deleted tenant.
         if hasSeries {
             try await markDays(until: .max, write)
             if try await write([

@@ -1,10 +1,10 @@
 internal import MetricsModel
 internal import PromQL
 
-/// The samples that the sources of a recording have in one hour, beside those that they had when it was recorded.
+/// Compares the source samples of one hour with the state at the time when the hour was recorded.
 struct SourceHour: Sendable {
     let end: Int64
-    /// The value of ``Recording/hoursName``; 0 if the hour is not recorded.
+    /// The recorded number of source samples (``Recording/hoursName``); 0 if the hour is not recorded.
     let mark: Double
     /// The hash of one series that was counted when the hour was first recorded.
     let recordedSeries: Double?
@@ -12,7 +12,7 @@ struct SourceHour: Sendable {
     /// The highest hash of the series with samples.
     private(set) var series = 0.0
     private(set) var hasRecordedSeries = false
-    /// Whether the recording may be the only copy of some events, so that nothing may be taken from it.
+    /// Whether the recording may be the only copy of some events, so that its counts must not be reduced.
     var isProtected = false
     /// Whether readers have to be told that the recording and the sources disagree.
     var needsWarning = false
@@ -23,7 +23,7 @@ struct SourceHour: Sendable {
 
     var hasGrown: Bool { sampleCount > mark }
 
-    /// Each new count of an hour gets a higher mark, which ends the doubts of the earlier ones.
+    /// The mark to write; unless the hour is protected it increases, which invalidates the warnings of earlier counts.
     var nextMark: Double { isProtected ? mark : max(sampleCount, mark.nextUp) }
 
     /// Whether samples that were counted are certainly gone.
@@ -31,7 +31,7 @@ struct SourceHour: Sendable {
         sampleCount < mark.rounded(.down) || recordedSeries != nil && !hasRecordedSeries
     }
 
-    /// Looks at all whole hours of a span.
+    /// Returns the state of each whole hour of a span.
     static func all(
         in span: ClosedRange<Int64>,
         _ reader: RecordingReader

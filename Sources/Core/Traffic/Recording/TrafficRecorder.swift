@@ -51,7 +51,8 @@ package struct TrafficRecorder: Sendable {
         }
         guard !hours.isEmpty else { return nil }
         let isWhole = try await write(change, in: hours, pass)
-        // Zeros use up the pass without completing the hours, so that the next attempt corrects them in another one.
+        // After a conflict, marks of 0 use up the pass without completing the hours, so that the next attempt corrects
+        // them in a new pass.
         guard
             try await write(
                 series(Recording.hoursName, of: hours, pass) { isWhole ? $0.nextMark : 0 }
@@ -62,7 +63,7 @@ package struct TrafficRecorder: Sendable {
         return hours.last?.end
     }
 
-    /// Returns false if some samples are in the way.
+    /// Writes a change, and returns false if it conflicts with existing samples.
     private func write(
         _ change: RecordingChange,
         in hours: [SourceHour],
@@ -101,7 +102,7 @@ package struct TrafficRecorder: Sendable {
         var isWhole = true
         for flow in change.flows {
             let rows = change.samples(of: flow, in: hours, hasBuckets: recording.hasBuckets)
-            // Ingesters do not notice every second value for a time, so the series of an interrupted attempt get none.
+            // Ingesters do not always detect a duplicate timestamp, so skip flows that an interrupted attempt wrote.
             guard rows.isEmpty || leftovers[flow.labels] == nil else {
                 isWhole = false
                 continue
@@ -124,7 +125,7 @@ package struct TrafficRecorder: Sendable {
         return isWhole
     }
 
-    /// The lowest pass whose series can take samples after a time in order.
+    /// The lowest pass that has no hour marks after `start`, so that its series can be appended in order.
     private func freePass(after start: Int64) async throws -> Int {
         let used = try await reader.storage.values(
             of: Recording.passLabel,

@@ -10,15 +10,15 @@ struct Durations {
         count = self.buckets.lazy.map(\.count).sum
     }
 
-    /// The requests that certainly took longer, which are those of whole buckets.
+    /// The number of requests in the buckets that lie entirely above `seconds`.
     func count(above seconds: Double) -> Double {
         buckets.lazy.filter { $0.bucket.lower >= seconds }.map(\.count).sum
     }
 
-    /// Interpolates as `histogram_quantile` does; beyond the last bucket, the result is only its lower bound.
+    /// Interpolates as `histogram_quantile` does; in the `+Inf` bucket, returns its lower bound and sets `isBeyond`.
     func quantile(_ share: Double) -> (seconds: Double, isBeyond: Bool)? {
         guard count > 0 else { return nil }
-        // Some senders write the largest number for infinity.
+        // Some senders write the largest finite float instead of `+Inf`.
         let bounds = (buckets.map(\.bucket.lower) + buckets.map(\.bucket.upper)).filter {
             $0 < 1e30
         }

@@ -5,7 +5,7 @@ extension Incident {
         timeline.slots.range.upperBound - time.upperBound <= timeline.recent
     }
 
-    /// When it was, as the end of a sentence.
+    /// The time of the incident, as the end of a sentence.
     func period(_ timeline: Timeline) -> Sentence {
         let beganBefore =
             time.lowerBound - timeline.observed.lowerBound < max(Slots.minute, timeline.interval)

@@ -6,35 +6,35 @@ struct Incident: Sendable {
         case clientErrors = "client_errors"
     }
 
-    /// From this share of failures on, something is failing; ``MeshAlerts`` uses it too.
+    /// The share of failed requests at which an incident begins; ``MeshAlerts`` uses it too.
     static let failingShare = 0.01
     static let warningShare = 0.001
-    /// A p99 above so many seconds is slow, whatever is usual.
+    /// A p99 above this many seconds is slow, regardless of the usual p99.
     static let slowSeconds = 1.0
-    /// Below so many seconds, a p99 is not slow even if it is four times the usual one.
+    /// A p99 below this many seconds is never slow, even at four times the usual p99.
     private static let quickSeconds = 0.25
-    /// So many client errors may be a fault of the mesh, such as a wrong policy or a missing route.
+    /// The share of client errors at which an incident begins; it suggests a wrong policy or a missing route.
     private static let refusedShare = 0.5
-    /// Fewer bad requests are chance, unless they are too many even for the whole range.
+    /// The minimum number of bad requests in an incident, unless their share is too high over the whole range.
     private static let fewestEvents = 5.0
 
     let kind: Kind
     let time: ClosedRange<Int64>
-    /// The bad requests, and their share of all in that time.
+    /// The number of bad requests; `share` is their fraction of all requests during the incident.
     let count: Double
     let share: Double
     var response: (code: ResponseCode, isOnly: Bool)?
-    /// For slow requests: ``Tally/duration(in:)`` of that time, and the usual one if that is not slow itself.
+    /// For slow requests: ``Tally/duration(in:)`` during the incident, and the usual duration unless it is slow too.
     var seconds: (during: Double, usual: Double?)?
 
-    /// Whether that duration is only the bound of the last bucket.
+    /// Whether the p99 lies above the last finite bucket, so that `seconds.during` is only a lower bound.
     var isBeyondBuckets = false
 
-    /// Its weight among others, in failed requests.
+    /// The severity by which incidents are ranked, as an equivalent number of failed requests.
     var harm: Double {
         switch kind {
         case .failures: count
-        // What is always slow may be meant to be, as a stream is; client errors may be the clients' own.
+        // These weigh less: constant slowness may be intended, as in streams, and clients may cause their own errors.
         case .slow: count * (seconds?.usual == nil ? 1e-6 : 0.2)
         case .clientErrors: count * 0.01
         }

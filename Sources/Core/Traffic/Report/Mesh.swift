@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The counts of one flow and measure, with its ends.
+/// The counts of one flow and measure, with its caller and callee.
 final class CountedFlow: Sendable {
     let flow: Flow
     let measure: Measure
@@ -39,7 +39,7 @@ extension [CountedFlow] {
 
     var failures: Double { reduce(0) { $0 + ($1.isFailure ? $1.total : 0) } }
 
-    /// The groups with a value in common, in the order of these values.
+    /// Groups the flows by `value`, and sorts the groups by it.
     func grouped(by value: (Flow) -> String) -> [(value: String, flows: [CountedFlow])] {
         Dictionary(grouping: self) { ByteString(value($0.flow)) }.sorted { $0.key < $1.key }.map {
             ($0.key.string, $0.value)
@@ -47,7 +47,7 @@ extension [CountedFlow] {
     }
 }
 
-/// Who calls whom.
+/// The call graph of workloads and hosts.
 struct Mesh: Sendable {
     struct Node: Sendable {
         let party: Party
@@ -55,7 +55,8 @@ struct Mesh: Sendable {
         var incoming: [CountedFlow] = []
         var outgoing: [CountedFlow] = []
 
-        /// Whether it is judged by what it sends, because it receives nothing, as a gateway does.
+        /// Whether the node is rated by its outgoing requests because, like a gateway, it reports
+        /// almost no incoming ones.
         var isSender: Bool {
             let received = incoming.filter(\.isVolume)
             guard !outgoing.isEmpty, received.allSatisfy({ $0.from?.kind == .unknown }) else {
@@ -71,12 +72,12 @@ struct Mesh: Sendable {
 
     let kind: MetricKind
     private(set) var nodes: [Party: Node] = [:]
-    /// The known clusters of each party without its cluster.
+    /// The known clusters of each party; the key is the party with an empty cluster.
     private var clusters: [Party: Set<ByteString>] = [:]
     /// The flows to workloads by their host.
     private var served: [ByteString: [CountedFlow]] = [:]
 
-    /// - Parameter counts: Those of the ``volumes``.
+    /// - Parameter counts: The counts of the measures in ``volumes``.
     init(_ kind: MetricKind, _ counts: [(Measure, TrafficCounts)], check: () throws -> Void) throws
     {
         self.kind = kind
@@ -90,14 +91,14 @@ struct Mesh: Sendable {
         for (measure, counts) in counts { try add(counts.flows, of: measure, check: check) }
     }
 
-    /// The node of a party, which may come from a range in which its cluster was needed to name it.
+    /// Returns the node of a party, even if the party names a cluster that is not needed to identify it in this range.
     subscript(party: Party) -> Node { nodes[party] ?? nodes[resolved(party)] ?? Node(party: party) }
 
     mutating func add(_ flows: [FlowCounts], of measure: Measure, check: () throws -> Void) throws {
         for counts in flows {
             try check()
             let one = counted(counts, as: measure)
-            // An idle workload is still there, but a host without traffic only leaves its counters behind.
+            // An idle workload still exists and gets a node; the counters of a host without traffic are only leftovers.
             if one.isVolume, one.total > 0 || one.to.kind == .workload {
                 for case (let party?, let app) in [
                     (one.to, one.flow.callee.app), (one.from, one.flow.caller.app),
@@ -120,9 +121,9 @@ struct Mesh: Sendable {
         return CountedFlow(flow, measure, counts, from: from, to: resolved(Party(calleeOf: flow)))
     }
 
-    /// The requests to the same host or workload that did reach a known place.
+    /// The flows to the same host or workload whose destination workload and cluster are known.
     ///
-    /// Only failures lack their workload or cluster, so without these even a few would read as 100 %.
+    /// Only failed requests lack their workload or cluster, so without the peers even a few would show as 100 % failed.
     func peers(of party: Party) -> [CountedFlow] {
         if party.kind == .service { return served[ByteString(party.name)] ?? [] }
         guard party.cluster == Party.unknownCluster else { return [] }
@@ -135,7 +136,7 @@ struct Mesh: Sendable {
     func hosts(of node: Node) -> [Node] {
         guard node.party.kind == .workload else { return [] }
         let own = Set(node.incoming.map { ByteString($0.flow.host) })
-        // After its last pod has gone, only the usual name of a service is left to go by.
+        // A workload without pods has no incoming flows, so its hosts are found by the conventional service name.
         let usual = "\(node.party.name).\(node.party.namespace)."
         return nodes.values.filter {
             $0.party.kind == .service
@@ -164,7 +165,7 @@ struct Mesh: Sendable {
         }
     }
 
-    /// A party keeps its cluster only if it has a namesake in another one.
+    /// Drops the party's cluster unless a party with the same name exists in another cluster.
     private func resolved(_ party: Party) -> Party {
         let anywhere = party.inCluster("")
         guard clusters[anywhere]?.count ?? 0 > 1 else { return anywhere }

@@ -2,7 +2,7 @@ package import JSONCoding
 package import MetricsModel
 
 extension MetricKind: JSONConvertible {
-    /// The most metrics with a name like `calls_total` whose labels are looked at.
+    /// The maximum number of metrics named like `calls_total` that are checked for span labels.
     private static let maximumCounters = 6
 
     package var json: JSON { ["id": id, "title": title] }
@@ -22,7 +22,7 @@ extension MetricKind: JSONConvertible {
                 || kind == .istio && storage.isWholeTenant
                     && Mesh.volumes.map(Recording.name).contains { names.contains(ByteString($0)) }
         }
-        // The name that collectors have today is the longest.
+        // Prefer longer names, because current collectors use the longest one.
         func rank(_ name: String) -> (Int, Int, String) {
             (name.contains("span") ? 2 : name.hasPrefix("calls") ? 1 : 0, name.count, name)
         }

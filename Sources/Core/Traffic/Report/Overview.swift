@@ -5,7 +5,7 @@ internal import PromQL
 struct Overview {
     private let maker: RowMaker
     private let rows: [TrafficRow]
-    /// The rows without unknown callers, who are only on the map.
+    /// The rows that count for the verdict; unknown callers appear only on the map.
     private let judged: [TrafficRow]
     private let hasDoubts: Bool
 
@@ -55,7 +55,8 @@ struct Overview {
         return (incident.statement(about: subject, of: row), detail)
     }
 
-    /// Says that all is well only of what had samples all the time.
+    /// The verdict if there is no incident; it says "All is well" only if there are no gaps in the
+    /// data and no warnings.
     private var allClear: (headline: Sentence, detail: Sentence) {
         let (observed, range) = (maker.timeline.observed, maker.timeline.slots.range)
         let all = TrafficText.count(judged.count, "workload")

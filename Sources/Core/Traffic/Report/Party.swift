@@ -1,7 +1,7 @@
 internal import JSONCoding
 internal import MetricsModel
 
-/// One end of requests, as people tell it from others.
+/// A caller or callee, as a report identifies it to users.
 package struct Party: Hashable, Comparable, Sendable {
     package enum Kind: String, Sendable, CaseIterable {
         case workload

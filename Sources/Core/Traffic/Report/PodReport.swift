@@ -1,14 +1,15 @@
 internal import JSONCoding
 internal import MetricsModel
 
-/// What the pods of a workload have answered, by their own proxies.
+/// The requests that each pod of a workload has served, as reported by the pod's own proxy.
 struct PodReport {
     let pods: [TrafficRow]
     let nodes: [TrafficRow]
     private let attempts: [CountedFlow]
     private let timeline: Timeline
 
-    /// Only the pods with the most failures and requests get a row; a month may have thousands.
+    /// The maximum number of rows, since a month may have thousands of pods; the most failing, then
+    /// the busiest, are kept.
     static let maximumPods = 200
 
     init(_ counts: [FlowCounts], of party: Party, _ maker: RowMaker) throws {

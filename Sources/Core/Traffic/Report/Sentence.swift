@@ -2,7 +2,7 @@ internal import Glibc
 internal import JSONCoding
 internal import MetricsModel
 
-/// Text in which a page makes links of the parties, and shows times in its own zone.
+/// Structured text in which the web UI turns parties into links and shows times in its own time zone.
 struct Sentence: ExpressibleByStringInterpolation, StringInterpolationProtocol, JSONConvertible {
     private var parts: [JSON] = []
 
@@ -31,9 +31,9 @@ struct Sentence: ExpressibleByStringInterpolation, StringInterpolationProtocol, 
     mutating func appendInterpolation(time: Int64) { parts.append(["time": JSON(time: time)]) }
 }
 
-/// Numbers with three digits, for people.
+/// Formats numbers for display, with three significant digits by default.
 package enum TrafficText {
-    /// A share is only written as 0 % or 100 % if it is that.
+    /// Formats a share as a percentage, without rounding a nearby value to 0 % or 100 %.
     package static func share(_ share: Double) -> String {
         if share > 0.9999, share < 1 - 1e-12 { return "> 99.99 %" }
         if share < 0.0001 { return share > 1e-12 ? "< 0.01 %" : "0 %" }
@@ -44,7 +44,7 @@ package enum TrafficText {
         seconds < 1 ? number(1000 * seconds) + " ms" : number(seconds) + " s"
     }
 
-    /// Digits before the point are never dropped.
+    /// Rounds to `digits` significant digits, but keeps all digits before the decimal point.
     package static func number(_ value: Double, digits: Double = 3) -> String {
         FloatText.plain(value.rounded(digits: digits))
     }
@@ -80,6 +80,6 @@ extension JSON {
 }
 
 extension [String] {
-    /// The texts that are not empty, as a line below a name.
+    /// Joins the non-empty strings into the note that is shown below a name.
     var joinedAsNote: String { filter { !$0.isEmpty }.joined(separator: " · ") }
 }

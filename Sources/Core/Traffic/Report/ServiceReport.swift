@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// The health of all workloads in a range, or of one; `docs/guides/mesh.md` describes its JSON.
 package struct ServiceReport: Sendable {
-    /// nil, or one without samples in the range, stands for the first kind that has some.
+    /// The kind of metrics to use; if it is nil or has no samples in the range, the first kind with samples is used.
     package var kind: MetricKind?
     /// nil for all workloads.
     package var party: Party?
@@ -11,7 +11,7 @@ package struct ServiceReport: Sendable {
     package var traceService = ""
     private let range: ClosedRange<Int64>
 
-    /// If an app has more versions, the rows of its other workloads get no durations.
+    /// The maximum number of other workloads of the same app whose durations are read.
     private static let maximumSiblings = 8
 
     package init(range: ClosedRange<Int64>) { self.range = range }
@@ -59,7 +59,7 @@ package struct ServiceReport: Sendable {
                 "traces": try await leads.json(among: kinds, in: timeline.cells, from: storage)
             ])
         }
-        // The counts hold the memory of the mesh's flows.
+        // The memory of the mesh's flows is charged to `volumes`, so keep it alive until here.
         extendLifetime(volumes)
         return (data, doubts)
     }
@@ -144,7 +144,7 @@ package struct ServiceReport: Sendable {
         }
     }
 
-    /// Buckets have most of the series, so a workload's report reads only those that it shows.
+    /// Counts the durations; for a single workload only the flows that are shown, because most series are buckets.
     private func durations(
         in mesh: Mesh,
         _ cells: Slots,
@@ -170,7 +170,7 @@ package struct ServiceReport: Sendable {
                     in: cells
                 )
                 found.append((measure, counts))
-                // Sums give the mean where buckets are dropped.
+                // The sums are needed only to compute the mean of flows whose buckets were dropped.
                 if busy.allSatisfy({ counts[$0.counts.labels]?.rows.isEmpty == false }) { break }
             }
         }

@@ -1,16 +1,16 @@
-/// The sums of some flows over time.
+/// The sums of a set of flows over time.
 ///
-/// Its events are requests and failed connections. If there are no requests, they are all connections.
+/// `events` counts requests plus failed connections or, if there are no requests, all connections.
 struct Tally {
     let flows: [CountedFlow]
     let timeline: Timeline
     private(set) var coverage = Coverage()
-    /// These have a value for each slot.
+    /// This array and the next three have one value per slot.
     private(set) var requests: [Double]
     private(set) var events: [Double]
     private(set) var failures: [Double]
     private(set) var clientErrors: [Double]
-    /// These have a value for each cell.
+    /// The rows of `buckets`, and `seconds`, have one value per cell.
     private var buckets: [(key: Bucket, value: [Double])] = []
     private var seconds: [Double]
 
@@ -49,7 +49,7 @@ struct Tally {
 
     var hasBuckets: Bool { !buckets.isEmpty }
 
-    /// What most of its failures are.
+    /// "connections" if most failures are failed connections; otherwise "requests".
     var noun: String {
         2 * flows.total(of: .failedConnections) > flows.failures ? "connections" : "requests"
     }
@@ -68,7 +68,7 @@ struct Tally {
         return count > 0 && seconds[cells].sum > 0 ? seconds[cells].sum / count : nil
     }
 
-    /// The most frequent response with an outcome in some slots, and whether nearly all have it.
+    /// The most frequent response among the events with `outcome`, and whether it makes up at least 99 % of them.
     func mainResponse(
         _ outcome: Flow.Outcome,
         in slots: Range<Int>

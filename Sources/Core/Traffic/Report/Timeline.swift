@@ -1,8 +1,8 @@
 /// How a report divides its range.
 struct Timeline: Sendable {
-    /// For requests and failures, which tell when an incident began.
+    /// The fine intervals for requests and failures, which show when an incident began.
     let slots: Slots
-    /// For durations, strips and small graphs; each has whole slots.
+    /// The coarse intervals for durations, health strips and sparklines; each cell consists of whole slots.
     let cells: Slots
     /// The part of the range from the first to the last sample, over which rates are taken.
     let observed: ClosedRange<Int64>
@@ -19,7 +19,7 @@ struct Timeline: Sendable {
 
     init(_ slots: Slots, sampled: Coverage, interval: Int64) {
         let (range, slot) = (slots.range, Self.slotLength(of: slots.range))
-        // Intervals are measured, and so a little longer than they were set.
+        // A measured scrape interval can be slightly longer than the configured one, so use 95 % of it.
         let wanted = max(range.length / Self.maximumCells, interval * 95 / 100, 1)
         let length = (wanted + slot - 1).roundedDown(to: slot)
         (self.slots, self.interval) = (slots, interval)
@@ -34,7 +34,7 @@ struct Timeline: Sendable {
         observed = seen.length > 0 ? seen : range
     }
 
-    /// Something that is so many milliseconds old may still go on.
+    /// An incident or series that was seen within this many milliseconds of the range's end counts as ongoing.
     var recent: Int64 { max(2 * Slots.minute, interval) }
 
     /// Adds up the slots of each cell.

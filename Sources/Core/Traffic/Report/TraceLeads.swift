@@ -1,7 +1,7 @@
 internal import JSONCoding
 internal import MetricsModel
 
-/// What leads from a workload to its traces: the names of services to search for, and exemplars.
+/// The links from a workload to its traces: the service names to search for, and exemplars.
 struct TraceLeads {
     private struct Found {
         let exemplar: Exemplar
@@ -14,13 +14,13 @@ struct TraceLeads {
     /// See the key `ui.traceService`.
     let pattern: String
 
-    /// - Parameter kinds: All that the tenant has; Istio's proxies send no exemplars, but span metrics may.
+    /// - Parameter kinds: All metric kinds of the tenant; Istio's proxies send no exemplars, but span metrics may.
     func json(
         among kinds: [MetricKind],
         in cells: Slots,
         from storage: any TrafficStorage
     ) async throws -> JSON {
-        // A host has no spans, and requests that never arrived are only in those of the caller.
+        // A host has no spans, and requests that never arrived appear only in the caller's spans.
         let main = node.incoming.filter { $0.measure == .requests }.max {
             ($0.isFailure ? $0.total : 0, $0.total) < ($1.isFailure ? $1.total : 0, $1.total)
         }

@@ -2,7 +2,7 @@ internal import JSONCoding
 internal import MetricsModel
 internal import PromQL
 
-/// Some flows as a row of a table.
+/// A table row that summarizes a set of flows.
 struct TrafficRow {
     enum Health: String {
         case healthy = ""
@@ -12,7 +12,7 @@ struct TrafficRow {
     }
 
     let name: String
-    /// Whose page its name opens.
+    /// The party to whose page the row's name links.
     var party: Party?
     var isSender = false
     let hasPeers: Bool
@@ -27,13 +27,13 @@ struct TrafficRow {
     let hasDurations: Bool
     /// Whether its samples end before the range does.
     let hasEnded: Bool
-    /// Whether it had no samples for a time between others.
+    /// Whether the row's samples have a gap.
     let hasPause: Bool
     private let note: String
     /// The members of its JSON that need the whole tally.
     private let numbers: JSON
 
-    /// - Parameter labels: Select its flows in the metrics `engram:…`.
+    /// - Parameter labels: The labels that select the row's flows in the `engram:…` metrics.
     init(name: String, note: String, labels: [(String, String)], _ tally: Tally, hasPeers: Bool) {
         let (timeline, flows) = (tally.timeline, tally.flows)
         let cells = 0..<timeline.cells.count
@@ -147,7 +147,7 @@ struct TrafficRow {
     }
 }
 
-/// Makes the rows of one report, within its memory and its time.
+/// Makes the rows of one report, within the memory and time limits of the request.
 struct RowMaker {
     let mesh: Mesh
     let timeline: Timeline
@@ -176,7 +176,7 @@ struct RowMaker {
         return row
     }
 
-    /// The row by which a node is judged.
+    /// The row that determines a node's health.
     func row(of node: Mesh.Node) throws -> TrafficRow {
         let (party, isSender) = (node.party, node.isSender)
         let peers = isSender ? [] : mesh.peers(of: party)
@@ -196,7 +196,7 @@ struct RowMaker {
         return row
     }
 
-    /// The largest incidents of some rows, the worst first, and the number of all.
+    /// The 100 worst incidents of the rows, worst first, and the total number of incidents.
     func incidents(of rows: [TrafficRow]) -> JSON {
         let all = rows.indices.flatMap { row in rows[row].incidents.map { (row: row, incident: $0) }
         }

@@ -10,7 +10,7 @@ struct WorkloadReport {
     private let callees: [TrafficRow]
     private let pods: PodReport
 
-    /// A caller is named if it has so much of the failures.
+    /// The summary names a caller that has at least this share of the failures.
     private static let mainShare = 0.67
 
     init(_ node: Mesh.Node, attempts: [FlowCounts], _ maker: RowMaker) throws {
@@ -165,7 +165,7 @@ struct WorkloadReport {
         )
     }
 
-    /// The versions of the workload and of all others of its app; none if there is only one.
+    /// One row for each version of each workload of the same app; empty if there would be only one row.
     private func versions() throws -> [TrafficRow] {
         let rows = try maker.mesh.siblings(of: node).flatMap { other in
             try other.incoming.grouped(by: \.version).filter {

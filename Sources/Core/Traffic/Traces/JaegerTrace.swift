@@ -9,11 +9,11 @@ struct JaegerTrace {
         let start: Double
         let duration: Double
         let hasFailed: Bool
-        /// Whom a client span calls; empty for other spans.
+        /// The service that a client span calls; empty for other spans.
         let peer: String
         var children: [Int] = []
 
-        /// A call that no span has answered is put down to the one who was called.
+        /// The service to blame: the peer for a client span without children, otherwise the span's own service.
         var culprit: String { children.isEmpty && !peer.isEmpty ? peer : service }
     }
 
@@ -45,9 +45,9 @@ struct JaegerTrace {
         }
     }
 
-    /// Says who has caused the error of a service, or else who has taken most of its time.
+    /// Finds the service that caused the error of `service` or, without `ofFailure`, took most of its time.
     ///
-    /// - Returns: nil if the service has no such span.
+    /// - Returns: nil if `service` has no matching span.
     func summary(for service: String, ofFailure: Bool) -> TraceSummary? {
         let own = spans.indices.filter {
             ByteString(spans[$0].service) == ByteString(service)
@@ -88,7 +88,8 @@ struct JaegerTrace {
                     spans[$0].start + spans[$0].duration < spans[$1].start + spans[$1].duration
                 })
             else {
-                // A call that has failed although its server has not, as by a timeout, waited for that server.
+                // If a client span failed but its server span did not, as in a timeout, blame the
+                // server that it waited for.
                 return spans[current].peer.isEmpty
                     ? current : spans[current].children.first ?? current
             }
@@ -97,7 +98,9 @@ struct JaegerTrace {
         }
     }
 
-    /// Each span has one parent, so only a cycle through the first one could repeat any.
+    /// Returns `top` and all spans below it.
+    ///
+    /// Each span has one parent, so only a cycle through `top` could repeat a span.
     private func descendants(of top: Int) -> [Int] {
         var (found, next) = ([top], 0)
         while next < found.count {

@@ -32,7 +32,9 @@ package struct TraceSearch: Sendable {
 
     private static let count = 3
     private static let pageSize = 20
-    /// Jaeger cannot sort by duration, so each round asks for traces that are slower than the best so far.
+    /// The maximum number of search requests.
+    ///
+    /// Jaeger cannot sort by duration, so each request asks for traces slower than the fastest trace kept so far.
     private static let maximumRounds = 5
 
     package init(of service: String, in range: TimeRange, wantsFailures: Bool) {
