@@ -8,7 +8,7 @@ package struct BlockDump: Sendable {
 
     package init(store: any BlockStore) { self.store = store }
 
-    /// Series whose samples are in memory at the same time.
+    /// The maximum number of series whose samples are in memory at the same time.
     private static let seriesPerStep = 256
 
     /// Prints one line of JSON for each series of the block that has samples in the range.

@@ -34,7 +34,7 @@ package struct BlockVerifier: Sendable {
     private let store: any BlockStore
     private let concurrency: Int
 
-    /// - Parameter concurrency: Blocks that are read at the same time; each takes some MiB of memory.
+    /// - Parameter concurrency: The maximum number of blocks read at once; each needs a few MiB of memory.
     package init(store: any BlockStore, concurrency: Int) {
         self.store = store
         self.concurrency = max(1, concurrency)

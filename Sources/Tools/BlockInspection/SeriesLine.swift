@@ -32,7 +32,7 @@ enum SeriesLine {
         StaleMarker.isMarker(value) ? "\"stale\"" : number(value)
     }
 
-    /// The shortest text that reads as the same number; what JSON has no number for is a string.
+    /// The shortest text that parses back to the same number; NaN and infinities become JSON strings.
     private static func number(_ value: Double) -> String {
         value.isFinite ? "\(value)" : FloatText.api(value).jsonQuoted()
     }

@@ -2,7 +2,7 @@ internal import Foundation
 
 /// Reads and writes times in the forms that operators use.
 package enum UTCTime {
-    /// Times outside the years 1 to 9999 are written as a number.
+    /// The years 1 to 9999, which are formatted as dates; other times are written as milliseconds.
     private static let shown: ClosedRange<Int64> = -62_135_596_800_000...253_402_300_799_999
 
     /// A text such as `2026-01-31T12:00:00Z`, with milliseconds unless they are 0.
@@ -34,7 +34,7 @@ package enum UTCTime {
         }
         let whole =
             "\(year)-\(padded(month))-\(padded(day))T\(padded(hour)):\(padded(minute)):\(padded(second))Z"
-        // Foundation reads 30 February as a day in March, and so writes another text.
+        // Foundation parses 30 February as a day in March, so reject dates that do not format back to the same text.
         let style = Date.ISO8601FormatStyle()
         guard let date = try? Date(whole, strategy: style), date.formatted(style) == whole,
             let ahead = offset(ofZone: String(zone ?? "Z"))
@@ -43,7 +43,7 @@ package enum UTCTime {
         return Int64(((date.timeIntervalSince1970 - ahead + part) * 1000).rounded())
     }
 
-    /// How far a zone such as `Z`, `+01:00` or `-0530` is ahead of UTC.
+    /// The seconds by which a zone such as `Z`, `+01:00` or `-0530` is ahead of UTC.
     private static func offset(ofZone text: String) -> Double? {
         if text.uppercased() == "Z" { return 0 }
         guard let match = text.wholeMatch(of: /([+\-])([01]\d|2[0-3])(?::?([0-5]\d))?/),

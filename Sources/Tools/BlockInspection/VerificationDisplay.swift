@@ -1,4 +1,4 @@
-/// Shows the progress of a verification: as a bar on a terminal, otherwise as a line for every tenth.
+/// Shows the progress of a verification: as a bar on a terminal, otherwise as one line per 10 %.
 package struct VerificationDisplay: Sendable {
     private let isTerminal: Bool
     private var shownPercent = -1
@@ -22,7 +22,7 @@ package struct VerificationDisplay: Sendable {
         }
     }
 
-    /// The text that removes the bar at the end.
+    /// Returns the escape sequence that erases the progress bar; empty if none is shown.
     package func end() -> String { hasBar ? "\r\u{1B}[K" : "" }
 
     private mutating func line(_ progress: BlockVerifier.Progress) -> String {
