@@ -33,7 +33,7 @@ package struct CapacityModel: Sendable, Equatable {
     /// The number of distributors: at least two, so that one can fail.
     package var distributors: Int { max(2, count(distributorCores / sizes.coresPerProcess)) }
 
-    /// Bytes of one distributor for the series it knows, if each client stays with one distributor.
+    /// The memory in bytes of one distributor's known series, assuming each client stays with one distributor.
     package var distributorMemory: Double {
         load.activeSeries / Double(distributors) * figures.knownSeriesBytes
     }
@@ -87,12 +87,12 @@ package struct CapacityModel: Sendable, Equatable {
 
     // MARK: Database
 
-    /// Bytes a second, of flushed blocks and of merged ones.
+    /// The bytes per second written to the store, for flushed and merged blocks together.
     package var bytesIntoStore: Double {
         load.samplesPerSecond * (figures.flushedBytesPerSample + figures.mergedBytesPerSample)
     }
 
-    /// Bytes a second of PostgreSQL's own log, once blocks leave the database as fast as they come.
+    /// The bytes per second of PostgreSQL's WAL in the steady state, when blocks are deleted as fast as they are added.
     package var databaseLogBytes: Double { bytesIntoStore * figures.databaseLogBytesPerByte }
 
     /// Bytes of all samples within the retention, once they are merged.

@@ -19,10 +19,10 @@ package struct ClusterLoad: Sendable, Equatable {
 
 /// The planned size of the processes, and how much of it the load may use.
 package struct ProcessSizes: Sendable, Equatable {
-    /// Limits the time that an ingester needs to restart, which is 19 s for a million series.
+    /// The maximum number of series per ingester; it bounds the restart time, which is 19 s per million series.
     package var seriesPerIngester = 4_000_000.0
     package var coresPerProcess = 4.0
-    /// The used share of the processor time while no process is missing.
+    /// The target CPU utilization, from 0 to 1, while all processes are up.
     package var utilization = 0.5
     /// The share of an ingester's memory for series and samples; requests, flushes and reads use the rest.
     package var memoryUtilization = 0.5

@@ -26,13 +26,13 @@ package struct MeasuredFigures: Sendable, Equatable {
     /// Bytes of a sample in a merged day in PostgreSQL, labels and index included.
     package var mergedBytesPerSample = 0.67
 
-    /// Bytes of PostgreSQL's own log for a byte of a block: written once, and once more when the block is deleted.
+    /// Bytes of PostgreSQL's WAL per byte of a block, which is logged when it is written and again when it is deleted.
     package var databaseLogBytesPerByte = 2.2
     /// Bytes of a series in an ingester's memory, without its samples.
     package var seriesBytes = 757.0
     /// Bytes of a sample in an ingester's memory.
     package var sampleBytesInMemory = 1.51
-    /// Bytes of a series that a distributor knows, in its memory.
+    /// Bytes of a distributor's memory for each series that it knows.
     package var knownSeriesBytes = 43.0
 
     /// Bytes that a process reads from the database when it polls a ring that has not changed.

@@ -92,7 +92,7 @@ package struct RingSimulation: Sendable {
         )
     }
 
-    /// The share of all copies that each member has, 1 being an even share; exact, by the lengths between tokens.
+    /// Each member's share of all copies, computed exactly from the token ranges; 1 is an even share.
     private func copies(on ring: HashRing) -> [Double] {
         let tokens = ring.members.flatMap(\.tokens).sorted()
         var sizes = [Double](repeating: 0, count: ring.members.count)
