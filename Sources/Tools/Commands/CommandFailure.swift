@@ -16,7 +16,7 @@ extension ParsableArguments {
     ) throws {
         guard !range.contains(number) else { return }
         let bounds = [range.lowerBound, range.upperBound].map { bound in
-            // Whole numbers without a fraction.
+            // Print whole numbers without ".0".
             let text = "\(bound)"
             return text.hasSuffix(".0") ? String(text.dropLast(2)) : text
         }

@@ -25,14 +25,14 @@ struct ConfigurationFlags: ParsableArguments {
     )
     private var key: [String] = []
 
-    /// What ``Configuration`` reads.
+    /// The arguments after `--`, which are passed to ``Configuration``.
     @Argument(parsing: .postTerminator, help: .hidden)
     var arguments: [String] = []
 
     /// Whether a flag is given, such as `--config`.
     func has(_ flag: String) -> Bool { arguments.contains { $0.prefix { $0 != "=" } == flag } }
 
-    /// The flags of all keys for a completion script; otherwise one name that stands for them.
+    /// The flags of all configuration keys when generating a completion script; otherwise a single placeholder flag.
     private static var keys: NameSpecification {
         guard CompletionShell.requesting != nil else { return .customLong("section-some-key") }
         return NameSpecification(

@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import ConfigurationText
 internal import Settings
 
-/// `engram help`, which is also the answer to `engram --help`.
+/// `engram help`, which also handles `engram --help`.
 extension EngramCommand {
     /// What is printed about a command or about `configuration`; without a topic, the list of commands.
     ///
@@ -13,7 +13,7 @@ extension EngramCommand {
         return .helpRequest(try command(namedBy: topic))
     }
 
-    /// One screen of 80 columns and 24 lines.
+    /// The list of commands, which must fit on one screen of 80 columns and 24 lines.
     private static var commandList: String {
         let withoutOwnLine = ["version", "test-promql", "parse"]
         let lines = configuration.subcommands.filter {
@@ -30,7 +30,7 @@ extension EngramCommand {
             """
     }
 
-    /// The keys that the server has.
+    /// The help text that lists the server's configuration keys.
     private static func keyList() throws -> String {
         let loaded = try Configuration.load(
             executable: .engram,

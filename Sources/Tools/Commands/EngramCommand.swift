@@ -20,7 +20,7 @@ package struct EngramCommand: AsyncParsableCommand {
             TestPromQLCommand.self, ParseCommand.self, VersionCommand.self,
         ],
         defaultSubcommand: ServeCommand.self,
-        // The parser would find a short option -h within other arguments too, such as -1h.
+        // Declare -h as a long name, because the parser would also find a short -h in arguments such as -1h.
         helpNames: [.customLong("h", withSingleDash: true), .long]
     )
 
@@ -28,7 +28,7 @@ package struct EngramCommand: AsyncParsableCommand {
 
     /// Runs the command in the arguments of the process, and ends the process.
     package static func start() async -> Never {
-        // A server takes it as the signal to reload, also in its first moments; it ends any other command.
+        // SIGHUP makes a server reload, so it must not kill one that is starting. Other commands restore it below.
         let hangup = signal(SIGHUP, SIG_IGN)
         do {
             let arguments = try arranged(
@@ -44,14 +44,14 @@ package struct EngramCommand: AsyncParsableCommand {
             }
             Machine.ExitCode.success.exit()
         } catch {
-            // Errors quote files and responses, and the parser would print them as they are.
+            // Print errors here to escape control characters in quoted files and responses; the parser would not.
             let (code, text) = (exitCode(for: error), fullMessage(for: error))
             if !text.isEmpty, code.isSuccess {
                 print(text)
             } else if !text.isEmpty {
                 printError(text + "\n")
             }
-            // Not the parser's own way to exit, which would run the clean-up of libraries.
+            // Avoid the parser's `exit`, which would run the exit handlers of libraries.
             Machine.ExitCode.exit(status: code.rawValue)
         }
     }
@@ -69,7 +69,7 @@ package struct EngramCommand: AsyncParsableCommand {
         if ["help", "--help", "-h"].contains(name) {
             throw try help(about: words.dropFirst().filter { !$0.hasPrefix("-") })
         }
-        // `engram tenants` has an option with this name.
+        // `engram tenants` has its own `--version` option.
         if words.contains("--version"), name != "tenants" { return ["version"] }
         if name.hasPrefix("--generate-completion-script") { return words }
         let isServer = name == "serve" || name.hasPrefix("-")
@@ -85,7 +85,7 @@ package struct EngramCommand: AsyncParsableCommand {
                     + "--config, --data-directory or --store-url"
             )
         }
-        // The doctor can also examine the server that the variable names.
+        // `engram doctor` needs no store if `ENGRAM_URL` names a server to examine.
         let needsStore =
             storeCommands.contains(where: words.starts)
             || name == "doctor" && installed?.environment["ENGRAM_URL"] == nil
@@ -100,7 +100,7 @@ package struct EngramCommand: AsyncParsableCommand {
             + (others.isEmpty ? [] : ["--"] + others)
     }
 
-    /// The first words of the commands that no server can do.
+    /// The commands that work directly on the store, and cannot go through a server.
     private static let storeCommands = [
         ["blocks"], ["tokens"], ["ring"], ["losses"], ["compact"], ["migrate"], ["import"],
         ["backup"], ["restore"],
@@ -126,7 +126,7 @@ package struct EngramCommand: AsyncParsableCommand {
 }
 
 extension ParsableCommand {
-    /// The subcommand with a similar name, or the words for one of that name further down.
+    /// Suggests a command for an unknown word: a nested subcommand of that name, or else one with a similar name.
     fileprivate static func command(resembling word: String) -> String? {
         let commands = configuration.subcommands
         let owners = commands.filter {
@@ -136,7 +136,7 @@ extension ParsableCommand {
         return Suggestion.closest(to: word, among: commands.map { $0._commandName })
     }
 
-    /// Names the subcommands.
+    /// A phrase that lists the subcommands, for error messages.
     fileprivate static var choices: String {
         let names = configuration.subcommands.map { $0._commandName }
         guard let last = names.last, names.count > 1 else {

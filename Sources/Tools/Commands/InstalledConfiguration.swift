@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// The settings of the package's unit, which commands use if nothing else says where the store is.
+/// The configuration file of the packaged systemd service, which commands use if nothing else names a store.
 struct InstalledConfiguration {
     /// The package is installed, but this user may not read its settings.
     struct Unreadable: Error, CustomStringConvertible {
@@ -17,7 +17,7 @@ struct InstalledConfiguration {
     var defaultDirectory = "data"
     var environment = ProcessInfo.processInfo.environment
 
-    /// The flag that names the file; nil if the command has a store or a server without it, or if there is no file.
+    /// Returns the `--config` flag for the file; nil if a store or server is already known, or the file does not exist.
     func flag(beside arguments: [String]) throws(Unreadable) -> String? {
         let flags = [
             "--config", "--data-directory", "--store-url", "--store-url-file", "--url", "--help",

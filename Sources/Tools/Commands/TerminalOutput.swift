@@ -9,19 +9,19 @@ func print(_ item: Any, terminator: String = "\n") {
     Swift.print(TerminalText.lines("\(item)"), terminator: terminator)
 }
 
-/// Writes to standard error, escaped in the same way.
+/// Writes to standard error, with control characters other than line feeds and tabs escaped.
 func printError(_ text: String) {
-    // Both outputs keep their order if they go to the same file.
+    // Flush standard output first, to preserve the order if it goes to the same file as standard error.
     fflush(nil)
     StandardError.write(TerminalText.lines(text))
 }
 
 /// Escapes control characters as JSON does, so that JSON stays valid and means the same.
 enum TerminalText {
-    /// A text that keeps its line feeds and tabs.
+    /// Escapes control characters except line feeds and tabs.
     static func lines(_ text: String) -> String { escaped(text, keepsLayout: true) }
 
-    /// A name or a comment, which cannot pass for further lines or columns.
+    /// Escapes all control characters, so that a name or comment cannot fake extra lines or columns.
     static func field(_ text: String) -> String { escaped(text, keepsLayout: false) }
 
     private static func escaped(_ text: String, keepsLayout: Bool) -> String {

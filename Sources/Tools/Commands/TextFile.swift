@@ -2,7 +2,7 @@ internal import Foundation
 internal import Glibc
 internal import MetricsModel
 
-/// Files that people write and commands read.
+/// Reads the text files that users pass to commands.
 enum TextFile {
     /// The maximum number of bytes of a file; a pipe may never end.
     private static let maximumSize = 1 << 30

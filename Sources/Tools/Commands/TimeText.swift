@@ -3,7 +3,7 @@ internal import BlockInspection
 internal import ConfigurationText
 internal import Machine
 
-/// Times as all commands read them.
+/// Parses the time and duration arguments of all commands.
 enum TimeText {
     /// For help texts.
     static let explanation = """
@@ -33,7 +33,7 @@ enum TimeText {
     static func milliseconds(_ text: String, now: Int64) -> Int64? {
         if text == "now" { return now }
         let offset = text.trimmingPrefix("now")
-        // A number without a unit is a time before 1970.
+        // A negative number without a unit is a Unix time before 1970, not an offset from now.
         guard offset.hasPrefix("-"), Double(text) == nil else { return UTCTime.milliseconds(text) }
         return duration(String(offset.dropFirst())).map { now - $0 }
     }

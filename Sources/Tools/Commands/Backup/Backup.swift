@@ -12,11 +12,11 @@ internal import StorageSchema
 ///
 /// The log is copied first, because the file must contain every block that the copied log considers stored.
 struct Backup {
-    /// What a backup has, and what is wrong with it.
+    /// The contents of a backup, and any damage that its verification found.
     struct Result {
         var manifest: BackupManifest
         var blockCount = 0
-        /// Blocks whose bytes are in a bucket, and not in the backup.
+        /// The number of blocks whose bytes are in a bucket, and therefore not in the backup.
         var movedCount = 0
         var recordCount = 0
         var damage: [String] = []

@@ -100,7 +100,7 @@ struct BackupCommand: AsyncParsableCommand {
 }
 
 extension EmbeddedStore {
-    /// Throws unless a directory has the log that belongs to this store, if a server has ever used it.
+    /// Throws unless `directory` contains this store's write-ahead log; a store that no server has used needs none.
     fileprivate func requireLog(at directory: String) async throws {
         let ids = try await read(.cluster) {
             try $0.query("select log_id from cluster where log_id is not null") { try $0.text(0) }

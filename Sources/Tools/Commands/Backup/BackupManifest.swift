@@ -72,7 +72,7 @@ extension BackupManifest.File {
 
     /// Reads a file from its start, computes its checksum, and copies it if there is a target.
     ///
-    /// - Parameter onProgress: Called with the bytes of each piece.
+    /// - Parameter onProgress: Called with the size in bytes of each piece that was read.
     init(
         _ name: String,
         reading source: FileHandle,

@@ -3,7 +3,7 @@ internal import Foundation
 internal import LocalFiles
 internal import Machine
 
-/// Puts the files of a backup in the place of those of a single `engram`, after it has verified them.
+/// Verifies a backup, and replaces the data files of a single `engram` with it.
 struct FileRestore {
     let folder: String
     let manifest: BackupManifest
@@ -13,8 +13,8 @@ struct FileRestore {
 
     private static let unfinished = EmbeddedStore.unfinishedRestoreEnding
 
-    /// - Parameter replaces: Whether data that is there may be set aside.
-    /// - Returns: The new paths of that data, beginning with the SQLite file if there was one.
+    /// - Parameter replaces: Whether existing data may be renamed to make room for the backup.
+    /// - Returns: The new paths of the existing data, beginning with the SQLite file if there was one.
     func run(replaces: Bool) throws -> [String] {
         let directories = [folder, Self.parent(of: path), Self.parent(of: logDirectory)].map {
             URL(fileURLWithPath: $0).resolvingSymlinksInPath().path
@@ -43,12 +43,12 @@ struct FileRestore {
         removeUnfinished()
         defer { removeUnfinished() }
         try copy()
-        // All files get the same mark, so that the names of a database and its log still match.
+        // All files get the same suffix, so that the names of a database and its log still match.
         let mark = ".replaced-\(SystemClock.now())"
         let moves = present.map {
             ($0, $0 == logDirectory ? $0 + mark : path + mark + $0.dropFirst(path.count))
         }
-        // The file is copied first and renamed last, so the store does not open in between.
+        // The SQLite file is copied first and renamed last, so that a half-restored store cannot be opened.
         for (old, new) in moves + [logDirectory, path].map({ ($0 + Self.unfinished, $0) }) {
             guard rename(old, new) == 0 else {
                 throw CommandFailure("\(old): \(String(cString: strerror(errno)))")
@@ -58,7 +58,7 @@ struct FileRestore {
         return moves.map(\.1)
     }
 
-    /// Reads all files of a backup, and copies each for which there is a target.
+    /// Verifies the size and checksum of each file of a backup, and copies the files for which `target` returns a path.
     static func verify(
         _ manifest: BackupManifest,
         in folder: String,

@@ -104,7 +104,7 @@ extension BlocksCommand {
                 do {
                     try await access.describeObjects()
                 } catch let error as ObjectStoreError {
-                    // A full bucket refuses descriptions, but the sweep has to run in order to free space.
+                    // A full bucket rejects object descriptions. Only warn, because sweeps are needed to free space.
                     printError("Warning: objects cannot be described: \(error)\n")
                 }
                 let problems = Self.problems(
@@ -168,7 +168,7 @@ extension BlocksCommand {
         }
     }
 
-    /// Refuses the options of the other subcommands, which `blocks` itself would take without effect.
+    /// Rejects the options of other subcommands, which the parent command `blocks` would otherwise silently accept.
     struct NoOptions: ParsableArguments {
         @OptionGroup var selection: Selection
         @OptionGroup var format: Format
@@ -185,7 +185,7 @@ extension BlocksCommand {
     }
 }
 
-/// Shows how far the moves of a command are.
+/// Shows the progress of `move` and `move-back`.
 private struct MoveProgress {
     private let total: BlockTotal
     private var done = BlockTotal()

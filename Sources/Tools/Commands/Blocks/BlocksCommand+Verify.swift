@@ -32,7 +32,7 @@ extension BlocksCommand {
             }
         }
 
-        /// Blocks verified at the same time; more would only wait for the store or for a core.
+        /// The maximum number of blocks verified at the same time; more would only wait for the store or for a core.
         private static let maximumVerifiedBlocks = 8
 
         private func verify(_ blocks: [BlockRecord], _ store: any BlockStore) async throws {

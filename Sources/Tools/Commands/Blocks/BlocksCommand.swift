@@ -15,7 +15,7 @@ struct BlocksCommand: ParsableCommand {
         ]
     )
 
-    // Declared here too, so that they may stand before the subcommand.
+    // These options are declared here too, so that they may precede the subcommand.
     @OptionGroup(visibility: .private) private var selection: Selection
     @OptionGroup(visibility: .private) private var format: Format
     @OptionGroup(visibility: .private) private var content: Content
@@ -84,13 +84,13 @@ struct BlocksCommand: ParsableCommand {
         }
     }
 
-    /// How a command prints.
+    /// The option for the output format.
     struct Format: ParsableArguments {
         @Flag(help: "Print a JSON object a line.")
         var json = false
     }
 
-    /// What is dumped.
+    /// The option that makes `dump` print the structure of blocks instead of their samples.
     struct Content: ParsableArguments {
         @Flag(help: "Print the parts of the blocks, not their samples.")
         var directory = false

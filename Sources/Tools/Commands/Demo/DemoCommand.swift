@@ -65,7 +65,7 @@ struct DemoCommand: AsyncParsableCommand {
         }
     }
 
-    /// The flags of the server: those of the user, and the demo's for other keys.
+    /// The server's flags: the user's flags, plus the demo's defaults for the keys that the user has not set.
     private func arguments(in folder: String) -> [String] {
         let own = [
             ("--data-directory", folder + "/data"), ("--rules-directory", folder + "/rules"),

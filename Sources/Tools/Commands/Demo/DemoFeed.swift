@@ -66,7 +66,7 @@ actor DemoFeed: SampleFeed {
         """
     }
 
-    /// Writes the samples of some scrapes, and waits while the server has no room for them.
+    /// Writes the samples of the scrapes at `times`, and retries a few times if the server asks for a retry.
     private func write(
         _ times: ArraySlice<Int64>,
         to distributor: Distributor,
@@ -84,7 +84,7 @@ actor DemoFeed: SampleFeed {
                         limits: limits.limits(for: .anonymous)
                     )
                 )
-                // A visitor may try limits; the pages then show what was refused, and so does the terminal.
+                // The user may be trying out limits, so report rejected samples in the terminal as the web UI does.
                 if let message = outcome.message { printError("Refused: \(message)\n") }
                 return
             } catch let error as PushError {

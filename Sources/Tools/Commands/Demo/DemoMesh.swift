@@ -8,13 +8,13 @@ internal import MetricsModel
 struct DemoMesh: Sendable {
     /// The time between recent samples.
     static let interval: Int64 = 15_000
-    /// The time between the oldest samples; every range of five minutes has two.
+    /// The time between the oldest samples, chosen so that every five-minute range has two samples.
     private static let sparseInterval: Int64 = 150_000
     /// How long samples count as recent; only these have exemplars.
     private static let recent: Int64 = 3_600_000
     /// The increase in age over which the time between samples grows by the factor e.
     ///
-    /// `rate` takes a gap that is a tenth longer than its neighbours for the beginning of a series.
+    /// The growth must be slow, because `rate` treats a gap 10 % longer than average as the start of a series.
     private static let thinning = 75.0 * 60_000
     /// How long before the start the incident began.
     private static let incidentAge: Int64 = 20 * 60_000
@@ -33,7 +33,8 @@ struct DemoMesh: Sendable {
 
     init(startedAt start: Int64, past: Int64) { (self.past, beginning) = (past, start - past) }
 
-    /// The times of the samples that are due; after a long pause, only those within the length of the past.
+    /// The scrape times after `last` and up to `now`; they go back at most `past` milliseconds,
+    /// even after a long pause.
     func times(after last: Int64 = 0, through now: Int64) -> [Int64] {
         let oldest = max(last, beginning, now - past)
         var (times, time) = ([Int64](), now / Self.interval * Self.interval)

@@ -1,6 +1,6 @@
 /// The rule file of `engram demo`.
 ///
-/// Its alert on failures fires at once, while those of `limits.recordServices` would make a visitor wait five minutes.
+/// Its failure alert fires within seconds; the alerts of `limits.recordServices` would make the user wait five minutes.
 enum DemoRules {
     static let text = """
         objectives:

@@ -21,7 +21,7 @@ struct ImportTarget {
     let hasTenants: Bool
     /// Nil if there is no store yet.
     fileprivate var flushes: FlushRequests?
-    /// Where a single `engram` with this configuration has its log.
+    /// The directory of the write-ahead log of a single `engram` with this configuration.
     private let logPath: String
 
     fileprivate init(_ store: (any ImportStore)?, _ settings: ServiceSettings, limits: LimitsTable)
@@ -64,7 +64,7 @@ extension StoreAccess {
             try await body(target)
         }
         do {
-            // Only the main writer of an SQLite file keeps its write-ahead log short.
+            // Try to be the main writer of an SQLite file, because only the main writer keeps SQLite's WAL short.
             try await open(arguments, isNew: !isDryRun, compacts: !isDryRun, use)
         } catch is Compacted {
             try await open(arguments, use)

@@ -9,7 +9,7 @@ enum Interruption {
 
     /// Runs the work in a task that a signal cancels.
     ///
-    /// - Parameter message: The error of work that a signal has cut short.
+    /// - Parameter message: The error message to throw if a signal has interrupted the work.
     static func cancelling(
         message: String,
         _ work: @escaping @Sendable () async throws -> Void

@@ -1,9 +1,9 @@
 internal import Glibc
 internal import Machine
 
-/// Shows on standard error how far long work is, and how much time is left.
+/// Shows the progress of a long operation and the estimated remaining time on standard error.
 ///
-/// A terminal has one line that is written again; elsewhere a line is added now and then.
+/// On a terminal, one line is redrawn; otherwise a new line is printed at most every ten seconds.
 struct ProgressLine {
     private let isTerminal: Bool
     private let began: ContinuousClock.Instant
@@ -16,9 +16,9 @@ struct ProgressLine {
         shown = now
     }
 
-    /// Cheap enough to be called for each series.
+    /// Updates the progress; cheap enough to be called for each series.
     ///
-    /// - Parameter done: From 0 to 1.
+    /// - Parameter done: The completed fraction, from 0 to 1.
     mutating func show(_ done: Double, _ subject: @autoclosure () -> String) {
         let text = text(done, subject(), at: .now)
         if !text.isEmpty { StandardError.write(text) }
@@ -30,7 +30,7 @@ struct ProgressLine {
         isVisible = false
     }
 
-    /// The text to write at a given time; usually there is none.
+    /// Returns the progress text to write; empty if the previous update was too recent.
     mutating func text(
         _ done: Double,
         _ subject: @autoclosure () -> String,
@@ -42,7 +42,7 @@ struct ProgressLine {
         let done = done > 0 ? min(1, done) : 0
         var text = "\(Int(done * 100)) % · \(TerminalText.field(subject()))"
         let seconds = (now - began) / .seconds(1)
-        // The first moments say little about the speed.
+        // Show no estimate at the very start, when the measured speed is unreliable.
         if done > 0.0001, seconds >= 1 {
             text += " · \(Self.time(seconds * (1 - done) / done)) left"
         }

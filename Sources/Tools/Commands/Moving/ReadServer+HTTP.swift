@@ -4,11 +4,11 @@ internal import QueryClient
 internal import RemoteReading
 
 extension ReadServer {
-    /// Finds remote read at a server.
+    /// Connects to a server and locates its remote-read endpoint.
     ///
     /// - Parameters:
-    ///   - authorities: A PEM file that takes the place of `SSL_CERT_FILE`.
-    ///   - options: Names the options with the tenant and the token, for an error about them.
+    ///   - authorities: A PEM file of CA certificates that overrides `SSL_CERT_FILE`.
+    ///   - options: The names of the tenant and token options, which are mentioned after status 401 or 403.
     init(
         at server: ServerURL,
         tenant: String?,

@@ -34,7 +34,7 @@ struct RemoteSourceOptions: ParsableArguments {
 
     /// - Parameter tenant: The tenant that gets the samples.
     func source(url: String, tenant: String?) async throws -> any ImportSource {
-        // The text is not shown, because it may have a password.
+        // The error omits the URL, because it may contain a password.
         guard let url = ServerURL(url) else {
             throw ValidationError(
                 "the source is not a URL such as https://USER:PASSWORD@HOST:PORT/PATH"

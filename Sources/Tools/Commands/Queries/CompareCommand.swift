@@ -83,7 +83,7 @@ struct CompareCommand: ServerCommand {
     )
     var timeout = 150.0
 
-    /// Samples of the last minutes may have reached only one of the servers.
+    /// The default age of the evaluation time in seconds; newer samples may have reached only one of the servers.
     private static let usualAge = 300.0
 
     func validate() throws {

@@ -3,7 +3,7 @@ internal import PromQL
 internal import QueryClient
 
 extension ComparedQuery {
-    /// As many steps as a range query may have in Prometheus.
+    /// The maximum number of steps, the same as for a range query in Prometheus.
     private static let maximumStepCount: Int64 = 11_000
 
     /// The query with a tight tolerance if it is a selector; bucket bounds may still differ in the last digit.
@@ -16,9 +16,11 @@ extension ComparedQuery {
         return query
     }
 
-    /// Splits a range selector into one query for each step, as range queries cannot have it; others are unchanged.
+    /// Expands a bare range selector, which is invalid as a range query, into one instant query per step.
     ///
-    /// - Parameter usual: The time of queries that have none.
+    /// Other queries are returned unchanged.
+    ///
+    /// - Parameter usual: The default time, for a query that has no time of its own.
     func windows(at usual: Query.Time) throws -> [ComparedQuery] {
         guard case .matrixSelector(let selector)? = try? Parser.parse(expression),
             selector.rangeExpression == nil, selector.selector.shift.at == nil,
@@ -38,9 +40,10 @@ extension ComparedQuery {
 }
 
 extension Query.Time {
-    /// The steps within a range that are multiples of the step.
+    /// The range, shrunk so that its start and end are multiples of the step.
     ///
-    /// VictoriaMetrics and the query frontends of Thanos and Cortex move other steps there, so no time would agree.
+    /// VictoriaMetrics and the query frontends of Thanos and Cortex align ranges themselves, so the timestamps of an
+    /// unaligned query would differ between the servers.
     var aligned: Query.Time {
         guard case .range(_, _, let text) = self, let (start, end, step) = steps, start >= 0 else {
             return self

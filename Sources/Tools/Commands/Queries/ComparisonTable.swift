@@ -7,7 +7,7 @@ struct ComparisonTable {
     private var agreeing = 0
     private var differing = 0
     private var empty = 0
-    /// Queries that both servers have answered.
+    /// The number of queries that both servers have answered.
     private var timed = 0
     private var fasterFirst = 0
     private var total = (first: Duration.zero, second: Duration.zero)

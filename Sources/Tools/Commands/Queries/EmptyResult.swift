@@ -8,12 +8,12 @@ internal import QueryClient
 struct EmptyResult {
     let api: ServerAPI
 
-    /// Selectors, and matchers of each, that are looked at.
+    /// The maximum number of selectors to check, and of matchers to check per selector.
     private static let maximumChecks = 8
-    /// Names or values that are compared with the one in the query.
+    /// The maximum number of label names or values that are fetched to find a suggestion.
     private static let maximumCandidates = 20_000
 
-    /// A sentence; the most general one if the server cannot be asked.
+    /// Returns a sentence that explains the empty result; just "No series." if the requests to the server fail.
     func explanation(of query: String) async -> String {
         guard let selectors = try? Parser.parse(query, features: .all).selectors, !selectors.isEmpty
         else {

@@ -71,7 +71,7 @@ struct QueryCommand: ServerCommand {
     /// - Throws: A `ValidationError` if the options contradict each other.
     var query: Query {
         get throws {
-            // Flags of the configuration stand behind a `--`.
+            // Skip the `--` that precedes configuration flags, so that the error names the flag itself.
             if let option = expression.first(where: { $0.hasPrefix("--") && $0 != "--" }) {
                 throw ValidationError("unknown option \(option)")
             }

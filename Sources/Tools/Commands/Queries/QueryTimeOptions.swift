@@ -92,7 +92,7 @@ struct QueryTimeOptions: ParsableArguments {
         return time
     }
 
-    /// A time as the API takes it.
+    /// Formats a time as Unix seconds for the query API.
     static func seconds(_ milliseconds: Int64) -> String {
         milliseconds % 1000 == 0 ? "\(milliseconds / 1000)" : "\(Double(milliseconds) / 1000)"
     }

@@ -29,7 +29,7 @@ struct ServerOptions: ParsableArguments {
     @Option(parsing: .unconditional, help: "The tenant that the requests are for.")
     var tenant: String?
 
-    // Not the token itself, because other users can read the arguments of a process.
+    // The option names a file rather than the token, because other users can read the arguments of a process.
     @Option(
         parsing: .unconditional,
         help: ArgumentHelp("A file with the access token to send.", valueName: "file"),
@@ -44,7 +44,7 @@ struct ServerOptions: ParsableArguments {
         _ = try server
     }
 
-    /// - Throws: A `ValidationError` if it is not a URL.
+    /// - Throws: A `ValidationError` if the server's address is not a valid URL.
     var server: ServerURL {
         get throws {
             if let url { return try Self.server(url, "--url") }
@@ -82,17 +82,17 @@ struct ServerOptions: ParsableArguments {
         if let warning { printError("Warning: \(TerminalText.field(warning))\n") }
     }
 
-    /// Reads the value of an option.
+    /// Parses a server URL; `option` names its origin in the error message.
     static func server(_ text: String, _ option: String) throws -> ServerURL {
         guard let server = ServerURL(text) else {
-            // It may have a password.
+            // Mask the user information, which may contain a password.
             let shown = text.replacing(/.*@/, with: "***@")
             throw ValidationError("\(option): \"\(shown)\" is not a URL such as http://HOST:PORT")
         }
         return server
     }
 
-    /// Where this machine reaches a server with some settings.
+    /// The URL at which this machine reaches a local server with the given HTTP settings.
     static func server(listeningAs http: HTTPSettings) throws -> ServerURL {
         var address = http.listen
         if address.isWildcard { address.host = "127.0.0.1" }

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 
-/// The option of commands that look at the ring.
+/// The `--dead-after` option of commands that read the ring.
 struct HeartbeatOption: ParsableArguments {
     @Option(
         parsing: .unconditional,

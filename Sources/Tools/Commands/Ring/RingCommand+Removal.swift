@@ -104,7 +104,7 @@ extension RingCommand {
         }
     }
 
-    /// Removes ingesters that do not run, and records what is lost with them.
+    /// Removes dead ingesters from the ring, and records any resulting data loss.
     static func remove(
         _ dead: [RingMember],
         among members: [RingMember],

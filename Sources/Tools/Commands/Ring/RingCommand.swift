@@ -11,7 +11,7 @@ struct RingCommand: ParsableCommand {
         defaultSubcommand: Show.self
     )
 
-    // Declared here too, so that they may stand before the subcommand.
+    // These options are declared here too, so that they may precede the subcommand.
     @OptionGroup(visibility: .private) private var shard: Shard
     @OptionGroup(visibility: .private) private var replication: Replication
     @OptionGroup(visibility: .private) private var removal: Removal

@@ -1,7 +1,7 @@
 internal import BlockInspection
 internal import HashRing
 
-/// The ring as a table for people.
+/// Formats the ring as a table for `engram ring show`.
 struct RingTable {
     private var rows: [[String]] = [
         [

@@ -4,22 +4,22 @@ internal import QueryClient
 internal import RemoteWrite
 internal import Ruling
 
-/// Computes the past of recording rules and writes it.
+/// Evaluates recording rules over a past time range and writes the results.
 ///
-/// It goes through time in windows, and through the rules in each of them, so that rules find the results that they read,
-/// and memory does not grow with the time range.
+/// It processes one time window at a time, so memory does not grow with the range. Within a window, rules run in
+/// dependency order, so each rule finds the results that it reads.
 struct RuleBackfill {
     fileprivate struct Recording {
         var rule: Rule
         var schedule: EvaluationSchedule
-        /// How much older than the evaluation time its samples are.
+        /// The group's `query_offset`: the milliseconds by which samples precede their evaluation time.
         var queryOffset: Int64
-        /// The most series at one time; 0 for no limit.
+        /// The maximum number of series per evaluation; 0 for no limit.
         var limit: Int
         /// The series that had a sample at the last time that was written.
         var open: Set<Labels> = []
         var writtenCount = 0
-        /// Samples that the server had before with another value.
+        /// The number of samples that were not written because the server already had another value at their time.
         var keptCount = 0
     }
 
@@ -27,15 +27,15 @@ struct RuleBackfill {
     private static let standardInterval: Int64 = 60_000
     /// The shortest window, in milliseconds.
     private static let shortestWindow: Int64 = 2 * 3_600_000
-    /// The most samples of one write request.
+    /// A write request is sent once it has at least this many samples.
     fileprivate static let requestSize = 20_000
-    /// Refusals of samples that are there already.
+    /// The rejection reason for a timestamp that already has a sample; it does not fail the backfill.
     fileprivate static let harmless = "new-value-for-timestamp"
 
     private var recordings: [Recording]
 
     /// - Parameters:
-    ///   - fileName: That of the rule file, from which a server derives the evaluation times.
+    ///   - fileName: The name of the rule file, from which a server derives the evaluation times.
     ///   - known: The groups that the server evaluates.
     init(_ parts: [RuleFile.Part], fileName: String, known: [SeriesServer.RuleGroup]) throws {
         let stem = URL(fileURLWithPath: fileName).deletingPathExtension().lastPathComponent
@@ -82,7 +82,7 @@ struct RuleBackfill {
 
     /// - Parameters:
     ///   - start: The first evaluation time, in milliseconds since the Unix epoch.
-    ///   - onProgress: Takes the time up to which everything is written.
+    ///   - onProgress: Called with the time up to which everything is written.
     mutating func run(
         from start: Int64,
         through end: Int64,
@@ -108,7 +108,7 @@ struct RuleBackfill {
 }
 
 extension RuleBackfill.Recording {
-    /// Writes the results of some evaluation times.
+    /// Evaluates the rule from `first` through `last` and writes the results; halves the range if it is too large.
     fileprivate mutating func fill(
         from first: Int64,
         through last: Int64,
@@ -152,7 +152,7 @@ extension RuleBackfill.Recording {
         for (labels, samples) in values {
             let samples = samples.sorted { $0.timestamp < $1.timestamp }
             var output: [Sample] = []
-            // The last sample whose successor is due; before the range if an earlier one has left the series open.
+            // The time of the previous sample; one step before the range if the series continues from the last range.
             var previous = open.contains(labels) ? times.lowerBound - schedule.interval : nil
             for sample in samples {
                 if sample.timestamp == previous {
@@ -197,7 +197,7 @@ extension RuleBackfill.Recording {
         var request = WriteRequestEncoder()
         var count = 0
         for (labels, samples) in series {
-            // At most one window of one series.
+            // A series is never split across requests, since it has at most one window of samples.
             request.add(labels, samples)
             count += samples.count
             if count >= RuleBackfill.requestSize {
@@ -222,7 +222,7 @@ extension RuleBackfill.Recording {
         keptCount += kept
     }
 
-    /// What the server says, and what to change if samples are too old for it.
+    /// The server's error message, plus advice if it rejected samples as too old.
     private static func advice(_ answer: SeriesServer.WriteAnswer) -> String {
         let isTooOld = ["sample-out-of-order", "sample-too-old"].contains {
             answer.refused[$0] != nil

@@ -122,16 +122,16 @@ extension RulesCommand {
     }
 }
 
-/// Shows how far a backfill is: in one line of a terminal, otherwise as a line for every tenth.
+/// Shows the progress of a backfill: in one redrawn line on a terminal, otherwise as one line per 10 %.
 struct BackfillProgress {
     let isTerminal: Bool
     private var shownPercent = -1
 
     init(isTerminal: Bool) { self.isTerminal = isTerminal }
 
-    /// The text that a step adds.
+    /// Returns the progress text to write; empty if no update is due.
     ///
-    /// - Parameter time: Everything before it is done.
+    /// - Parameter time: The time up to which the backfill is done.
     mutating func show(_ time: Int64, in range: ClosedRange<Int64>) -> String {
         let length = max(1, Double(range.upperBound - range.lowerBound))
         let percent = min(100, Int(100 * Double(time - range.lowerBound) / length))
@@ -143,7 +143,7 @@ struct BackfillProgress {
         return isTerminal ? "\r\u{1B}[K" + text : text + "\n"
     }
 
-    /// The text that removes the line at the end.
+    /// Returns the escape sequence that erases the progress line; empty if none is shown.
     mutating func end() -> String {
         guard isTerminal, shownPercent >= 0 else { return "" }
         shownPercent = -1

@@ -94,7 +94,7 @@ extension RulesCommand {
             }
         }
 
-        /// A name that is different for each namespace, and that is no path and not hidden.
+        /// Returns a unique file name for a namespace, without slashes or a leading dot.
         static func fileName(of namespace: String) -> String {
             var bytes: [UInt8] = []
             for byte in namespace.utf8 {
@@ -103,7 +103,7 @@ extension RulesCommand {
                     || bytes.isEmpty && byte == UInt8(ascii: ".")
                 bytes += isSpecial ? Array(String(format: "%%%02X", byte).utf8) : [byte]
             }
-            // Names have at most 255 bytes, also those of temporary files.
+            // File names are limited to 255 bytes, so leave room for the extension and a temporary file's suffix.
             guard bytes.count > 200 else { return String(decoding: bytes, as: UTF8.self) }
             let digest = String(engram_xxh3_64(bytes, bytes.count), radix: 16)
             return String(decoding: bytes.prefix(180), as: UTF8.self) + "%-" + digest
@@ -123,7 +123,7 @@ extension RuleServer {
 private struct RuleChange: CustomStringConvertible {
     var namespace: String
     var group: String
-    /// The group in the file; nil if it has none.
+    /// The group's YAML from the file; nil if the group is in no file and must be deleted.
     var document: String?
     var isNew = false
 
@@ -159,7 +159,7 @@ private struct RuleChange: CustomStringConvertible {
         }
     }
 
-    /// What has to change on a server so that the namespaces of the files have the groups in them.
+    /// The changes that make the server's rule groups equal to the files, within the namespaces of the files.
     static func changes(by files: [String], on server: RuleServer) async throws -> [RuleChange] {
         let wanted = try groups(in: files)
         let yaml = try await server.groups(environment: ProcessInfo.processInfo.environment)

@@ -85,7 +85,7 @@ extension StatusCommand {
         }
 
         func validate() throws {
-            // The server would take an empty value for a missing one.
+            // Reject empty values, because the server would treat them as missing parameters.
             guard parameters.contains(where: \.1.isEmpty) else { return }
             throw ValidationError("an option is empty; for no rules, write --rules []")
         }

@@ -11,17 +11,17 @@ struct StatusCommand: ParsableCommand {
         defaultSubcommand: Alerts.self
     )
 
-    // Declared here too, so that they may stand before the subcommand.
+    // These options are declared here too, so that they may precede the subcommand.
     @OptionGroup(visibility: .private) private var options: Options
 
-    /// What is asked, and how it is printed.
+    /// The options for the server to query and the output format.
     struct Options: ParsableArguments {
         @OptionGroup var server: ServerOptions
 
         @Flag(help: "Print the answer of the server as it is.")
         var json = false
 
-        /// Reads what only one role of a cluster serves, and names that role if another one is asked.
+        /// Runs a request that only one cluster role serves; if the route is not found, the error names that role.
         func answer(of role: String, _ read: () async throws -> String) async throws -> String {
             do {
                 return try await read()

@@ -43,7 +43,7 @@ struct CompactCommand: AsyncParsableCommand {
         }
     }
 
-    /// Returns false if some blocks are left.
+    /// Returns false if some blocks failed, or were skipped because other processes are working on them.
     private func rewriteBlocks(
         _ compactor: Compactor,
         _ progress: CompactionProgress

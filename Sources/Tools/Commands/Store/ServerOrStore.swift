@@ -21,7 +21,7 @@ struct ServerOrStore: ParsableArguments {
 
     func validate() throws { _ = try server }
 
-    /// nil if only the configuration says where it is.
+    /// The server from `--url` or `ENGRAM_URL`; nil if its address must come from the configuration.
     var server: ServerURL? {
         get throws {
             if let url { return try ServerOptions.server(url, "--url") }

@@ -39,21 +39,23 @@ extension StoreAccess {
         throw CommandFailure("store.objects is not set, and no block is in a bucket")
     }
 
-    /// The settings of merges and imports, whose old days go straight into the bucket.
+    /// The settings for compaction and imports, with an uploader that writes old days directly to the bucket.
     var compaction: CompactionSettings {
         var compaction = settings.roles.compactor
         compaction.uploader = managedBucket.map { BlockUploader($0) }
         return compaction
     }
 
-    /// Writes what a recovery needs into the bucket, if this database may; a command calls it after it has changed blocks.
+    /// Writes the object descriptions that a recovery needs, if this database owns the bucket and may write to it.
+    ///
+    /// Commands call it after they have changed blocks.
     func describeObjects() async throws {
         guard let managedBucket, !managedBucket.settings.isReadOnly else { return }
         do { try await BucketDescriber(managedBucket).describeAll() } catch is NotOwner {}
     }
 }
 
-/// Fails each request with the error in its settings.
+/// Stands in for a bucket with invalid settings, and fails each request with the configuration error.
 private struct UnusableBucket: ObjectStore {
     let location: String
     let error: any Error

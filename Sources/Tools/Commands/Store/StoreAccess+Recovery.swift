@@ -14,7 +14,9 @@ internal import Synchronization
 
 /// The recovery of the catalog from the bucket, for `engram blocks recover` and `engram restore`.
 extension StoreAccess {
-    /// Runs `body` with a store that has a schema; a dry run without one gets an empty store that is removed afterwards.
+    /// Runs `body` with a store that has a schema.
+    ///
+    /// If the store or its schema is missing, a dry run uses an empty temporary store instead of creating it.
     static func openForRecovery(
         _ arguments: [String],
         isDryRun: Bool,
@@ -36,9 +38,9 @@ extension StoreAccess {
 
     /// Runs a recovery, and prints its result.
     ///
-    /// - Throws: Also if objects are left that may have samples.
+    /// - Throws: An error if the recovery fails, or leaves objects unrecovered that may contain samples.
     func recover(_ options: RecoveryOptions) async throws {
-        // Check before rows are added, because they would hide the lost ones.
+        // Check the catalog for lost rows first, because newly added rows would hide the loss.
         if !options.isDryRun { try await database.checkCatalog(onlyIfDue: false) }
         let line = Mutex(ProgressLine())
         let recovery = CatalogRecovery(

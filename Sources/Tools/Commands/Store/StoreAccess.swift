@@ -67,7 +67,7 @@ struct StoreAccess: Sendable {
                 }
                 try DataDirectory.create(configuration.settings, for: .engram)
             } else if access(path, R_OK) != 0 {
-                // Opening it would create an empty one.
+                // Do not open the missing file, because that would create an empty store.
                 guard let standIn else { throw Missing(path: path) }
                 settings.url = .sqlite(path: standIn)
             }
@@ -114,7 +114,7 @@ struct StoreAccess: Sendable {
 
     var accessTokens: any AccessTokenStore { opened.kind }
 
-    /// The limits in the configuration and the overrides file; those in the store after ``loadLimits()``.
+    /// The limits from the configuration and the overrides file; ``loadLimits()`` adds the limits from the store.
     var limits: LimitsTable { limitsInForce.table }
 
     /// Changes limits in the store; every limit may be changed.

@@ -5,7 +5,7 @@ internal import Foundation
 internal import MetricsModel
 internal import QueryClient
 
-/// What tenants use, as far as a server and a store tell it.
+/// The resource usage of each tenant, as reported by a server, a store, or both.
 struct TenantTable {
     /// A number is nil if its source was not read.
     private struct Row: Encodable {
@@ -16,7 +16,7 @@ struct TenantTable {
         var bytes: Double?
     }
 
-    /// An entry of `/all_user_stats`, which counts each copy.
+    /// An entry of `/all_user_stats`, which counts a series once per replica.
     private struct Statistics: Decodable {
         var userID: String
         var numSeries: Double

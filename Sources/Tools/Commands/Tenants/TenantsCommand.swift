@@ -10,12 +10,12 @@ struct TenantsCommand: ParsableCommand {
         defaultSubcommand: List.self
     )
 
-    // Declared here too, so that they may stand before the subcommand.
+    // These options are declared here too, so that they may precede the subcommand.
     @OptionGroup(visibility: .private) private var note: Note
     @OptionGroup(visibility: .private) private var target: Target
     @OptionGroup(visibility: .private) private var flags: ConfigurationFlags
 
-    /// What the history says about a change.
+    /// The author and comment that the history records for a change.
     struct Note: ParsableArguments {
         @Option(
             parsing: .unconditional,

@@ -5,17 +5,17 @@ internal import PromQL
 
 /// The output of `engram tokens explain`.
 enum TokenExplanation {
-    /// Prints the token's parts, and who presents it.
+    /// Prints a token's header and claims, and the identity and permissions that it grants.
     ///
     /// - Parameters:
-    ///   - file: Has the token; nil for standard input.
-    ///   - arguments: Flags of the configuration.
-    /// - Throws: Why a server refuses it.
+    ///   - file: The file that contains the token; nil for standard input.
+    ///   - arguments: The configuration flags.
+    /// - Throws: The reason why a server would reject the token.
     static func run(_ file: String?, _ arguments: [String]) async throws {
         let token = try file.map(TextFile.readToken) ?? readLine() ?? ""
         for (name, part) in zip(["header", "claims"], token.split(separator: ".")) {
             guard let bytes = Base64URL.decode(part.utf8) else { continue }
-            // In JSON, control bytes can only be white space.
+            // Dropping control bytes is safe, because in valid JSON they can only be white space.
             let text = String(decoding: bytes.filter { $0 >= 0x20 }, as: UTF8.self)
             print("\(name)  \(text)")
         }

@@ -38,7 +38,7 @@ extension TokensCommand {
         }
 
         private static func newToken() -> PresentedToken {
-            // The system's generator is fit for secrets.
+            // The system's generator is cryptographically secure.
             var generator = SystemRandomNumberGenerator()
             return PresentedToken(using: &generator)
         }

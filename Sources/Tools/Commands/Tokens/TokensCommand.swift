@@ -22,7 +22,7 @@ struct TokensCommand: ParsableCommand {
         subcommands: [Create.self, List.self, Revoke.self, Explain.self]
     )
 
-    // Declared here too, so that they may stand before the subcommand.
+    // These options are declared here too, so that they may precede the subcommand.
     @OptionGroup(visibility: .private) private var definition: Definition
     @OptionGroup(visibility: .private) private var source: Source
     @OptionGroup(visibility: .private) private var flags: ConfigurationFlags
@@ -85,7 +85,8 @@ struct TokensCommand: ParsableCommand {
         func run() async throws {
             try await StoreAccess.open(flags.arguments) { access in
                 guard try await access.accessTokens.revokeAccessToken(id) else {
-                    // It may be a whole token, which must not get into logs.
+                    // The error omits `id`, because the user may have passed a whole token, which
+                    // must stay out of logs.
                     throw CommandFailure("no token has this ID; engram tokens list shows all")
                 }
                 print("the token is revoked")

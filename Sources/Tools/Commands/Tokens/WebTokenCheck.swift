@@ -6,7 +6,7 @@ internal import Machine
 internal import Services
 internal import Settings
 
-/// Tells an operator what a server with some configuration thinks of a JSON Web Token.
+/// Verifies a JSON Web Token as a server with the given configuration would.
 enum WebTokenCheck {
     /// Finds out who presents a token.
     ///
@@ -26,7 +26,7 @@ enum WebTokenCheck {
         return try caller(presenting: token, auth, bytes)
     }
 
-    /// A function of its own, as Swift 6.3 cannot optimise these errors within an asynchronous one.
+    /// Verifies the token; a separate function, because Swift 6.3 cannot optimise this error handling in async code.
     @inline(never)
     private static func caller(
         presenting token: String,
