@@ -9,7 +9,7 @@ enum BucketChecks {
     /// The time without a sweep that counts as a problem, in milliseconds; sweeps are at most a day apart.
     private static let sweepPatience: Int64 = 3 * 86_400_000
 
-    /// Pages of a thousand keys that the command looks at; a sweep looks at all.
+    /// The maximum number of listing pages, of 1000 keys each, that are checked; only a sweep lists the whole bucket.
     private static let listedPages = 20
 
     /// The problems that the database shows, and that requests to the bucket find if the command has one configured.
@@ -34,7 +34,7 @@ enum BucketChecks {
         return problems + self.problems(state)
     }
 
-    /// Whether the database may change the bucket, and can; also looks for unknown objects.
+    /// Checks that the database owns the bucket and can write to it, and updates the count of unknown objects.
     private static func problems(
         changing bucket: ManagedBucket,
         _ state: inout BucketState

@@ -2,11 +2,11 @@
 package struct Diagnosis: Sendable, Equatable {
     /// The problems, the most severe first.
     package let problems: [Problem]
-    /// What was looked at, for the sentence that all is well.
+    /// A summary of what was examined, shown if there are no problems.
     private let scope: String
-    /// A sentence about what was not looked at; nil if there is nothing.
+    /// A sentence that says what was not examined; nil if everything was.
     private let unexamined: String?
-    /// A sentence about how many further failures a cluster can take.
+    /// A sentence that says how many more failures the cluster can tolerate.
     private let margin: String?
 
     init(
@@ -15,7 +15,7 @@ package struct Diagnosis: Sendable, Equatable {
         margin: String? = nil,
         unexamined: String? = nil
     ) {
-        // Stable, so that problems of one kind stay in the order of the checks.
+        // The sort is stable, so that problems of equal severity stay in the order of the checks.
         self.problems = problems.enumerated()
             .sorted { ($0.element.severity, $0.offset) < ($1.element.severity, $1.offset) }
             .map(\.element)

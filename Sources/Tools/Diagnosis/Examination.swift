@@ -7,29 +7,29 @@ internal import OutgoingHTTP
 internal import QueryClient
 package import StorageSchema
 
-/// Looks at a running cluster, or at a single `engram`: at its store, and then at the pages of its processes.
+/// Examines a running cluster or a single `engram`: first its store, then `/ready` and `/metrics` of each process.
 package struct Examination: Sendable {
     package var store: any SQLStore
     /// The address of a single `engram`, which is on no ring: `http://HOST:PORT`.
     package var singleURL: String
     /// Sent to processes that ask for access tokens.
     package var token: String?
-    /// A process without a heartbeat for longer is dead, in milliseconds.
+    /// The milliseconds without a heartbeat after which a process counts as dead.
     package var heartbeatTimeout: Int64 = 60_000
     /// The replication factor; nil to ask the processes for it.
     package var replicationFactor: Int?
     /// The bucket in the configuration of the command, if there is one.
     package var bucket: ManagedBucket?
-    /// Called with what is being done.
+    /// Called with a description of the current step.
     package var onProgress: @Sendable (String) -> Void = { _ in }
 
-    /// Processes that are asked at the same time.
+    /// The maximum number of processes that are queried at the same time.
     private static let concurrency = 16
 
     private static let withoutStore =
         "Not examined, because the store cannot be read: the ring, the processes, rules, alerts and compaction."
 
-    /// What was found, and what was looked at if all is well; for a cluster, also ``RingChecks/margin``.
+    /// The problems, the summary to show if there are none, and ``RingChecks/margin`` for a cluster.
     private typealias Findings = (problems: [Problem], scope: String, margin: String?)
 
     package init(store: any SQLStore, singleURL: String) {
@@ -130,7 +130,7 @@ package struct Examination: Sendable {
             heartbeatTimeout: heartbeatTimeout,
             replicationFactor: factor
         )
-        // Then distributors and queriers cannot register either.
+        // If no process can use the store, distributors and queriers cannot register, so do not report them as missing.
         let isUnused = !reports.isEmpty && reports.allSatisfy { $0.metrics["engram_store_up"] == 0 }
         let roles = RingChecks.problems(
             distributors: distributors,

@@ -4,11 +4,11 @@ internal import Querying
 
 /// Samples that are lost, or that have fewer copies than they should.
 enum LossChecks {
-    /// The number of losses that get a sentence of their own.
+    /// The maximum number of losses that are listed individually.
     private static let maximumListed = 10
 
     static func problems(_ losses: [DataLoss]) -> [Problem] {
-        // `BucketChecks` has the remedy for these.
+        // Skip unknown objects, because `BucketChecks` reports them with a specific remedy.
         let losses = losses.filter { $0.cause != .objectsUnknown }
         let rest = losses.count - maximumListed
         let texts =

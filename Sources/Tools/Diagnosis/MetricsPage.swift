@@ -2,7 +2,7 @@ internal import Foundation
 
 /// The metrics of a process, as its page `/metrics` shows them.
 package struct MetricsPage: Sendable, Equatable {
-    /// One series at the time of the page.
+    /// One series, with its value when `/metrics` was read.
     struct Series: Equatable {
         var labels: [String: String]
         var value: Double
@@ -17,7 +17,7 @@ package struct MetricsPage: Sendable, Equatable {
     /// The largest value among the series of a metric; nil if there is none.
     subscript(name: String) -> Double? { series(name).map(\.value).max() }
 
-    /// The value of each series of a metric, with its value of one label.
+    /// Returns, for each series of a metric, the value of `label` and the sample value.
     package func values(_ name: String, by label: String) -> [(String, Double)] {
         series(name).map { ($0.labels[label] ?? "", $0.value) }
     }

@@ -3,9 +3,9 @@ package struct Problem: Sendable, Equatable {
     package enum Severity: Int, Sendable, Comparable {
         /// Requests fail, or samples may be lost.
         case critical
-        /// Something does not work, and nobody notices yet.
+        /// Something is broken, but users are not affected yet.
         case warning
-        /// Somebody should know.
+        /// Information that an operator should be aware of.
         case notice
 
         package static func < (left: Severity, right: Severity) -> Bool {
@@ -18,14 +18,14 @@ package struct Problem: Sendable, Equatable {
     package var text: String
     /// Sentences that say what to do.
     package var remedy: String
-    /// The page and heading that say more.
+    /// The documentation page and anchor with more details.
     package var page: String
 
     init(_ severity: Severity, _ text: String, remedy: String, page: String) {
         self.severity = severity
-        // An error from elsewhere may end as a sentence does.
+        // A quoted error may already end with punctuation, so drop the extra period.
         let sentence = text.replacing(/([.?!])\.$/) { String($0.1) }
-        // It may also have characters that a terminal would obey.
+        // A quoted error may also contain control characters, which a terminal would interpret.
         self.text = String(
             String.UnicodeScalarView(
                 sentence.unicodeScalars.map { $0.properties.generalCategory == .control ? " " : $0 }
@@ -36,7 +36,7 @@ package struct Problem: Sendable, Equatable {
     }
 }
 
-/// Words for texts of problems.
+/// Formats lists, counts and durations for problem descriptions.
 enum Words {
     /// `a`, `a and b`, `a, b and 3 others`.
     static func list(_ names: [String]) -> String {
@@ -52,7 +52,7 @@ enum Words {
         "\(count) \(noun)\(count == 1 ? "" : "s")"
     }
 
-    /// A number from a page, which may be anything, without its fraction.
+    /// Truncates a metric value to an integer, clamping it first because it may be arbitrarily large.
     static func whole(_ number: Double) -> Int { Int(max(-1e15, min(1e15, number))) }
 
     /// A time span in one unit: `95 s`, `12 min`, `30 h`, `3 days`.

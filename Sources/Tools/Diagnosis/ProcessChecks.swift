@@ -1,6 +1,6 @@
 internal import HashRing
 
-/// What is wrong with a process that runs, by its own pages.
+/// Finds the problems of a process from its `/ready` and `/metrics` responses.
 struct ProcessChecks {
     private let report: ProcessReport
     private var name: String { report.name }
@@ -24,7 +24,7 @@ struct ProcessChecks {
 
     // MARK: State
 
-    /// The first reason why it does not do its whole job.
+    /// The first reason why the process is not fully operational.
     private var state: Problem? {
         if let failure = report.failure { return unreachable(failure) }
         let reasons = report.reasons.joined(separator: "; ")
@@ -95,7 +95,7 @@ struct ProcessChecks {
 
     private func unready(_ reasons: String) -> Problem {
         let uptime = metrics["process_start_time_seconds"].map { now - $0 } ?? .infinity
-        // Waiting does not bring back ingesters.
+        // A " fail: " reason means that ingesters are missing, which waiting for the start will not fix.
         let isStarting = uptime < Self.startPatience && !reasons.contains(" fail: ")
         return Problem(
             isStarting ? .notice : .warning,
@@ -135,7 +135,7 @@ struct ProcessChecks {
         )
     }
 
-    /// A process of an earlier version only counts its failures.
+    /// The flush check for earlier versions, which expose only a counter of failures.
     private var earlierFlushes: Problem? {
         let count = Words.whole(metrics["engram_ingester_flush_failures_total"] ?? 0)
         guard count > 0, unstored == nil else { return nil }
@@ -148,7 +148,7 @@ struct ProcessChecks {
         )
     }
 
-    /// Windows of two hours are stored some minutes after their end.
+    /// The age in seconds at which unflushed samples are a problem; a two-hour window is flushed minutes after its end.
     private static let unstoredLimit = 4 * 3600.0
 
     private var unstored: Problem? {
@@ -225,7 +225,7 @@ struct ProcessChecks {
         )
     }
 
-    /// Certificates that are renewed by a program have at least this long left.
+    /// Warn this many seconds before a certificate expires; automatic renewal would have replaced it by then.
     private static let certificateNotice = 48 * 3600.0
 
     private var certificates: [Problem] {
@@ -266,7 +266,7 @@ struct ProcessChecks {
 
     private var sharedSeries: [Problem] {
         metrics.series("engram_distributor_shared_series").map { series in
-            // A tenant has chosen the name, and a terminal shows it.
+            // Keep only printable ASCII, because a tenant chose the attribute name and it is printed to a terminal.
             let attribute = String(
                 decoding: (series.labels["attribute"] ?? "").utf8.filter { 0x20..<0x7f ~= $0 },
                 as: UTF8.self

@@ -8,7 +8,7 @@ struct ProcessReport: Sendable, Equatable {
     /// The name by which operators know the process.
     var name: String
     var kind = ProcessTarget.Kind.single
-    /// Why its pages could not be read; nil if they were.
+    /// Why `/ready` or `/metrics` could not be read; nil on success.
     var failure: String?
     /// The status of `/metrics`, which may need an access token.
     var metricsStatus = 200
@@ -19,7 +19,7 @@ struct ProcessReport: Sendable, Equatable {
     /// nil unless it is an ingester on the ring.
     var state: MemberState? { if case .ingester(let state) = kind { state } else { nil } }
 
-    /// Whether its machine answers that nothing listens on its port.
+    /// Whether the connection was refused, which means that the machine is up but the process is not listening.
     var isStopped: Bool { failure?.hasSuffix("connection refused") == true }
 }
 

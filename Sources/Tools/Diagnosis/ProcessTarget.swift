@@ -3,7 +3,7 @@ internal import Foundation
 internal import HashRing
 internal import StorageSchema
 
-/// A process to examine, and where this machine reaches its pages.
+/// A process to examine, and the URL at which this machine reaches it.
 struct ProcessTarget: Sendable, Equatable {
     enum Kind: Sendable, Equatable {
         case single
@@ -17,7 +17,7 @@ struct ProcessTarget: Sendable, Equatable {
         case unknown(reason: String)
     }
 
-    /// As operators know it: the name of an ingester, or the role and the address of another process.
+    /// The name shown to operators: an ingester's instance name, or the role and address of another process.
     var name: String
     var kind: Kind
     var location: Location
@@ -79,14 +79,13 @@ extension ProcessTarget {
             }
             address.host = "127.0.0.1"
         }
-        // Another process may have this address on the machine of the doctor.
+        // In a cluster on several machines, a loopback address could reach an unrelated process on this machine.
         return address.isLoopback && !isOneMachine ? onlyLocal : .url("\(scheme)://\(address)")
     }
 
-    /// Where this machine reaches the pages of an ingester; nil if it cannot.
+    /// The HTTP URL at which this machine reaches an ingester; nil if it cannot.
     ///
-    /// The ring has the address that the ingester listens on, which may mean every interface of its machine, or only
-    /// the machine itself.
+    /// The ring holds the ingester's listen address, which may be a wildcard or a loopback address.
     static func address(of member: RingMember) -> String? {
         guard let separator = member.httpAddress.range(of: "://"),
             var address = NetworkAddress(String(member.httpAddress[separator.upperBound...])),

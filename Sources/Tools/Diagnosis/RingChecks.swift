@@ -9,7 +9,7 @@ struct RingChecks {
     private let dead: [RingMember]
     /// Members that run although their heartbeats do not arrive.
     private let unheard: [RingMember]
-    /// For the name of each member that some process cannot connect to, one such process.
+    /// Maps the name of each unreachable member to the name of one process that cannot connect to it.
     private var unreachable: [String: String] = [:]
     private let answering: [String]
     private let quorum: Quorum
@@ -51,7 +51,7 @@ struct RingChecks {
         heartbeats + availability + connections + sharedAddresses + sharedTokens + size + zones
     }
 
-    /// Says how many further failures the cluster can take; nil if it refuses requests already.
+    /// Says how many more failures the cluster can tolerate; nil if it already rejects requests.
     var margin: String? {
         let shown = members.map {
             ShownMember($0, isSilent: dead.contains($0) || unheard.contains($0))
@@ -68,7 +68,7 @@ struct RingChecks {
             + assumption
     }
 
-    /// Whether ingesters run and none of them uses this database, which then tells nothing about the cluster.
+    /// Whether ingesters are running but none sends heartbeats to this database, so that its ring is out of date.
     var isOutdated: Bool { !unheard.isEmpty && unheard.count + dead.count == members.count }
 
     /// - Parameter failure: Why a single `engram`, which needs no ring, does not answer either.
@@ -82,7 +82,7 @@ struct RingChecks {
         )
     }
 
-    /// - Parameter hasEarlierVersion: Whether a process of a version without leases of presence runs.
+    /// - Parameter hasEarlierVersion: Whether any process runs an old version that does not register itself by a lease.
     static func problems(
         distributors: Int,
         queriers: Int,
@@ -128,7 +128,7 @@ struct RingChecks {
         }
     }
 
-    /// Failure domains of the members that fit: zones, or members if there are too few zones.
+    /// The failure domains of the members that satisfy `fits`: zones, or single members if there are too few zones.
     private func domains(where fits: (_ position: Int) -> Bool) -> Set<UInt32> {
         Set(
             ring.members.indices.filter(fits).map {
@@ -168,7 +168,7 @@ struct RingChecks {
         ]
     }
 
-    /// Dead members, and what they lead to.
+    /// Reports dead members, and whether writes or queries fail for lack of a quorum.
     private var availability: [Problem] {
         guard !isOutdated else { return [] }
         let refused = (refusesWrites ? ["writes"] : []) + (refusesQueries ? ["queries"] : [])
@@ -208,7 +208,7 @@ struct RingChecks {
         ]
     }
 
-    /// Members at one address: one has started where a dead one was, or their settings are wrong.
+    /// Reports members that share an address, because one has reused a dead member's address or is misconfigured.
     private var sharedAddresses: [Problem] {
         Set(members.map(\.address)).sorted().compactMap { address in
             let sharing = members.filter { $0.address == address }
@@ -227,7 +227,7 @@ struct RingChecks {
         }
     }
 
-    /// Members whose tokens all belong to others, as earlier versions could choose them at a simultaneous start.
+    /// Reports members whose tokens all collide with others', as could happen when old versions started simultaneously.
     private var sharedTokens: [Problem] {
         zip(ring.members, ring.ownership).filter { !$0.tokens.isEmpty && $1 == 0 }.map {
             member,

@@ -21,7 +21,7 @@ struct RuleChecks {
         undelivered + dropped + [failing, waiting, quarantined, refusedFiles].compactMap(\.self)
     }
 
-    /// A problem for each Alertmanager or webhook that does not take alerts.
+    /// A problem for each Alertmanager or webhook to which alerts are not being delivered.
     private var undelivered: [Problem] {
         let failingSince = metrics.series("engram_rules_alerts_failing_since_timestamp_seconds")
         let failures = metrics.series("engram_rules_alert_failures_total")
@@ -34,8 +34,9 @@ struct RuleChecks {
                 series.first { $0.labels == labels }?.value
             }
             let (count, since) = (Words.whole(value(waiting) ?? 0), value(failingSince))
-            // Alerts also queue briefly for a healthy receiver. Earlier versions only count failures, and a
-            // name without an address causes no failed request.
+            // Waiting alerts alone are no failure, since they also queue briefly for a healthy receiver. Earlier
+            // versions only count failures. A host name that does not resolve causes no failed request, so check `sent`
+            // too.
             let isFailing = since.map { $0 > 0 } ?? (count > 0 && value(failures) ?? 0 > 0)
             guard isFailing || (count > 0 && value(sent) ?? 0 == 0) else { return nil }
             let receiver = Self.receiver(labels["webhook"], labels["alertmanager"])
@@ -107,9 +108,9 @@ struct RuleChecks {
         ) { "\(name) refuses \($0) and uses the rules from before." }
     }
 
-    /// A warning if a metric that counts things is above 0.
+    /// Returns a warning if the value of `metric` is above 0.
     ///
-    /// - Parameter text: Gets the number with its noun.
+    /// - Parameter text: Builds the message from a count with its noun, such as "2 rules".
     private func problem(
         _ metric: String,
         _ noun: String,

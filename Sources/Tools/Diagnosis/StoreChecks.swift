@@ -29,7 +29,7 @@ enum StoreChecks {
                 remedy: "Use the engram of the version that the cluster runs.",
                 page: "docs/operation/upgrade.md"
             )
-        // A missing privilege.
+        // SQLSTATE 42501 means insufficient privilege.
         case .unavailable(let cause) where cause.contains("42501"):
             return Problem(
                 .critical,
@@ -58,7 +58,7 @@ enum StoreChecks {
         }
     }
 
-    /// The number of free connections that counts as too few, because one more process would use them up.
+    /// Fewer free connections than this are a problem, because one more process would use them up.
     private static let fewConnections = 8
 
     static func problems(_ server: DatabaseServer) -> [Problem] {
