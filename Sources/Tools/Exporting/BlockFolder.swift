@@ -4,9 +4,9 @@ package import MetricsModel
 internal import PrometheusBlocks
 package import RemoteReading
 
-/// A folder with a block of Prometheus for each UTC day.
+/// A folder with a Prometheus block for each UTC day.
 ///
-/// Until the export ends, blocks have names that Prometheus and `engram import` pass over.
+/// Until the export ends, blocks have temporary names that Prometheus and `engram import` ignore.
 package final class BlockFolder: ExportOutput {
     package let holdsAnnotations = false
     package private(set) var sampleCount = 0
@@ -95,7 +95,7 @@ package final class BlockFolder: ExportOutput {
         guard let spool else { return }
         self.spool = nil
         var random = SystemRandomNumberGenerator()
-        // Names sort as the days do.
+        // Increasing ULID timestamps make the block names sort by day.
         let id = ULID(time: now + Int64(blocks.count), using: &random)
         let folder = "\(path)/\(id)\(Self.unfinished)"
         let folders = [folder, "\(folder)/\(PrometheusBlockLayout.chunksFolder)"]

@@ -3,16 +3,16 @@ internal import Glibc
 internal import MetricsModel
 internal import PrometheusBlocks
 
-/// Keeps the chunks of one block in a file without a name, until they are written in the order of their series.
+/// Buffers the chunks of one block in an unlinked temporary file, until they are written in series order.
 final class ChunkSpool {
     private let file: OutputFile
     private var pending: [UInt8] = []
     /// Where the chunks of each series are.
     private var byteRanges: [Labels: [Range<Int>]] = [:]
-    /// About how many bytes the series take in memory, here and in the index that is made of them.
+    /// The approximate memory of the series in bytes, including the block index that will be built from them.
     private(set) var memorySize = 0
 
-    /// Bytes that are written together.
+    /// The number of buffered bytes that triggers a write.
     private static let partSize = 1 << 20
 
     init(in folder: String) throws {

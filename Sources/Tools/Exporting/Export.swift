@@ -3,7 +3,7 @@ package import RemoteReading
 
 /// Copies the samples of a tenant from a server into files, one UTC day after the other.
 ///
-/// It reads as a query does. So it has what only ingesters hold, and nothing that is deleted or past retention.
+/// It reads as a query does, so it includes unflushed samples and excludes deleted or expired ones.
 package struct Export {
     /// A summary of the exported data.
     package struct Summary: Sendable, Equatable {
@@ -33,7 +33,7 @@ package struct Export {
     ///
     /// - Parameters:
     ///   - now: Milliseconds since the Unix epoch.
-    ///   - progress: Gets the time that is reached, and how much of all is done, from 0 to 1.
+    ///   - progress: Called with the start of the current day, and the completed fraction from 0 to 1.
     package func run(
         into output: any ExportOutput,
         now: Int64,

@@ -1,9 +1,9 @@
 package import MetricsModel
 package import RemoteReading
 
-/// The files of one format.
+/// Writes the files of one export format.
 ///
-/// They look whole only after ``finish()``.
+/// The output appears complete to readers only after ``finish()``.
 package protocol ExportOutput: AnyObject {
     /// Whether the format has exemplars and metadata.
     var holdsAnnotations: Bool { get }

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Holds metadata back until a series of its metric is exported, and gives each entry once.
+/// Holds metadata back until a series of its metric is exported, and returns each entry only once.
 struct MetadataQueue {
     private var waiting: [ByteString: [MetricMetadata]] = [:]
     private var known: Set<MetricMetadata> = []

@@ -57,7 +57,7 @@ final class OutputFile {
         guard fsync(descriptor) == 0 else { throw .system("write to", name) }
     }
 
-    /// Waits until the names in a folder are on stable storage, if its file system can tell.
+    /// Syncs a folder's entries to stable storage; errors are ignored, because not every file system supports it.
     static func synchronize(folder: String) {
         let descriptor = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard descriptor >= 0 else { return }

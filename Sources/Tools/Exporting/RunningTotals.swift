@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 internal import RemoteReading
 
-/// Turns series of deltas into counters, for stores that know no deltas.
+/// Turns series of deltas into counters, for stores that do not support delta temporality.
 struct RunningTotals {
     private var totals: [Labels: SampleValue] = [:]
     /// Deltas that are NaN or infinite; they are dropped, because they would spoil all later totals.
@@ -10,7 +10,7 @@ struct RunningTotals {
 
     /// Converts the next samples of a series; a counter begins with a zero at the start of its first delta.
     ///
-    /// - Parameter earliest: The zero is not before this time; a first delta at this very time moves by a millisecond.
+    /// - Parameter earliest: The earliest time for the zero; a first delta at exactly this time is moved 1 ms later.
     mutating func convert(_ series: inout HistoryReader.Series, earliest: Int64) {
         let (floats, histograms) = (series.samples, series.samples.histograms)
         var deltas = zip(floats.timestamps, floats.values).map {
@@ -48,7 +48,7 @@ struct RunningTotals {
             append(sum ?? delta, at: time)
         }
         totals[series.labels] = total
-        // Without any mark, it could collide with a counter of the same labels.
+        // Keep a temporality label, or the series could collide with a counter that has the same other labels.
         series.labels = series.labels.setting(Labels.temporality, to: "cumulative")
     }
 

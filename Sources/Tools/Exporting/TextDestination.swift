@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// A file of text that gets its name when it is whole, or standard output.
+/// Standard output, or a text file that is renamed to its final name once it is complete.
 final class TextDestination {
     /// nil for standard output.
     private let path: String?

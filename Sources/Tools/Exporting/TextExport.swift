@@ -10,7 +10,7 @@ package final class TextExport: ExportOutput {
     private let destination: TextDestination
     private var addedCount = 0
 
-    /// Bytes that are written together.
+    /// The number of buffered bytes that triggers a write.
     private static let partSize = 1 << 20
 
     /// - Parameter path: A file that does not exist, or `-`.
