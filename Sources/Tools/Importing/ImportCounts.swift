@@ -17,7 +17,7 @@ package struct ImportCounts: Sendable, Equatable {
     package var known = 0
     /// Samples at times for which the source has another sample of the series.
     package var repeated = 0
-    /// Samples of replicas that fill no gap.
+    /// Samples of HA replicas that were skipped because they fill no gap.
     package var redundant = 0
     /// Samples of series that the store has from another source for the same time.
     package var conflicting = 0

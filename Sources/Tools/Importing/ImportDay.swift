@@ -1,14 +1,14 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// A day of a source with the tenant that gets it, and the times of it that are taken.
+/// One day of a source, with the target tenant and the time range to import.
 struct ImportDay {
     let source: SourceDay
     let tenant: TenantID
     let limits: TenantLimits
     /// The times of the day that the user asks for.
     let wanted: TimeRange
-    /// The times that the tenant keeps and may write.
+    /// The times that are within the tenant's retention and not too far in the future.
     let allowed: TimeRange
 
     /// The beginning of the year 1.

@@ -2,14 +2,14 @@ package import MetricsModel
 
 /// An event during an import.
 package enum ImportEvent: Sendable, Equatable {
-    /// The source looks for its days, and has done this part, from 0 to 1.
+    /// The progress of the initial scan that lists the source's days, from 0 to 1.
     case surveyed(Double)
-    /// This part of all days that are to be read is done, from 0 to 1.
+    /// The overall progress across all days to import, from 0 to 1.
     case progressed(Double, TenantID, day: Int64)
     /// Another process holds the lease of the day.
     case waiting(TenantID, day: Int64)
     case finished(TenantID, day: Int64, ImportCounts)
-    /// Nothing more of the day is stored.
+    /// The day has failed; blocks that were already stored for it remain.
     case failed(TenantID, day: Int64, cause: String)
     /// Whole days that are not read: the tenant keeps no samples before the time.
     case expired(TenantID, days: Int, before: Int64)
@@ -29,12 +29,12 @@ package struct ImportReport: Sendable, Equatable {
     package var passedDays = 0
     /// Days that could not be read or stored.
     package var failedDays = 0
-    /// All failures, also those that no event has named.
+    /// The number of failures, including those whose messages were suppressed.
     package var failures = 0
 
     package init() {}
 
-    /// Whether the source had no sample that the store has now.
+    /// Whether the source had no usable samples, either new or already stored.
     package var isEmpty: Bool { passedDays + counts.samples + counts.known + counts.redundant == 0 }
 }
 

@@ -17,7 +17,7 @@ struct ImportJournal {
     private var entries: Set<Fingerprint> = []
     private var isWritable = true
 
-    /// A larger file is begun again; it has some 400,000 entries.
+    /// The file size in bytes, about 400,000 entries, at which the journal is deleted and started afresh.
     private static let maximumSize = 16 << 20
 
     init(_ settings: ImportSettings) {

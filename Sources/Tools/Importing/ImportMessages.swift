@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Lets each note and failure through once, and only the first ones.
+/// Suppresses duplicate notes and failures, and limits how many are shown.
 struct ImportMessages {
     private var notes: Set<ByteString> = []
     private var failures: Set<ByteString> = []

@@ -6,10 +6,10 @@ package import MetricsModel
 package struct ImportSettings: Sendable {
     /// The tenant of a source without tenants, or the only one to take from a source with tenants.
     package var tenant: TenantID?
-    /// The only tenant that servers answer for, if they have no tenants; it takes the place of a missing ``tenant``.
+    /// The only tenant that servers use if multi-tenancy is off; the default for ``tenant``.
     package var defaultTenant: TenantID?
     package var range = TimeRange.all
-    /// A series is taken if it matches one of these with its external labels, or if there are none.
+    /// A series is imported if its labels, including external labels, match any selector; empty selects all series.
     package var selectors: [[LabelMatcher]] = []
     /// Series that are equal without these labels are replicas of each other.
     package var droppedLabels: [String] = []
@@ -35,11 +35,11 @@ package struct ImportSettings: Sendable {
     /// The size and compression of blocks, and the leases of days.
     package var compaction = CompactionSettings()
     package var temporaryDirectory: String
-    /// Bytes of compressed samples that are sorted in memory.
+    /// The maximum bytes of compressed samples that are sorted in memory; more are spilled to a temporary file.
     package var sortMemory = 32 << 20
     /// The file of the ``ImportJournal``; nil for none.
     package var journalPath: String?
-    /// Tells the source from others whose days have the same versions, such as its path.
+    /// Identifies the source in the journal, for example by its path, since different sources may have equal versions.
     package var sourceName = ""
 
     package init(

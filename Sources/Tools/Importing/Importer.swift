@@ -19,12 +19,12 @@ package final class Importer {
     private var metadata = (all: MetadataList(), day: MetadataList?.none)
     /// The labels to drop that no series has had so far.
     private var unseenLabels: [String]
-    /// Takes the progress of the current call of the source.
+    /// Receives the progress of the source method that is currently running.
     private var onProgress: (Double) -> Void = { _ in }
 
     /// The number of consecutive failed days after which the source is considered unavailable.
     private static let maximumFailedDays = 32
-    /// The share of reading in the time that a day takes, about.
+    /// The approximate fraction of a day's import time that is spent reading the source.
     private static let readingShare = 0.6
 
     /// - Parameters:

@@ -1,4 +1,4 @@
-/// Names the first lines of a file that are skipped, and counts the others.
+/// Reports the first ten invalid lines of a file individually, and only counts the rest.
 struct BrokenLines {
     private static let namedCount = 10
 

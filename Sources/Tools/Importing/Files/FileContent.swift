@@ -1,7 +1,7 @@
 internal import Glibc
 internal import RemoteWrite
 
-/// The bytes of a file or a pipe from front to end, decompressed if they are gzip or zstd.
+/// Reads a file or a pipe sequentially, and decompresses gzip and zstd.
 final class FileContent {
     private let descriptor: Int32
     /// The size of the file; 0 for a pipe.
@@ -37,10 +37,10 @@ final class FileContent {
     /// How much of the file was read, from 0 to 1; nil for a pipe.
     var progress: Double? { size > 0 ? min(Double(offset) / Double(size), 1) : nil }
 
-    /// After the last read, whether the compressed data lacks its end.
+    /// Whether the compressed data is truncated; meaningful only after the last read.
     var isCutOff: Bool { decompressor?.isComplete == false }
 
-    /// - Returns: Bytes written; fewer than the output holds only at the end.
+    /// - Returns: The number of bytes written, which is less than `output.count` only at the end of the file.
     func read(into output: UnsafeMutableRawBufferPointer) throws -> Int {
         guard let decompressor else {
             let count = min(input.count, output.count)

@@ -1,7 +1,7 @@
 /// Why nothing of a file can be imported.
 package enum FileError: Error, Equatable, CustomStringConvertible {
     case unreadable(String)
-    /// Compressed data has its checksum at the end, so what came before the fault may be wrong too.
+    /// The compressed data is corrupt; its checksum is at the end, so the data before `offset` may be wrong too.
     case damaged(String, offset: Int)
     case empty
     case utf16

@@ -19,7 +19,7 @@ enum FileFormat {
         }
     }
 
-    /// Lines at the beginning of which one must be valid.
+    /// The maximum number of lines that are examined to detect the format.
     private static let searchedLines = 100
     private static let jsonMembers = ["metric", "values", "timestamps", "metadata"]
     private static let otlpMembers = ["resourceMetrics", "resource_metrics"]

@@ -17,7 +17,7 @@ final class FileLines {
 
     let content: FileContent
     private let buffer: UnsafeMutableBufferPointer<UInt8>
-    /// Bytes in the buffer; fewer than it holds only at the end of the file.
+    /// The number of bytes in the buffer, which is full except at the end of the file.
     private var count = 0
 
     init(_ content: FileContent, bufferSize: Int) throws {
@@ -28,12 +28,12 @@ final class FileLines {
 
     deinit { buffer.deallocate() }
 
-    /// The first bytes of the file, until the lines are read.
+    /// The first bytes of the file; valid only before the lines are read.
     var beginning: TextBytes { TextBytes(rebasing: buffer[..<count]) }
 
-    /// Reads all lines; an incomplete last one of compressed data that is cut off is skipped.
+    /// Reads all lines; if compressed data is truncated, its incomplete last line is skipped.
     ///
-    /// - Parameter use: Also gets a function that gives back the memory of what it has read of a long line.
+    /// - Parameter use: Called with each line, and a function that frees the pages of a long line read so far.
     @inline(__always)
     func read(for context: ImportContext, _ use: (Line, () -> Void) throws -> Void) throws {
         var number = 1

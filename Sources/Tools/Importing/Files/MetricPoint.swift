@@ -1,9 +1,9 @@
 internal import MetricsModel
 internal import TextFormats
 
-/// Passes the samples of a text on to a spill, and gives them the start that a line `_created` after them has.
+/// Passes text-format samples to a ``SampleSpill``, with the start timestamp from the `_created` line that follows.
 ///
-/// For that, it holds the samples of a counter, histogram or summary until their timestamp changes. `_created` itself
+/// To do so, it buffers the samples of a counter, histogram or summary until their timestamp changes. `_created` itself
 /// stays a series, as in Prometheus.
 struct MetricPoint {
     private struct Held {
@@ -12,7 +12,7 @@ struct MetricPoint {
         var start: Int64
     }
 
-    /// The maximum size in bytes of the keys of held samples; a histogram with 5000 buckets has about as many.
+    /// The maximum total size in bytes of the buffered series keys; about enough for a histogram with 5000 buckets.
     private static let maximumKeysSize = 1 << 20
 
     private let spill: SampleSpill
@@ -39,7 +39,7 @@ struct MetricPoint {
     mutating func add(_ sample: MetricsLineParser.Sample, at timestamp: Int64) throws {
         if timestamp != self.timestamp || keys.count >= Self.maximumKeysSize { try flush() }
         self.timestamp = timestamp
-        // Between the points of one series there is no `_created`.
+        // No `_created` line comes between consecutive samples of one series, so these need no buffering.
         if mayHaveStart, !sample.repeatsSeries { return try hold(sample) }
         try flush()
         let series = try (sample.repeatsSeries ? series : nil) ?? spill.series(key: sample.key)
@@ -100,7 +100,7 @@ struct MetricPoint {
         if family != nil { try flush() }
     }
 
-    /// The name of a series with its last `_`, if it ends in `_created`.
+    /// Returns `foo_` for a series named `foo_created`; nil for other names.
     private static func family(ofCreated key: TextBytes) -> TextBytes? {
         var cursor = LabelCursor(key)
         while let (name, value) = cursor.next() {
@@ -111,7 +111,7 @@ struct MetricPoint {
         return nil
     }
 
-    /// Whether a series counts for a metric, and has the labels of its `_created` but for the bounds.
+    /// Whether a series belongs to the metric family, and has the labels of the `_created` series apart from `le`.
     private static func belongs(
         _ key: TextBytes,
         to family: TextBytes,
@@ -121,7 +121,7 @@ struct MetricPoint {
         var wanted = other.next()
         while let (name, value) = cursor.next() {
             guard let label = wanted, compareBytes(name, label.name) == 0 else {
-                // Quantiles do not count up, so they have no start.
+                // `quantile` is not allowed here: quantiles are not cumulative, so they have no start timestamp.
                 guard name.equals("le") else { return false }
                 continue
             }

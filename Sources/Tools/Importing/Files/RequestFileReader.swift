@@ -3,9 +3,9 @@ internal import OTLP
 internal import RemoteWrite
 internal import TextFormats
 
-/// Reads a file in a format of write requests, so that its series are those that a server would make of it.
+/// Reads an Influx or OTLP file with the decoders for write requests, so that it yields the same series as a push.
 struct RequestFileReader: ~Copyable {
-    /// Bytes of Influx lines that are read together.
+    /// The size in bytes at which a batch of Influx lines is decoded.
     private static let batchSize = 256 << 10
 
     private let spill: SampleSpill
@@ -39,7 +39,7 @@ struct RequestFileReader: ~Copyable {
                     "line \(line.number) may be cut off in its timestamp; if it is whole, add a line end"
                 )
             } else if !line.bytes.starts(with: "CREATE DATABASE ".utf8) {
-                // An export of InfluxDB 1 begins with such statements.
+                // An InfluxDB 1 export begins with `CREATE DATABASE` statements, which are skipped.
                 batch += line.bytes
             }
             batch.append(0x0a)

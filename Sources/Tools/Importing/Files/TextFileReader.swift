@@ -1,9 +1,9 @@
 internal import MetricsModel
 internal import TextFormats
 
-/// Reads a file of OpenMetrics or of Prometheus' text format; the size of the first timestamp says which it is.
+/// Reads OpenMetrics or Prometheus' text format; the magnitude of the first timestamp tells them apart.
 ///
-/// Labels stay as they are written, also `le` and `quantile`, because history has to match the series that it continues.
+/// Labels are not normalised, not even `le` and `quantile`, because imported history must match the existing series.
 struct TextFileReader: ~Copyable {
     /// The maximum size in bytes of a line.
     static let maximumLineSize = 1 << 20
@@ -72,7 +72,7 @@ struct TextFileReader: ~Copyable {
         if sample.hasExemplar { try point.add(parser.exemplar(at: timestamp), to: sample.key) }
     }
 
-    /// The first timestamp with 13 digits, in 2001; later ones cannot be the beginning of a longer timestamp.
+    /// The first 13-digit timestamp, in 2001; a millisecond timestamp of at least this value cannot be truncated.
     private static var firstOfThirteenDigits: Int64 { 1_000_000_000_000 }
 
     private mutating func finish() throws {

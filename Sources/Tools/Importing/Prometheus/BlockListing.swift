@@ -14,7 +14,7 @@ struct BlockListing {
     private let path: String
 
     private static let deletionMark = "deletion-mark.json"
-    /// How often a folder is listed whose blocks vanish meanwhile.
+    /// The maximum number of attempts to list a folder if blocks disappear during the listing.
     private static let maximumAttempts = 3
 
     /// Lists a folder of blocks, or one block.
@@ -34,7 +34,7 @@ struct BlockListing {
                 let mark = folder["markers/\(name)-\(Self.deletionMark)"]
                 add(folder[name], isMarked: Folder.exists(mark))
             }
-            // If a server has just merged blocks, the result is not in the list yet.
+            // List again if a block has disappeared: a server has just compacted it into a block that is not listed.
             if partial.allSatisfy(Folder.exists) { return }
         }
     }
@@ -54,7 +54,7 @@ struct BlockListing {
         }
     }
 
-    /// The time before which a log's samples are also in blocks, whose record of deletions is more reliable.
+    /// The time before which WAL samples are ignored, because blocks have them too and record deletions more reliably.
     var endOfBlocks: Int64 {
         (raw + marked).filter { !$0.meta.isPartOfHead }.map(\.meta.range.end).max() ?? .min
     }
@@ -120,7 +120,7 @@ struct BlockListing {
         }
     }
 
-    /// The times that are in one of the first ranges and in none of the others.
+    /// The times that are in a `wanted` range but in no `covered` range.
     private static func gaps(in wanted: [TimeRange], without covered: [TimeRange]) -> [TimeRange] {
         func edges(_ ranges: [TimeRange], wanted: Int, covered: Int) -> [(Int64, Int, Int)] {
             ranges.filter { !$0.isEmpty }.flatMap {

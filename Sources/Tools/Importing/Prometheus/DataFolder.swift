@@ -1,10 +1,10 @@
 internal import MetricsModel
 internal import PrometheusBlocks
 
-/// The blocks and the log in one folder, by tenant and day.
+/// The blocks and the WAL in one folder, by tenant and day.
 ///
-/// Its server may run. The log is read first and the blocks are listed afterwards, so that samples which move from
-/// one to the other are in at least one. A block that vanishes is replaced by those into which it was merged.
+/// The server may still be running. The WAL is read before the blocks are listed, so that samples that move into a
+/// block meanwhile are not missed. A block that disappears is replaced by the blocks into which it was compacted.
 final class DataFolder {
     private struct Key: Hashable {
         let tenant: TenantID?
@@ -22,9 +22,9 @@ final class DataFolder {
     private var log: PrometheusLog?
     private var content: [Key: Day] = [:]
 
-    /// The approximate size of a chunk, because the work for the log is counted in bytes.
+    /// The approximate bytes per chunk, which converts chunk counts to the unit in which the WAL's work is measured.
     private static let workOfChunk = 200
-    /// How often a block may be merged again while it is read.
+    /// The maximum number of successive compactions through which a block that has disappeared is followed.
     private static let maximumMerges = 4
 
     /// Reads the log and the indexes.
@@ -63,7 +63,7 @@ final class DataFolder {
     var days: [SourceDay] {
         content.map { key, day in
             let versions = day.blocks.map(\.block.version) + [day.log?.version].compactMap(\.self)
-            // A deletion in the log changes none of its samples.
+            // Tombstones in the WAL do not change the hash of its samples, so add their count to the version.
             let deletions = day.log == nil ? [] : ["\(log?.deletionCount ?? 0)"]
             return SourceDay(
                 tenant: key.tenant,

@@ -22,7 +22,7 @@ struct Folder {
         var names: [String] = []
         errno = 0
         while let entry = readdir(folder) {
-            // An entry is only as long as its name, so it must not be copied as a whole.
+            // A `dirent` is allocated only up to the end of its name, so the struct must not be copied as a whole.
             let offset = MemoryLayout<dirent>.offset(of: \.d_name) ?? 0
             let name = String(
                 cString: (UnsafeRawPointer(entry) + offset).assumingMemoryBound(to: CChar.self)
@@ -37,7 +37,7 @@ struct Folder {
 
     var name: String { String(path.split(separator: "/").last ?? "") }
 
-    /// The names of its blocks; those of unfinished and half removed ones have a suffix such as `.tmp`.
+    /// The names of the complete blocks; unfinished and partly removed blocks have a suffix such as `.tmp`.
     var blockNames: [String] { names.filter(PrometheusBlockLayout.isBlockName) }
 
     /// Whether the folder has a log, or files that only a server with a log creates.

@@ -6,7 +6,7 @@ enum FolderKind {
     case block(Folder)
     /// Blocks side by side, perhaps with a log.
     case blocks(Folder)
-    /// A folder for each tenant; it has their names.
+    /// A bucket with a subfolder for each of the `tenants`.
     case bucket(Folder, tenants: [String])
 
     /// Detects the kind of the folder at a path; nil if it is not of a known kind.
@@ -21,14 +21,14 @@ enum FolderKind {
         } else if let kind = try Self.above(folder) {
             self = kind
         } else if let prefixed = try Folder(folder["blocks"]), let kind = try Self.above(prefixed) {
-            // Mimir keeps rules and alerts beside this folder.
+            // Mimir may keep the tenants under `blocks/`, next to its rules and alerts.
             self = kind
         } else {
             return nil
         }
     }
 
-    /// Looks at the folders in a folder.
+    /// Detects the kind of a folder from its subfolders, which may belong to tenants or to servers.
     private static func above(_ folder: Folder) throws(Folder.Failure) -> FolderKind? {
         var tenants: [String] = []
         var servers: [String] = []
@@ -59,7 +59,7 @@ enum FolderKind {
             || name.contains(".tmp-for-")
     }
 
-    /// Whether a folder is the data directory or a snapshot of a Prometheus, so that its name is no tenant.
+    /// Whether a folder is a Prometheus data directory or snapshot, so that its name is not a tenant ID.
     private static func isOfServer(_ folder: Folder) -> Bool {
         // A snapshot has a name like 20260301T120000Z-2be650b6d019eb54.
         let name = Array(folder.name.utf8)

@@ -4,7 +4,7 @@ internal import MetricsModel
 package final class FolderSource: ImportSource {
     package let description: String
     private let kind: FolderKind
-    /// The folders by the tenant that each name gives; the key is nil if there is only one folder.
+    /// The data folder of each tenant of a bucket; any other source has a single folder with the key nil.
     private var folders: [TenantID?: DataFolder] = [:]
 
     /// Nil if the path is no such folder.

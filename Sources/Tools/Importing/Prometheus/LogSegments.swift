@@ -27,7 +27,8 @@ struct LogSegments {
             checkpoint == nil && (Self.numbered(folder, prefix: "").first?.number ?? 0) > 0
         let first = segments.count
         add(folder, after: checkpoint?.number)
-        // A server begins a new segment at each start, before it repairs the one before.
+        // Prometheus starts a new segment before it repairs the previous one, so the last non-empty
+        // segment may be torn.
         let newest = segments[first...].lastIndex { $0.size > 0 } ?? first
         for index in newest..<segments.count { segments[index].isNewest = true }
     }
@@ -48,7 +49,7 @@ struct LogSegments {
         }
     }
 
-    /// The names that are a prefix and a number, by number; unfinished checkpoints end with `.tmp`.
+    /// The entries named `prefix` plus a number, sorted by number; this excludes unfinished `.tmp` checkpoints.
     private static func numbered(
         _ folder: Folder,
         prefix: String

@@ -3,7 +3,7 @@ internal import PrometheusBlocks
 
 /// A file that is open for reading; it stays readable if it is removed.
 ///
-/// It is read and not mapped, since a fault of the disk or of a mounted bucket would end the process in a mapped file.
+/// It uses `pread` rather than `mmap`, with which an I/O error of a disk or mounted bucket would crash the process.
 final class OpenFile: ByteSource {
     let name: String
     /// The size when the file was opened; a segment of a log may grow afterwards.
@@ -12,7 +12,7 @@ final class OpenFile: ByteSource {
 
     /// - Returns: Nil if there is no such file.
     static func ifPresent(_ path: String) throws(PrometheusFormatError) -> OpenFile? {
-        // Opening a pipe would wait for a writer.
+        // Without `O_NONBLOCK`, opening a named pipe would wait for a writer.
         let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else {
             guard errno == ENOENT else { throw lastError(path, at: 0) }

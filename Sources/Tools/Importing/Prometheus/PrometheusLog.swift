@@ -2,9 +2,9 @@ internal import BlockInspection
 internal import MetricsModel
 internal import PrometheusBlocks
 
-/// The newest hours of a Prometheus, which only its log has.
+/// The most recent samples of a Prometheus, which are only in its write-ahead log (WAL).
 ///
-/// The log is complete without `chunks_head` and snapshots of the head, which only let the server start faster.
+/// The WAL is complete without `chunks_head` and head snapshots, which only make the server start faster.
 struct PrometheusLog {
     let days: [SourceDay]
     let deletionCount: Int
@@ -15,7 +15,7 @@ struct PrometheusLog {
     static let folderName = "wal"
     /// The log of samples that came out of order.
     private static let lateFolderName = "wbl"
-    /// How often the log is read if its server replaces segments by a checkpoint meanwhile.
+    /// The maximum number of attempts to read the log if its server replaces segments with a checkpoint meanwhile.
     private static let maximumAttempts = 3
 
     /// Reads the log of a data directory into a temporary file.
@@ -34,7 +34,7 @@ struct PrometheusLog {
             range: context.range
         )
         let path = directory + "/" + Self.folderName
-        // This comes first, because a running server adds to both.
+        // Read `chunks_head` before the WAL: a running server appends to both, and the WAL must not seem to lag behind.
         let reached = Self.newestChunkTime(in: directory)
         try Self.replay(path, isLate: false, into: &replay, context: context, progress: progress)
         let late = directory + "/" + Self.lateFolderName
@@ -85,7 +85,7 @@ struct PrometheusLog {
         }
     }
 
-    /// The newest file may still be empty, so two are read.
+    /// The newest timestamp in `chunks_head`; the last two files are read, because the last one may still be empty.
     private static func newestChunkTime(in directory: String) -> Int64? {
         guard let folder = try? Folder(directory + "/chunks_head") else { return nil }
         return folder.names.filter { UInt32($0) != nil }.sorted().suffix(2)

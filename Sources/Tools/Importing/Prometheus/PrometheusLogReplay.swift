@@ -2,9 +2,9 @@ internal import MetricsModel
 internal import PrometheusBlocks
 internal import RemoteWrite
 
-/// Applies the records of a log as Prometheus does at its start, and gives the samples to a spill.
+/// Replays WAL records as Prometheus does at startup, and passes the samples to a ``SampleSpill``.
 ///
-/// It keeps the labels and the latest samples of each series of the log, which is less than their server has kept.
+/// It keeps only the labels and the latest samples of each series, so it needs less memory than that Prometheus did.
 struct PrometheusLogReplay {
     private struct Series {
         let labels: Labels
@@ -24,7 +24,7 @@ struct PrometheusLogReplay {
     private let endOfBlocks: Int64
     private let range: TimeRange
     private var series: [Series] = []
-    /// A series gets another reference after a restart, or when it returns.
+    /// The index in `series` for each reference; a series may get a new reference after a restart or when it reappears.
     private var byReference: [UInt64: Int] = [:]
     private var byLabels: [Labels: Int] = [:]
 
@@ -34,8 +34,8 @@ struct PrometheusLogReplay {
     static let maximumMetadataCount = 100_000
 
     /// - Parameters:
-    ///   - endOfBlocks: Earlier samples are dropped, unless they came late.
-    ///   - range: Other samples are dropped.
+    ///   - endOfBlocks: Earlier samples are dropped, unless they are from the out-of-order log.
+    ///   - range: Samples outside this range are dropped.
     init(into spill: SampleSpill, endOfBlocks: Int64, range: TimeRange) {
         self.spill = spill
         self.endOfBlocks = endOfBlocks
@@ -74,7 +74,7 @@ struct PrometheusLogReplay {
         for (reference, described) in record.metadata { add(described, of: reference) }
     }
 
-    /// Gives the spill the samples that it does not have yet.
+    /// Passes all pending samples to the spill.
     mutating func flush() throws {
         for index in series.indices where !series[index].pending.isEmpty { try flush(index) }
     }

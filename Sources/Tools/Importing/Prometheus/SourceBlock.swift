@@ -9,7 +9,7 @@ struct SourceBlock {
 
     /// The maximum number of days with samples in a block; servers make blocks of a month at most.
     static let maximumDayCount = 4000
-    /// How many faults of a block are named one by one.
+    /// The maximum number of errors per block that are reported individually.
     private static let maximumNamedFaults = 3
     /// The number of series between progress reports and cancellation checks.
     private static let seriesPerStep = 1024
@@ -26,15 +26,15 @@ struct SourceBlock {
     /// Whether its server has removed it since it was listed.
     var isGone: Bool { !Folder.exists(file(PrometheusBlockLayout.metaFile)) }
 
-    /// The size of its deletions; nil without a file for them.
+    /// The size of the tombstones file in bytes; nil if there is none.
     var tombstonesSize: Int? { Folder.size(of: file(PrometheusBlockLayout.tombstonesFile)) }
 
-    /// Changes with the samples: only deletions are added to a block.
+    /// A string that changes with the block's content; only the tombstones of a block can change.
     var version: String { "\(meta.id):\(tombstonesSize ?? 0)" }
 
-    /// For each day with samples in a range, the number of its chunks.
+    /// The number of chunks for each day that has samples in a range.
     ///
-    /// The index says this, because the times in `meta.json` do not always include all chunks.
+    /// The counts come from the index, because the time range in `meta.json` does not always cover all chunks.
     func chunkCounts(within range: TimeRange) throws -> [Int64: Int] {
         let index = try IndexReader(OpenFile.required(file(PrometheusBlockLayout.indexFile)))
         var series = IndexedSeries()
@@ -119,7 +119,7 @@ struct SourceBlock {
     }
 
     private func open() throws(PrometheusFormatError) -> PrometheusBlockReader {
-        // The index comes last: if it is still there, missing deletions were not removed with the block.
+        // Open the index last: if it still exists, a missing tombstones file is not due to the block being deleted.
         let tombstones = try OpenFile.ifPresent(file(PrometheusBlockLayout.tombstonesFile))
         let index = try OpenFile.required(file(PrometheusBlockLayout.indexFile))
         return try PrometheusBlockReader(index: index, tombstones: tombstones) {
@@ -128,7 +128,7 @@ struct SourceBlock {
         }
     }
 
-    /// The selectors that the external labels fit, without the matchers for these.
+    /// The selectors that match the external labels, with their matchers on those labels removed.
     private static func selectors(
         _ selectors: [[LabelMatcher]],
         forSeriesWith external: Labels
@@ -150,7 +150,7 @@ struct SourceBlock {
         return "block \(meta.id): \(what) left out: \(damage.error)"
     }
 
-    /// The days from one time to another, as far as they are in a range.
+    /// The day numbers from `first` through `last`, clamped to `range`; nil if they do not overlap it.
     private func days(
         _ first: Int64,
         _ last: Int64,

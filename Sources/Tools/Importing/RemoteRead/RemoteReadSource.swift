@@ -29,7 +29,7 @@ package final class RemoteReadSource: ImportSource {
                     + "--drop-label removes one"
             )
         }
-        // Prometheus selects before it adds external labels, so these are left to the importer.
+        // Prometheus selects series before it adds external labels, so the importer applies the matchers on them.
         let selectors = context.selectors.map { $0.filter { external.value(of: $0.name) == nil } }
         reader = HistoryReader(server, selectors: selectors, readsExemplars: true)
         if !server.isEngram, let last = plan.days.last {

@@ -10,7 +10,7 @@ final class DayIntake {
 
     /// The names among the labels to drop that some series has.
     private(set) var droppedNames: Set<ByteString> = []
-    /// Whether a series has got the spelling that its bound has in the store.
+    /// Whether any `le` or `quantile` value was rewritten to match the store's spelling, such as `1.0` for `1`.
     private(set) var hasRespelled = false
 
     private let bounds: StoredBounds
@@ -21,9 +21,9 @@ final class DayIntake {
     private let fail: (String) -> Void
 
     private static let maximumLabelNames = 100_000
-    /// Bytes of a series' labels, whatever the tenant's limits are; a page of a block holds them.
+    /// The maximum bytes of a series' labels regardless of the tenant's limits, so that they fit in a block's page.
     private static let maximumKeySize = 512 << 10
-    /// Characters of a series that a message repeats.
+    /// The maximum number of characters of a series' labels that a message quotes.
     private static let quotedLength = 200
 
     init(

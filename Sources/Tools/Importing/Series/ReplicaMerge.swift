@@ -1,10 +1,10 @@
 internal import MetricsModel
 
-/// Makes one series of those of HA replicas, which scrape the same target at different times.
+/// Merges the series of HA replicas, which scrape the same target at different times, into one series.
 ///
-/// All their samples together would double `count_over_time` and `sum_over_time`. So a replica only fills the gaps of
-/// those before it. Whether a sample fills a gap depends on its neighbours and on its own replica's interval, so
-/// merging the result with the same replicas again adds nothing.
+/// Keeping all samples would double `count_over_time` and `sum_over_time`, so a replica only fills the gaps of earlier
+/// replicas. Whether a sample fills a gap depends on its neighbours and on its own replica's interval, so merging the
+/// result with the same replicas again adds nothing.
 struct ReplicaMerge {
     /// The time range of the samples; times outside it are unknown and do not count as gaps.
     let range: TimeRange
@@ -23,9 +23,9 @@ struct ReplicaMerge {
         }
     }
 
-    /// The samples of the replicas that are to be added to those that are stored.
+    /// Returns the samples of `replicas` that should be added to `stored`.
     ///
-    /// All must be in order.
+    /// All inputs must be sorted by time.
     func additions(to stored: SampleColumns, from replicas: [SampleColumns]) -> SampleColumns {
         let lines = replicas.map(Line.init)
         var (all, added) = (stored, SampleColumns())
@@ -47,7 +47,7 @@ struct ReplicaMerge {
             added.append(replica)
         }
         added.putInOrder { _ in }
-        // A hint compares a histogram with the one before it in its own replica.
+        // A reset hint refers to the previous histogram of the same replica, so it is invalid once replicas are mixed.
         for index in added.histograms.values.indices
         where contributors > 1 && added.histograms.values[index].resetHint != .gauge {
             added.histograms.values[index].resetHint = .unknown
@@ -55,7 +55,7 @@ struct ReplicaMerge {
         return added
     }
 
-    /// The times of the replica's samples that are in gaps of the others.
+    /// The timestamps of the samples of `replica` that lie in gaps of `kept`.
     private func filling(_ kept: Line, with replica: Line) -> [Int64] {
         let interval = replica.interval
         let isCounter = isNamedAsCounter || replica.isCounter
@@ -66,7 +66,7 @@ struct ReplicaMerge {
             let isInner = before != nil && after != nil
             let length = (after ?? range.end) - (before ?? range.start)
             guard length > interval + (isInner ? interval / 2 : interval / 10) else { continue }
-            // Timestamps are those of the scrapes' starts, so the order of samples that are close is not certain.
+            // A timestamp marks the start of a scrape, so close samples may be misordered. Stay half an interval away.
             let first = before.map { time in
                 replica.times.partitioningIndex { $0 - time > interval / 2 }
             }
@@ -86,7 +86,7 @@ struct ReplicaMerge {
     }
 }
 
-/// The samples of both kinds as numbers: a histogram is its count.
+/// The float and histogram samples of a series as one sequence of numbers; a histogram is represented by its count.
 private struct Line {
     let times: [Int64]
     let values: [Double]
@@ -105,7 +105,7 @@ private struct Line {
         }
     }
 
-    /// The median of some distances between samples, in milliseconds.
+    /// The scrape interval in milliseconds, estimated as the median of a subset of the distances between samples.
     var interval: Int64 {
         let distances = stride(from: 1, to: times.count, by: max(1, times.count / 64))
             .map { times[$0] - times[$0 - 1] }.sorted()
@@ -132,7 +132,8 @@ private struct Line {
         }
     }
 
-    /// Whether some samples would make a counter fall between two values although it did not fall in this replica.
+    /// Whether inserting `run` between `before` and `after` would create a counter reset that this
+    /// replica does not have.
     ///
     /// The replicas then count different things, as with the metrics of Prometheus itself.
     func invents(resetWith run: Range<Int>, between before: Double, _ after: Double) -> Bool {

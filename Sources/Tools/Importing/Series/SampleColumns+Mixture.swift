@@ -1,9 +1,10 @@
 internal import MetricsModel
 
 extension SampleColumns {
-    /// Whether the values jump between a few growing counters, as those of several sources with equal labels do.
+    /// Whether the values alternate between up to `limit` counters, as when several senders write to one series.
     ///
-    /// Each value continues the highest counter that is not above it. A counter that restarts falls once for each new one.
+    /// Each value is assigned to the highest counter that does not exceed it. A real reset causes only one decrease per
+    /// new counter, whereas interleaved counters cause many.
     func jumpsBetweenCounters(atMost limit: Int) -> Bool {
         guard histograms.values.first?.resetHint != .gauge else { return false }
         // The last value of each counter, descending.

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Columns as sources bring them, which may be out of order.
+/// Operations on samples from import sources, which may be out of order.
 extension SampleColumns {
     /// Whether timestamps strictly ascend, and none has both a float and a histogram.
     var isInOrder: Bool {
@@ -42,9 +42,9 @@ extension SampleColumns {
         keepHistograms(at: kept)
     }
 
-    /// Removes the samples at the times of other samples.
+    /// Removes the samples whose timestamps also occur in `other`.
     ///
-    /// Both must be in order.
+    /// `self` and `other` must be sorted by time.
     mutating func remove(timesOf other: SampleColumns) {
         guard !other.isEmpty else { return }
         let times = other.allTimestamps
@@ -52,7 +52,7 @@ extension SampleColumns {
         keepHistograms(at: histograms.timestamps.indexes(notIn: times))
     }
 
-    /// The timestamps of both kinds, ascending if the columns are in order.
+    /// The timestamps of floats and histograms, ascending if the columns are in order.
     var allTimestamps: [Int64] {
         histograms.isEmpty ? timestamps : (timestamps + histograms.timestamps).sorted()
     }
@@ -106,7 +106,7 @@ extension SampleColumns {
 }
 
 extension Array {
-    /// An empty array stays empty, as a column of unknown start timestamps does.
+    /// The elements at `indexes`; an empty array, such as a column of unknown start timestamps, stays empty.
     fileprivate func elements(at indexes: [Int]) -> [Element] {
         isEmpty ? [] : indexes.map { self[$0] }
     }

@@ -18,7 +18,7 @@ struct SeriesJoin {
     private(set) var repeated = 0
 
     private static let maximumReplicas = 64
-    /// Repeated samples are removed when a series has this many, and then each time that it has doubled.
+    /// Duplicates are first removed when a series reaches this many samples, and again whenever its size doubles.
     private static let firstCleaning = 1 << 16
 
     init(_ sorter: PieceSorter) throws {

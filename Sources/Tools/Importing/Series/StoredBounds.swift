@@ -8,8 +8,9 @@ struct StoredBounds {
     private static let names = ["le", "quantile"]
 
     private let seed = TenantSeed(.anonymous)
-    /// The stored spelling of each bound, by the series with the normalised bound; empty if the store has several
-    /// spellings.
+    /// The stored spelling of each bound, keyed by the fingerprint of the series with the bound normalised.
+    ///
+    /// The value is an empty string if the store has several spellings.
     private var spellings: [Fingerprint: String] = [:]
 
     init(of day: ImportDay, in store: (any ImportStore)?) async throws {

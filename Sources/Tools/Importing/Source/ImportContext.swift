@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// The request to an import source, and the receiver of everything that it reports besides series.
+/// Tells an import source what to read, and receives its progress, messages and metadata.
 package final class ImportContext {
     /// An event that a source reports.
     package enum Event: Sendable, Equatable {
@@ -16,7 +16,7 @@ package final class ImportContext {
     ///
     /// The importer cuts off other samples, so a source uses this only to save work.
     package let range: TimeRange
-    /// A series is wanted if it matches one of these with its external labels, or if there are none.
+    /// A series is wanted if its labels, including external labels, match any selector; empty selects all series.
     ///
     /// The importer checks this too.
     package let selectors: [[LabelMatcher]]
@@ -40,7 +40,7 @@ package final class ImportContext {
         self.receive = receive
     }
 
-    /// Reports how much of the current call of the source is done, from 0 to 1.
+    /// Reports the progress of the source method that is currently running, from 0 to 1.
     package func progress(_ fraction: Double) { receive(.progress(fraction)) }
 
     /// Tells the user something that is not a failure.
@@ -54,6 +54,6 @@ package final class ImportContext {
     /// ones are shown at all.
     package func fail(_ text: String) { receive(.failure(text)) }
 
-    /// Adds metadata of a metric: while a day is read, for that day; before, for all days.
+    /// Adds a metric's metadata to the day being read or, if no day has been read yet, to all days.
     package func add(_ metadata: MetricMetadata) { receive(.metadata(metadata)) }
 }

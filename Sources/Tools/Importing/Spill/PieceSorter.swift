@@ -30,7 +30,7 @@ final class PieceSorter {
         if memory >= maximumMemory { try writeRun() }
     }
 
-    /// Ends the adding.
+    /// Prepares for reading with ``next()``; no pieces may be added afterwards.
     func finish() throws {
         guard let file else {
             pieces = sortedIndexes().reversed().map { pieces[$0] }
@@ -58,7 +58,7 @@ final class PieceSorter {
         return piece
     }
 
-    /// Sorting numbers is cheaper than moving pieces.
+    /// Returns the indexes of the pieces in sorted order; sorting indexes is cheaper than moving pieces.
     private func sortedIndexes() -> [Int] {
         pieces.withUnsafeBufferPointer { pieces in
             pieces.indices.sorted { pieces[$0].order(to: pieces[$1]) < 0 }

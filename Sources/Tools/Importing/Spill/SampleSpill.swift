@@ -1,9 +1,9 @@
 package import MetricsModel
 
-/// Takes samples in any order and gives them back by day, for sources that cannot be read by day.
+/// Accepts samples in any order and returns them by day, for sources that cannot be read by day.
 ///
-/// It collects samples by series in bounded memory, and writes them compressed to a temporary file. Of samples of a
-/// series with the same timestamp, the first one counts.
+/// It collects samples by series in bounded memory, and writes them compressed to a temporary file. If samples of a
+/// series have the same timestamp, the first one is kept.
 package final class SampleSpill {
     /// A series of the spill; valid until the next call of ``SampleSpill/series(key:)``.
     package struct Series {
@@ -30,12 +30,12 @@ package final class SampleSpill {
     /// The floats in order of arrival; ``owners`` has the index of each one's series.
     private var floats: [FloatSample] = []
     private var owners: [Int32] = []
-    /// The start timestamps of the first floats; those of the others are unknown.
+    /// The start timestamps, parallel to `floats`; floats beyond the end of this array have none.
     private var starts: [Int64] = []
     private var others: [Int: Others] = [:]
     private var sampleMemory = 0
 
-    /// - Parameter maximumMemory: Bytes for samples, and as many for labels.
+    /// - Parameter maximumMemory: The memory limit in bytes, which applies separately to samples and to labels.
     package init(directory: String, maximumMemory: Int = 48 << 20) throws {
         days = SpilledDays(file: try TemporaryFile(directory: directory))
         self.maximumMemory = maximumMemory
@@ -113,9 +113,9 @@ package final class SampleSpill {
         for exemplar in added.exemplars { try append(to: series, exemplar: exemplar) }
     }
 
-    /// Ends the adding, and frees the memory.
+    /// Writes the remaining samples and frees the buffers; nothing may be added afterwards.
     ///
-    /// - Returns: The days with samples or exemplars, in order of time. Their work is in bytes.
+    /// - Returns: The days with samples or exemplars, in order of time. Their `work` is in bytes.
     package func finish(tenant: TenantID? = nil) throws -> [SourceDay] {
         try flush()
         (indexes, labels, floats, owners, starts) = ([:], [], [], [], [])
@@ -159,7 +159,7 @@ package final class SampleSpill {
         sampleMemory = 0
     }
 
-    /// A counting sort: the indexes of the floats by series, and where those of each series end.
+    /// Groups the indexes of `floats` by series with a counting sort; `ends` has each series' end offset in `order`.
     private func floatsBySeries() -> (order: [Int32], ends: [Int]) {
         var offsets = [Int](repeating: 0, count: labels.count)
         for owner in owners { offsets[Int(owner)] += 1 }

@@ -6,7 +6,7 @@ struct SeriesPiece {
     let labels: Labels
     /// The labels that were dropped; pieces that differ in them are of different replicas.
     let replica: Labels
-    /// The number of exemplars, the exemplars, and chunks up to the end.
+    /// The encoded content: the number of exemplars, the exemplars, and then the chunks.
     private let content: [UInt8]
     /// Where the metric's name is in the key of the labels.
     private let metric: Range<Int>
@@ -64,10 +64,10 @@ struct SeriesPiece {
         }
     }
 
-    /// Bytes in memory, about.
+    /// The approximate memory size in bytes.
     var memory: Int { labels.key.count + replica.key.count + content.capacity + 192 }
 
-    /// Appends the size of the rest as eight bytes, and the piece.
+    /// Appends the encoded piece, prefixed with its size as an eight-byte integer.
     func append(to bytes: inout [UInt8]) {
         let start = bytes.count
         bytes.appendFixed(UInt64(0))
@@ -99,7 +99,7 @@ struct SeriesPiece {
         }
     }
 
-    /// Negative if this piece comes first in a block, which orders by metric and labels; then by replica.
+    /// Compares by metric name and labels, as a block does, and then by replica; negative if this piece comes first.
     func order(to other: SeriesPiece) -> Int {
         let metrics = labels.key.withUnsafeBufferPointer { own in
             other.labels.key.withUnsafeBufferPointer {

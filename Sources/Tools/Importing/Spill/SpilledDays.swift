@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// The temporary file of a ``SampleSpill``.
 ///
-/// Each write adds an extent for each day that has new pieces. An extent begins with the place of the day's previous
-/// one, so memory holds only the last.
+/// Each write appends an extent (a contiguous byte range) for each day that has new pieces. An extent begins with the
+/// range of the day's previous extent, so only the last range is kept in memory.
 struct SpilledDays {
     /// The samples are spread over too many days.
     struct TooManyDays: Error, CustomStringConvertible {
@@ -13,7 +13,7 @@ struct SpilledDays {
     }
 
     private struct Day {
-        /// The next extent.
+        /// The encoded pieces that the next write appends as an extent.
         var pending: [UInt8] = []
         var last = 0..<0
         var size = 0

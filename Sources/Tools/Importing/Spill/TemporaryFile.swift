@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// A file without a name, so that it is gone however the process ends.
+/// A temporary file that is unlinked at once, so that it disappears even if the process crashes.
 final class TemporaryFile {
     /// The file cannot be made, written or read.
     struct Failure: Error, CustomStringConvertible {
@@ -53,9 +53,9 @@ final class TemporaryFile {
         }
     }
 
-    /// Calls `use` with all bytes of the file, which must have some.
+    /// Maps the file, which must not be empty, into memory and calls `use` with its bytes.
     ///
-    /// - Parameter use: Also gets a function that gives back the memory of what was read so far; valid until `use` returns.
+    /// - Parameter use: Also gets a function that frees the pages read so far; it is valid until `use` returns.
     func withBytes(_ use: (UnsafeBufferPointer<UInt8>, @escaping () -> Void) throws -> Void) throws
     {
         let size = size
@@ -66,7 +66,7 @@ final class TemporaryFile {
         try use(bytes.assumingMemoryBound(to: UInt8.self)) { madvise(base, size, MADV_DONTNEED) }
     }
 
-    /// The number of bytes that a system call has moved.
+    /// Returns the byte count of a `pread` or `pwrite`, or 0 after `EINTR`; throws on any other failure.
     private func checked(_ result: Int) throws(Failure) -> Int {
         if result > 0 { return result }
         if result < 0, errno == EINTR { return 0 }

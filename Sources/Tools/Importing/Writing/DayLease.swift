@@ -2,17 +2,17 @@ internal import ClusterInterface
 internal import Compaction
 internal import MetricsModel
 
-/// The lease that the compactor has for a day, so that neither it nor another import changes the day meanwhile.
+/// Holds a day's compaction lease, so that neither a compactor nor another import changes the day meanwhile.
 struct DayLease {
     private let store: any ImportStore
     private let lease: Lease
     private let duration: Duration
     private var renewed = ContinuousClock.now
 
-    /// An import that follows one that was killed waits this long.
+    /// The maximum lease duration, which bounds how long the next import waits after an import was killed.
     private static let maximumDuration = Duration.seconds(10)
     private static let retryInterval = Duration.milliseconds(250)
-    /// Attempts after which the user is told.
+    /// The number of failed attempts after which the user is told that the import is waiting.
     private static let silentAttempts = 4
 
     /// Waits until the lease is free.
@@ -56,9 +56,9 @@ struct DayLease {
         renewed = .now
     }
 
-    /// Works in a cancelled task too.
+    /// Releases the lease, even in a cancelled task.
     ///
-    /// A lease that cannot be released expires.
+    /// Errors are ignored, because the lease then expires.
     func release() async {
         await Task { [store, lease] in try? await store.releaseLease(lease) }.value
     }

@@ -7,15 +7,15 @@ package typealias ImportStore = BlockStore & LeaseStore & DeletionStore
 /// The state of a tenant's day according to the catalog.
 struct DayState {
     var blocks: [BlockRecord] = []
-    /// All requests that overlap the day, processed ones included.
+    /// All deletion requests that overlap the day, processed ones included.
     var deletions: [SeriesDeletion] = []
-    /// The newest deletion that does not concern samples that are written now.
+    /// The number of the newest deletion request that is no longer pending, and so does not apply to imported samples.
     var deletionsSeen: Int64 = 0
 
     /// How many of the newest deletions are searched for one that is not pending.
     private static let searchedDeletions = 64
 
-    /// - Parameter store: Nil for an empty one.
+    /// - Parameter store: Nil is treated as an empty store.
     init(of day: ImportDay, in store: (any ImportStore)?) async throws {
         guard let store else { return }
         let newest = try await store.deletions(of: day.tenant, limit: Self.searchedDeletions)

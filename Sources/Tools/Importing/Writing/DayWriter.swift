@@ -36,7 +36,7 @@ struct DayWriter {
         let pending = state.deletions.first { $0.phase == .ordered && $0.range.overlaps(day.taken) }
         if let pending { throw ImportError.pendingDeletion(pending.number) }
         let deletions = try DeletionRules(state.deletions, parse: settings.parseSelector)
-        // Blocks below the level of a day are merged with the others by the compactor.
+        // Unless the day is over and has no blocks yet, use the window level so that the compactor merges the blocks.
         let isWhole =
             state.blocks.isEmpty && day.source.range.end <= now - settings.compaction.delay
         let level = isWhole ? CompactionPlan.dayLevel : CompactionPlan.windowLevel
@@ -150,9 +150,10 @@ struct DayWriter {
         return samples.jumpsBetweenCounters(atMost: isCounter ? 32 : 2) && !labels.areOfDeltas
     }
 
-    /// Whether the samples seem to come from another source than the stored ones.
+    /// Whether the samples seem to come from a different source than the stored samples.
     ///
-    /// They do if more lie between stored samples, outside of gaps, than at their times, or if the values differ.
+    /// They do if their values differ at equal timestamps, or if more of them lie between stored samples (not counting
+    /// gaps) than coincide with stored timestamps.
     private func isOfOtherSource(
         _ series: SeriesJoin.Series,
         _ unknown: SampleColumns,
@@ -169,11 +170,11 @@ struct DayWriter {
             to: known,
             from: series.replicas
         )
-        // The samples at both edges of a gap may be near stored ones.
+        // Allow two extra samples, because the samples at the edges of a gap may be too near stored ones to fill it.
         return unknown.count(in: span) - filling.count(in: span) > shared + 2
     }
 
-    /// Whether at least ten floats of equal times, and most of them, differ by more than a store's rounding.
+    /// Whether at least ten, and at least half, of the floats with equal timestamps differ by more than rounding.
     private static func contradicts(_ samples: SampleColumns, _ known: SampleColumns) -> Bool {
         var (index, equal, different) = (0, 0, 0)
         for (time, value) in zip(samples.timestamps, samples.values) {
@@ -188,7 +189,7 @@ struct DayWriter {
         return different >= max(10, equal)
     }
 
-    /// A block holds an exemplar only near samples.
+    /// Returns the exemplars that are not stored yet and lie near `samples` in time, as a block requires.
     private mutating func newExemplars(
         _ exemplars: [Exemplar],
         known: [Exemplar],

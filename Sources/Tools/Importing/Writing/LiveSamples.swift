@@ -6,7 +6,7 @@ struct LiveSamples {
     private let settings: ImportSettings
     /// The last flush; its time is in milliseconds since the Unix epoch.
     private var last: (tenant: TenantID, time: Int64)?
-    /// The times of the last tenant's series that the log of a stopped server has.
+    /// For the tenant that was flushed last, the time range of each series that remains in a stopped server's log.
     private(set) var logged: [Fingerprint: TimeRange] = [:]
 
     /// After this many milliseconds, a flush is repeated for a day that senders may still write to.

@@ -2,7 +2,7 @@ internal import BlockFormat
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Finds what the blocks of a day already have of series that are asked for in the order of a block.
+/// Looks up the stored samples of series in a day's blocks; lookups must be in block order (metric name, labels).
 struct StoredSeries {
     private struct Block {
         let record: BlockRecord
@@ -63,7 +63,9 @@ struct StoredSeries {
         return (all, exemplars)
     }
 
-    /// Visits the series of each block that has one of some labels; ``find(_:)`` cannot follow.
+    /// Visits all series of each block that has any of the label `names`.
+    ///
+    /// This consumes the scans, so ``find(_:)`` must not be called afterwards.
     mutating func visitSeries(inBlocksWith names: [String], _ body: (Labels) -> Void) async throws {
         for index in blocks.indices
         where blocks[index].scan.directory.labelNames.contains(where: names.contains) {
