@@ -1,9 +1,9 @@
 internal import Glibc
 package import MetricsModel
 
-/// Makes single requests between the pods of a mesh, and scrapes the counters of their proxies.
+/// Simulates individual requests between the pods of a mesh, and scrapes the counters of their proxies.
 ///
-/// It knows the true counts, so tests can compare Engram's numbers with them. `engram demo` shows it.
+/// It knows the true counts, so tests can compare Engram's numbers with them. It also feeds `engram demo`.
 package struct MeshModel {
     /// The true counts of the responses that the callers of a workload have received.
     package struct Truth: Sendable {
@@ -49,7 +49,7 @@ package struct MeshModel {
         current = plan.routes.map { _ in Array(repeating: nil, count: count) }
     }
 
-    /// Runs until the last of some times, with a scrape of each target up to each of them, and returns the new samples.
+    /// Advances the simulation through `times`, scraping each target once per interval, and returns the new samples.
     package mutating func run(through times: some Sequence<Int64>) -> [Series] {
         for end in times {
             let start = now

@@ -39,12 +39,12 @@ package struct MeshPlan: Sendable {
         /// Indexes of workloads.
         let from: Int
         let to: Int
-        /// Requests or connections a second, on the average of a day.
+        /// Requests or connections per second, averaged over a day.
         let rate: Double
         /// The median duration.
         let milliseconds: Double
         let transport: Transport
-        /// How often a sidecar repeats a failed request.
+        /// The maximum number of times that a sidecar retries a failed request.
         let retries: Int
 
         package init(
@@ -66,7 +66,7 @@ package struct MeshPlan: Sendable {
         case notFound
         case error
         case unavailable
-        /// The destination sees nothing of the request; a policy denies a connection.
+        /// The request never reaches the destination; for TCP, a policy denies the connection.
         case noConnection
 
         package var isFailure: Bool { rawValue >= Self.error.rawValue }

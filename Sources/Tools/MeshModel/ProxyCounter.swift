@@ -19,7 +19,7 @@ final class ProxyCounter {
         var index: Int { pod * Self.countPerPod + 3 * response.rawValue + reporter.rawValue }
     }
 
-    /// What a series shows of the counter.
+    /// The part of the counter's state that a series exposes.
     enum Value {
         case count(times: Double)
         case sum
@@ -40,7 +40,7 @@ final class ProxyCounter {
         600_000, 1_800_000, 3_600_000, .infinity,
     ]
 
-    /// The workload whose rollout ends it; nil for a waypoint.
+    /// The index of the workload whose rollout retires this counter; nil for a waypoint.
     let owner: Int?
     /// Whether the pod has ended; it is scraped once more, and then its series get staleness markers.
     var isRetired = false
