@@ -1,6 +1,6 @@
 /// Why one execution of a case failed.
 struct CaseFault: Equatable {
-    /// One line, without a line break.
+    /// A one-line description of the failure.
     var reason: String
     var expected: [String] = []
     var got: [String] = []

@@ -35,10 +35,10 @@ struct CaseRun {
         }
     }
 
-    /// Whether annotations must have exactly the text of the original query.
+    /// Whether the variant's annotations must match the texts expected for the original query.
     ///
-    /// In range mode other steps have annotations, too. Texts also contain positions, which change when a query
-    /// is printed again, and times of evaluation.
+    /// They need not in range mode, where other steps add annotations. Annotations also contain evaluation times, and
+    /// source positions that change when a query is printed and parsed again.
     private func hasTextsOfOriginal(_ variant: ScriptVariant, _ source: any ScriptSource) -> Bool {
         if variant.isInRangeMode { return false }
         return variant.query.expression == nil

@@ -12,7 +12,7 @@ extension Expression {
         case .aggregation(let node):
             return node.expression.allowsPinning && (node.parameter?.allowsPinning ?? true)
         case .call(let node):
-            // Over vectors of different times, `info` reads its series at the evaluation time.
+            // If its input mixes different `@` times, `info` reads at the evaluation time, so allow only a selector.
             if node.function == .info {
                 guard case .vectorSelector = node.arguments[0] else { return false }
             }

@@ -11,9 +11,9 @@ struct ResultCheck {
         self.expected = expected
     }
 
-    /// Checks a failure.
+    /// Checks a query error against the expected failure.
     ///
-    /// The text is compared only on request.
+    /// The message is compared only if `comparingText` is true.
     func failure(_ text: String, comparingText: Bool) -> CaseFault? {
         guard let rule = expected.failure else {
             return CaseFault(reason: "the query fails", expected: expectedLines, got: [text])

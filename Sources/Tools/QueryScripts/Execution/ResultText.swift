@@ -6,7 +6,7 @@ enum ResultText {
     /// The maximum number of lines of a list in a report.
     static let maximumLines = 20
 
-    /// One line for each series, with times if they differ from those of the script.
+    /// One line for each series, with each point as `value@time`.
     static func lines(_ value: QueryResult.Value) -> [String] {
         switch value {
         case .scalar(_, let value): ["scalar \(text(value))"]
@@ -85,7 +85,7 @@ enum ResultText {
     private static func text(_ buckets: Histogram.Buckets, _ prefix: String) -> [String] {
         let populated = zip(buckets.indexes, buckets.counts).filter { $0.1 != 0 }
         guard let first = populated.first?.0, let last = populated.last?.0 else { return [] }
-        // Points that are far apart are listed one by one, which is easier to read.
+        // If buckets are far apart, list them as `index=count`, which is easier to read than many zeros.
         guard last - first < 200 else {
             return ["\(prefix)buckets:\(populated.map { "\($0.0)=\(text($0.1))" })"]
         }

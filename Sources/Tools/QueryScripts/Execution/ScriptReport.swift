@@ -14,7 +14,7 @@ public struct ScriptFailure: Sendable, CustomStringConvertible {
     public struct Fault: Sendable {
         /// The storages and variants with this fault; for each storage only the first variant.
         public internal(set) var places: [String]
-        /// One line.
+        /// A one-line description of the fault.
         public let reason: String
         public let expected: [String]
         public let got: [String]

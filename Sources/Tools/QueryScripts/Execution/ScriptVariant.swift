@@ -7,7 +7,7 @@ struct ScriptVariant {
     /// The name of the variant in reports.
     var name: String
     var query: ScriptQuery
-    /// In range mode, the only step whose values are compared, in milliseconds.
+    /// In range mode, which runs an instant query as a three-step range query, the time (ms) of the compared step.
     var comparedTime: Int64?
 
     var isInRangeMode: Bool { comparedTime != nil }
@@ -15,9 +15,9 @@ struct ScriptVariant {
     /// The distance of the steps in range mode, in milliseconds.
     private static let rangeStep: Int64 = 60_000
 
-    /// The query as it is; with `@` on all selectors, at other times; and all of these in range mode.
+    /// Returns the original query, copies that are pinned with `@` and run at other times, and all these in range mode.
     ///
-    /// - Parameter expression: The tree of the query. If it is nil, the query only runs as it is.
+    /// - Parameter expression: The parsed query. If it is nil, only the original query is returned.
     static func all(of evaluation: ScriptEvaluation, _ expression: Expression?) -> [ScriptVariant] {
         let time: Int64
         switch evaluation.time {

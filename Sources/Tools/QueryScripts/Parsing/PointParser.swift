@@ -30,9 +30,9 @@ enum PointParser {
         return items
     }
 
-    /// Reads `xN` if it is there.
+    /// Reads `xN` if it comes next.
     ///
-    /// - Returns: N; nil at the end of the text.
+    /// - Returns: N; nil if the text does not continue with `x`.
     static func repetitions(
         _ cursor: inout ScriptCursor,
         after count: Int

@@ -15,9 +15,9 @@ struct ScriptLoad {
         var labels: Labels
         /// Point i has the time i × step.
         var points: [ScriptPoint]
-        /// For each point, its start timestamp less its time, in milliseconds; nil if unknown.
+        /// For each point, its start timestamp minus its time, in milliseconds; nil if unknown.
         ///
-        /// Empty if there is no line with start timestamps before the line with the points.
+        /// Empty if no `@st` line precedes the line with the points.
         var startOffsets: [Int64?] = []
     }
 
@@ -42,6 +42,6 @@ struct ScriptHistogram {
     var value: Histogram
     /// Whether the script gives a reset hint.
     ///
-    /// Only then hints are compared.
+    /// Hints are compared only if it does.
     var statesHint: Bool
 }

@@ -1,6 +1,6 @@
 /// Expands a line with start timestamps such as `_ -30s-1mx2 0s`.
 enum StartOffsetParser {
-    /// For each point, its start timestamp less its time, in milliseconds; nil if unknown.
+    /// For each point, its start timestamp minus its time, in milliseconds; nil if unknown.
     static func offsets(_ text: Substring) throws(SyntaxFault) -> [Int64?] {
         var offsets: [Int64?] = []
         for item in text.split(whereSeparator: \.isWhitespace) {
@@ -32,7 +32,7 @@ enum StartOffsetParser {
         }
         for _ in 0...(try PointParser.repetitions(&cursor, after: offsets.count) ?? 0) {
             offsets.append(offset)
-            // The sum of 292 years, repeated a million times, would overflow.
+            // An increment may be up to 292 years and repeat a million times, so the sum can overflow.
             let (sum, overflow) = offset.addingReportingOverflow(increment)
             guard !overflow else { return false }
             offset = sum

@@ -18,7 +18,7 @@ struct ClassicHistograms {
         case sum
     }
 
-    /// A series with its base name and without `le`, and for each point its values.
+    /// The series of one classic histogram, combined into its values at each point.
     private struct Group {
         /// The line number of the last series, from 1.
         var line: Int

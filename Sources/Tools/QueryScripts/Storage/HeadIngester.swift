@@ -14,7 +14,7 @@ final class HeadIngester: IngesterClient {
     /// - Throws: ``StorageFault`` if the head refuses a sample.
     init(_ series: [SeriesSamples]) throws {
         var settings = HeadSettings()
-        // Small chunks, so that most windows contain the border of a chunk.
+        // Use small chunks, so that most query ranges cross a chunk boundary.
         settings.samplesPerChunk = 7
         var head = Head(settings: settings)
         for one in series { try Self.store(one, in: &head) }

@@ -2,9 +2,9 @@ internal import MetricsModel
 internal import PromQL
 internal import Querying
 
-/// Passes samples in memory to the evaluator: once only those in the planned ranges, and once all.
+/// Evaluates each query twice over samples in memory: with only the samples in the planned ranges, and with all.
 ///
-/// Both results must be equal bit for bit, because a plan must name everything that a query needs.
+/// The results must be equal bit for bit, because a plan must name everything that a query needs.
 struct InMemoryScriptSource: ScriptSource {
     /// The series, sorted by labels.
     let series: [SeriesSamples]

@@ -31,7 +31,7 @@ public enum ScriptStorage: String, Sendable, CaseIterable {
             }
         }
         guard let first = ends.min(), let last = ends.max() else { return nil }
-        // Rounded up, so that of two neighbouring samples the first one is before it.
+        // Round up, so that the first sample is before the middle even if the last one is only 1 ms later.
         return first + (last - first + 1) / 2
     }
 }
