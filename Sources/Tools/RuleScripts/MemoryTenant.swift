@@ -8,7 +8,7 @@ internal import Traffic
 /// Samples of one tenant in memory, which rules read and write.
 package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
     private let features: LanguageFeatures
-    /// The step of subqueries without one, in milliseconds.
+    /// The default step of subqueries, in milliseconds.
     private let subqueryStep: Int64
     private let series: Mutex<[Labels: SampleColumns]>
 
@@ -102,9 +102,9 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
 }
 
 extension SampleColumns {
-    /// Adds the only sample of other columns.
+    /// Appends the single sample of `other`.
     ///
-    /// - Returns: Whether it is there now.
+    /// - Returns: Whether the sample was appended, or is identical to the newest sample.
     fileprivate mutating func add(_ other: SampleColumns) -> Bool {
         let newest = max(timestamps.last ?? .min, histograms.timestamps.last ?? .min)
         if let time = other.timestamps.first, let value = other.values.first {

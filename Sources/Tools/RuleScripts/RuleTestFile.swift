@@ -24,7 +24,7 @@ package struct RuleTestFile: Sendable {
         guard let root else {
             throw RuleFileError("the file is empty", at: YAMLPosition(line: 1, column: 1))
         }
-        // `fuzzy_compare` has no effect: the last bits of values never count.
+        // `fuzzy_compare` is accepted but has no effect, because comparisons always ignore the last bits of values.
         let fields = try TestFields(
             root,
             "the file",

@@ -36,7 +36,7 @@ package struct RuleTestRun {
             .sorted()
     }
 
-    /// - Returns: What was different from what the tests expect, one text for each check; and the number of checks.
+    /// - Returns: A message for each failure, and the total number of checks.
     package func run() async -> (failures: [String], checkCount: Int) {
         var failures: [String] = []
         var count = 0
@@ -53,7 +53,7 @@ package struct RuleTestRun {
     }
 
     private func run(_ test: RuleTestFile.Test) async throws -> [String] {
-        // As in promtool, 0 is the default.
+        // As in promtool, an interval of 0 selects the default.
         let interval = file.evaluationInterval.flatMap { $0 > 0 ? $0 : nil } ?? 60_000
         let step = test.interval.flatMap { $0 > 0 ? $0 : nil } ?? interval
         let tenant = MemoryTenant(
@@ -128,7 +128,7 @@ package struct RuleTestRun {
         }
         let expected = check.alerts.map { alert in
             let labels = alert.labels.merging(["alertname": check.name]) { _, name in name }
-            // A label with an empty value is no label.
+            // A label with an empty value is the same as a missing label.
             return Self.text(
                 labels.filter { !$0.value.isEmpty }.map { $0 },
                 alert.annotations.map { $0 }
@@ -175,7 +175,7 @@ package struct RuleTestRun {
         return [Self.difference("\(check.expression) at \(time)", expected, found)]
     }
 
-    /// Values with 12 digits, so that the order of additions does not matter.
+    /// Formats a series with floats rounded to about 12 digits, so that the order of additions does not matter.
     private static func text(_ labels: Labels, _ samples: SampleColumns) -> String {
         let values =
             samples.values.map { FloatText.rounded($0) } + samples.histograms.values.map(\.text)
@@ -201,7 +201,7 @@ package struct RuleTestRun {
 extension FloatText {
     fileprivate static func rounded(_ value: Double) -> String {
         guard value.isFinite, value != 0 else { return general(value) }
-        // Cutting the last bits makes neighbouring floats equal.
+        // Round off the last ten bits, so that nearly equal floats get the same text.
         let unit = value.ulp * 1024
         return general((value / unit).rounded() * unit)
     }
