@@ -106,19 +106,7 @@ package struct OutgoingRequests: Sendable {
             _ = try proxy.get()
             let (request, limit) = (completed(request), setup.timeLimit)
             do {
-                return try await withThrowingTaskGroup(of: Value.self) { group in
-                    group.addTask {
-                        try await read(client.execute(request, deadline: .distantFuture))
-                    }
-                    // A separate timer is needed, because the deadline of `execute` does not cover the response body.
-                    group.addTask {
-                        try await Task.sleep(for: limit)
-                        throw HTTPClientError.deadlineExceeded
-                    }
-                    defer { group.cancelAll() }
-                    guard let value = try await group.next() else { throw CancellationError() }
-                    return value
-                }
+                return try await client.execute(request, within: limit, read: read)
             } catch {
                 throw setup.explained(error)
             }

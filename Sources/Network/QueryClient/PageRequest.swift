@@ -9,7 +9,7 @@ package struct PageRequest: Sendable {
     package var server: ServerURL
     /// Sent as bearer token.
     package var token: String?
-    /// The timeout until the response headers arrive, in seconds.
+    /// The time limit for a request and its whole response, in seconds.
     package var timeout = 5.0
 
     /// The maximum size of a response in bytes.
@@ -33,12 +33,13 @@ package struct PageRequest: Sendable {
         if let token { request.headers.add(name: "Authorization", value: "Bearer \(token)") }
         do {
             return try await HTTPClient.withHTTPClient(configuration: configuration) { client in
-                let answer = try await client.execute(
+                let response = try await ServerResponse.fetch(
                     request,
-                    timeout: .milliseconds(Int64(timeout * 1000))
+                    with: client,
+                    timeoutSeconds: timeout,
+                    maximumSize: Self.maximumAnswerSize
                 )
-                let body = try await answer.body.collect(upTo: Self.maximumAnswerSize)
-                return (Int(answer.status.code), String(buffer: body))
+                return (response.status, String(decoding: response.body, as: UTF8.self))
             }
         } catch {
             throw QueryFailure(error, of: server, timeout: timeout)

@@ -33,7 +33,7 @@ package struct Query: Sendable, Equatable {
     package var layout = Layout.table
     /// Whether the server also sends how it evaluates the query.
     package var explains = false
-    /// The timeout until the response headers arrive, in seconds.
+    /// The time limit for a request and its whole response, in seconds.
     package var timeout = 150.0
 
     /// The maximum size of a response in bytes.

@@ -9,7 +9,7 @@ package struct RuleServer: Sendable {
     package var tenant: String?
     /// Sent as bearer token.
     package var token: String?
-    /// The timeout until the response headers arrive, in seconds.
+    /// The time limit for a request and its whole response, in seconds.
     package var timeout = 30.0
 
     /// The maximum size of a response in bytes.

@@ -45,7 +45,7 @@ package struct SeriesServer: Sendable {
 
     /// The maximum size of a response in bytes.
     private static let maximumAnswerSize = 32 << 20
-    /// The timeout until the response headers arrive, in seconds.
+    /// The time limit for a request and its whole response, in seconds.
     private static let timeout: Int64 = 150
     /// The maximum number of attempts while the server is busy.
     private static let maximumTries = 30
@@ -192,11 +192,14 @@ package struct SeriesServer: Sendable {
         to server: ServerURL
     ) async throws -> (status: Int, body: [UInt8]) {
         for attempt in 1... {
-            let response: HTTPClientResponse
-            var body: [UInt8] = []
+            let response: ServerResponse
             do {
-                response = try await client.execute(request, timeout: .seconds(Self.timeout))
-                body = Array(buffer: try await response.body.collect(upTo: Self.maximumAnswerSize))
+                response = try await ServerResponse.fetch(
+                    request,
+                    with: client,
+                    timeoutSeconds: Double(Self.timeout),
+                    maximumSize: Self.maximumAnswerSize
+                )
             } catch is NIOTooManyBytesError {
                 throw TooLarge(
                     description:
@@ -205,11 +208,11 @@ package struct SeriesServer: Sendable {
             } catch {
                 throw QueryFailure(error, of: server, timeout: Double(Self.timeout))
             }
-            let isBusy = [429, 503].contains(response.status.code)
+            let isBusy = [429, 503].contains(response.status)
             guard isBusy, attempt < Self.maximumTries else {
-                return (Int(response.status.code), body)
+                return (response.status, response.body)
             }
-            let pause = response.headers.first(name: "Retry-After").flatMap { Int($0) } ?? 1
+            let pause = response.retryAfterSeconds ?? 1
             // The pauses do not grow, because a busy server sends `Retry-After`.
             let backoff = Backoff(first: .seconds(1), longest: .seconds(Self.maximumPause))
             try await Task.sleep(for: backoff.wait(afterFailures: 1, atLeast: .seconds(pause)))

@@ -11,7 +11,7 @@ package struct ServerAPI: Sendable {
     private let token: String?
     private let environment: [String: String]
 
-    /// The timeout until the response headers arrive, in seconds.
+    /// The time limit for a request and its whole response, in seconds.
     private static let timeout: Int64 = 30
     /// The maximum size of a response in bytes.
     private static let maximumAnswerSize = 256 << 20

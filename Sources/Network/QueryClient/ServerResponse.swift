@@ -9,6 +9,7 @@ struct ServerResponse: Sendable {
     let body: [UInt8]
     /// The header `X-Engram-Warning`, which reports that the server ignores the tenant.
     let warning: String?
+    let retryAfterSeconds: Int?
 
     /// Sends a request on a connection of its own.
     ///
@@ -26,19 +27,33 @@ struct ServerResponse: Sendable {
         )
         do {
             return try await HTTPClient.withHTTPClient(configuration: configuration) { client in
-                let response = try await client.execute(
+                try await fetch(
                     request,
-                    timeout: .milliseconds(Int64(timeoutSeconds * 1000))
-                )
-                let body = try await response.body.collect(upTo: maximumSize)
-                return ServerResponse(
-                    status: Int(response.status.code),
-                    body: Array(buffer: body),
-                    warning: response.headers.first(name: "X-Engram-Warning")
+                    with: client,
+                    timeoutSeconds: timeoutSeconds,
+                    maximumSize: maximumSize
                 )
             }
         } catch {
             throw QueryFailure(error, of: server, timeout: timeoutSeconds)
+        }
+    }
+
+    /// Sends a request with a client of the caller, and throws that client's errors.
+    static func fetch(
+        _ request: HTTPClientRequest,
+        with client: HTTPClient,
+        timeoutSeconds: Double,
+        maximumSize: Int
+    ) async throws -> ServerResponse {
+        try await client.execute(request, within: .seconds(timeoutSeconds)) { response in
+            let body = try await response.body.collect(upTo: maximumSize)
+            return ServerResponse(
+                status: Int(response.status.code),
+                body: Array(buffer: body),
+                warning: response.headers.first(name: "X-Engram-Warning"),
+                retryAfterSeconds: response.headers.first(name: "Retry-After").flatMap { Int($0) }
+            )
         }
     }
 }

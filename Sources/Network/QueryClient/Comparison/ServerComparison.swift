@@ -41,7 +41,7 @@ package struct ServerComparison: Sendable {
     package var tolerance = 1e-6
     /// Labels that only one of the servers has.
     package var ignoredLabels: [String] = []
-    /// The timeout until the response headers arrive, in seconds.
+    /// The time limit for a request and its whole response, in seconds.
     package var timeout = 150.0
 
     /// The maximum size of a response in bytes; two responses are in memory at the same time.
@@ -156,12 +156,13 @@ package struct ServerComparison: Sendable {
         from client: Client
     ) async throws(QueryFailure) -> (status: Int, body: [UInt8]) {
         do {
-            let answer = try await client.connection.execute(
+            let response = try await ServerResponse.fetch(
                 request,
-                timeout: .milliseconds(Int64(timeout * 1000))
+                with: client.connection,
+                timeoutSeconds: timeout,
+                maximumSize: Self.maximumAnswerSize
             )
-            let body = try await answer.body.collect(upTo: Self.maximumAnswerSize)
-            return (Int(answer.status.code), Array(buffer: body))
+            return (response.status, response.body)
         } catch is NIOTooManyBytesError {
             throw QueryFailure("the answer has more than \(Self.maximumAnswerSize >> 20) MiB")
         } catch {

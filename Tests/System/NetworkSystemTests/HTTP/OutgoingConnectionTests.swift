@@ -30,6 +30,14 @@ struct OutgoingConnectionTests {
         }
     }
 
+    @Test func `the request of a command ends if its body stalls`() async throws {
+        let server = try StallingServer()
+        var request = PageRequest(try #require(ServerURL("http://127.0.0.1:\(server.port)")))
+        request.timeout = 1
+        let failure = await #expect(throws: QueryFailure.self) { try await request.get("/") }
+        #expect(failure?.description.contains("did not answer within") == true)
+    }
+
     @Test func `a body that comes a byte at a time is a failure`() async throws {
         let server = try StallingServer(drips: true)
         let failure = OutgoingRequests.Failure("the response did not end within 1.0 seconds")
