@@ -48,7 +48,10 @@ package struct ProxyVariables {
 
     private func isExempt(_ host: String, of server: ServerURL) -> Bool {
         let host = host.lowercased()
-        if host == "localhost" || host == "::1" || host.hasPrefix("127.") { return true }
+        if host == "localhost" || host == "::1" || IPNetwork("127.0.0.0/8")?.contains(host) == true
+        {
+            return true
+        }
         let exceptions = (self["no_proxy"] ?? "").lowercased().split { $0 == "," || $0 == " " }
         return exceptions.contains { exception in
             if exception == "*" { return true }

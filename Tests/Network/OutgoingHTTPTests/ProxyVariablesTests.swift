@@ -13,6 +13,7 @@ import Testing
         ("https://db", ["https_proxy": ""], nil),
         ("http://localhost:9009", ["http_proxy": "http://p:3128"], nil),
         ("http://127.0.0.1:9009", ["http_proxy": "http://p:3128"], nil),
+        ("http://127.example.com", ["http_proxy": "http://p:3128"], "p:3128"),
         ("http://[::1]:9009", ["http_proxy": "http://p:3128"], nil),
     ]
 
