@@ -23,6 +23,7 @@ struct WriteFailure: Error {
         case let error as PushError:
             self.init(Self.status(of: error), error.description)
             retryAfterSeconds = error.retryAfterSeconds
+        case let error as APIError: self.init(error.status, error.message)
         case let error as AccessRefusal: self.init(error.status, error.description)
         case let error as TenantError:
             self.init(error == .empty ? .unauthorized : .badRequest, error.description)

@@ -15,6 +15,10 @@ import Testing
     @Test func `the path names the tenant of every route, also of writes`() async throws {
         try await TestNode().serve(authentication: .header) { client async throws in
             #expect(try await client.push(Self.series, to: "/t/a/api/v1/push").status == 204)
+            #expect(
+                try await client.push(Self.series, to: "/t/a/api/v1/push", tenant: "b").status
+                    == 400
+            )
             for prefix in Route.prefixes {
                 let path = "/api/v1/query?query=up"
                 let own = try await client.get("/t/a\(prefix)\(path)")
