@@ -82,9 +82,8 @@ extension SQLStore {
             backlog.compactors = try connection.query(
                 """
                 select distinct holder from leases
-                where expires_at > \(.now) and name not like \(RuleLeases.prefix + "%")
-                    and name not like \(KnownProcess.leasePrefix + "%")
-                    and name not like \(FlushRequests.leasePrefix + "%")
+                where expires_at > \(.now) and (name like 'compaction/%' or name like 'move/%'
+                    or name in ('deletions', 'retention'))
                 order by holder
                 """
             ) { try $0.text(0) }

@@ -56,11 +56,17 @@ import Testing
 
             let lease = try #require(
                 try await store.acquireLease(
-                    "merge",
+                    "compaction/1",
                     of: tenant,
                     holder: "querier-1",
                     lasting: .seconds(600)
                 )
+            )
+            _ = try await store.acquireLease(
+                "query-peers/1",
+                of: tenant,
+                holder: "address key build",
+                lasting: .seconds(600)
             )
             #expect(try await store.backlog().compactors == ["querier-1"])
             _ = try await store.retireBlocks(endingBy: .max, under: lease, grace: .zero)
