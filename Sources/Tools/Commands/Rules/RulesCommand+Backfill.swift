@@ -77,15 +77,8 @@ extension RulesCommand {
             let times = try times
             let server = try RuleServer(options)
             let parts = try RulesCommand.file(at: file).parts
-            var writing = server.server
-            if let writeURL {
-                guard let given = ServerURL(writeURL) else {
-                    throw CommandFailure(
-                        "--write-url: \"\(writeURL)\" is not a URL such as http://HOST:PORT"
-                    )
-                }
-                writing = given
-            }
+            let writing =
+                try writeURL.map { try ServerOptions.server($0, "--write-url") } ?? server.server
             try await SeriesServer.connect(
                 reading: server.server,
                 writing: writing,
