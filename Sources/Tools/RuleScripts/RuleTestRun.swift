@@ -89,6 +89,7 @@ package struct RuleTestRun {
         }
         var failures: [String] = []
         for slot in stride(from: 0, through: end, by: Int(interval)) {
+            let failedChecks = failures.count
             for (index, group) in groups.enumerated() {
                 _ = try await evaluator.evaluate(
                     group,
@@ -101,7 +102,7 @@ package struct RuleTestRun {
                     failures.append("\(rule.name) fails: \(state.lastError)")
                 }
             }
-            guard failures.isEmpty else { return failures }
+            guard failures.count == failedChecks else { return failures }
             // A check between two evaluations sees the state of the earlier one.
             for check in test.alertChecks
             where (slot..<(slot + interval)).contains(check.time) {

@@ -3,14 +3,14 @@ import Ruling
 import Testing
 
 @Suite struct RuleTestFileTests {
-    private func failures(_ test: String) async throws -> [String] {
+    private func failures(_ test: String, checkCount: Int = 1) async throws -> [String] {
         let rules = "groups: [{name: g, rules: [{alert: Down, expr: up == 0}]}]"
         let run = RuleTestRun(
             try RuleTestFile(yaml: "tests: [{\(test)}]"),
             groups: try RuleFile(yaml: rules).groups
         )
         let result = await run.run()
-        #expect(result.checkCount == 1)
+        #expect(result.checkCount == checkCount)
         return result.failures
     }
 
@@ -45,6 +45,18 @@ import Testing
             "{evaluation_interval: 100d, tests: [{promql_expr_test: [{expr: time(), eval_time: 400d, exp_samples: [{value: 34560000}]}]}]}"
         let result = await RuleTestRun(try RuleTestFile(yaml: yaml), groups: []).run()
         #expect(result.failures == [] && result.checkCount == 1)
+    }
+
+    @Test func `all failed checks of a test are reported`() async throws {
+        let checks = ["0m", "5m"].map {
+            "{eval_time: \($0), alertname: Down, exp_alerts: [{exp_labels: {a: b}}]}"
+        }
+        #expect(
+            try await failures(
+                "alert_rule_test: [\(checks.joined(separator: ", "))]",
+                checkCount: 2
+            ).count == 2
+        )
     }
 
     @Test func `a label that only looks like the expected one fails the check`() async throws {
