@@ -138,6 +138,15 @@ import WriteAheadLog
         #expect(ring.inShard(size: size).of(12) == share)
     }
 
+    @Test func `the limits on exemplars and metadata are divided among the shard too`() {
+        var limits = TenantLimits()
+        (limits.maxGlobalExemplars, limits.maxGlobalMetadata, limits.ingestionTenantShardSize) = (
+            60, 60, 3
+        )
+        let share = RingShare(ingesterCount: 30, replicationFactor: 3, zoneCount: 3)
+        #expect(limits.exemplars(with: share) == 60 && limits.metadata(with: share) == 60)
+    }
+
     @Test func `an ingester of a shard applies the share of the shard`()
         async throws
     {

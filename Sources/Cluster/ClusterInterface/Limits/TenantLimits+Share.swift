@@ -12,7 +12,11 @@ extension TenantLimits {
 
     /// The maximum number of exemplars on an ingester with the given share of the cluster.
     public func exemplars(with share: RingShare) -> Int {
-        keepsExemplars ? Self.smaller(maxExemplars, share.of(maxGlobalExemplars)) : 0
+        keepsExemplars
+            ? Self.smaller(
+                maxExemplars,
+                share.inShard(size: ingestionTenantShardSize).of(maxGlobalExemplars)
+            ) : 0
     }
 
     /// The limit on in-memory series for an ingester with a share of the cluster; `Int.max` is no limit.
@@ -27,7 +31,10 @@ extension TenantLimits {
 
     /// The limit on metrics with metadata for an ingester with a share of the cluster; `Int.max` is no limit.
     public func metadata(with share: RingShare) -> Int {
-        Self.smaller(maxMetadata, share.of(maxGlobalMetadata))
+        Self.smaller(
+            maxMetadata,
+            share.inShard(size: ingestionTenantShardSize).of(maxGlobalMetadata)
+        )
     }
 
     /// The maximum number of metadata entries per metric on an ingester; `Int.max` is no limit.
