@@ -138,7 +138,7 @@ import Testing
         ("kind: PrometheusRule\nspec: {group: []}", #"2:8: spec has no field "group""#),
         (
             "kind: ConfigMap",
-            #"1:1: the file has no rules: a resource of the kind "ConfigMap" is no PrometheusRule, and is ignored"#
+            #"1:1: the file has no rules: a resource of the kind "ConfigMap" is not a PrometheusRule, and is ignored"#
         ),
     ])
     func `no rules are left out without a word`(yaml: String, message: String) {

@@ -110,7 +110,7 @@ import Testing
         ("{query_attributes: [{}]}", "entry 1 has no condition"),
         ("{query_attributes: [{regex: '('}]}", "regex of entry 1 is invalid"),
         ("{query_attributes: [{api_type: push}]}", "is not one of query, query_range"),
-        ("{query_attributes: [{time_window: {start: long}}]}", "start, which is no duration"),
+        ("{query_attributes: [{time_window: {start: long}}]}", "start, which is not a duration"),
         ("{query_attributes: [{time_window: {min: 1h}}]}", "unknown name \"min\""),
         ("{query_attributes: [{dashboard: x}]}", "unknown name \"dashboard\""),
     ])

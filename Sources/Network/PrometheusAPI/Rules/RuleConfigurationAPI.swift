@@ -371,7 +371,7 @@ package struct RuleConfigurationAPI: Sendable {
         guard let version = text.flatMap({ Int64($0) }) else {
             throw APIError.badParameter(
                 "version",
-                "it is no number; the history lists the versions"
+                "it is not a number; the history lists the versions"
             )
         }
         let versions = try await store.ruleGroupHistory(key, limit: Self.maximumHistory)

@@ -110,7 +110,7 @@ extension RuleFileReader {
             return [Source(namespace: namespace, groups: node["spec"]?["groups"])]
         default:
             warn(
-                "a resource of the kind \(Self.quote(kind)) is no PrometheusRule, and is ignored",
+                "a resource of the kind \(Self.quote(kind)) is not a PrometheusRule, and is ignored",
                 at: node
             )
             return []

@@ -102,7 +102,7 @@ private enum QueryRejectionText {
             guard
                 let duration = ConfigurationDuration.parse(try StructuredValue.word(value, place)),
                 duration >= .zero
-            else { throw StructuredValue.refusal(place, "has \(name), which is no duration") }
+            else { throw StructuredValue.refusal(place, "has \(name), which is not a duration") }
             switch name {
             case names.first: bounds.first = duration.milliseconds
             case names.second: bounds.second = duration.milliseconds
