@@ -174,7 +174,7 @@ def test_refusals_are_grouped_and_lead_to_their_limit(server, open_page, options
     assert re.findall(r"limits\.(?!md)\w+", page.locator("main").inner_text()) == []
     assert_is_for_everybody(page)
     entry.get_by_role("button", name="max_label_value_length").click()
-    assert "Bytes that a label value may have." in page.locator(".limits tbody tr").inner_text()
+    assert "Maximum length of a label value in bytes." in page.locator(".limits tbody tr").inner_text()
 
 
 def test_tenants_show_what_they_hold_in_memory(server, open_page):

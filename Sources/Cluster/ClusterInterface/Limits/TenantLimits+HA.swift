@@ -22,7 +22,7 @@ extension TenantLimits {
             .labelName(\.haReplicaLabel),
             usedBy: [.distributor],
             """
-            The label that has another value for each HA replica. It is removed. If it is the same label as \
+            The label that has a different value for each HA replica. It is removed. If it is the same label as \
             `limits.haClusterLabel`, there is no deduplication.
             """
         ),
@@ -32,7 +32,7 @@ extension TenantLimits {
             usedBy: [.distributor],
             isUnlimitedAtZero: true,
             """
-            Clusters with HA replicas that a tenant may have; 0 is no limit. Requests of further clusters are \
+            Maximum number of HA clusters per tenant; 0 is no limit. Requests of further clusters are \
             refused. A distributor remembers at most 100000 clusters of all tenants.
             """
         ),

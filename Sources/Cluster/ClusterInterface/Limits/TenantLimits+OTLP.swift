@@ -30,8 +30,8 @@ extension TenantLimits {
             usedBy: [.distributor],
             takesOneWord: true,
             """
-            Whether names of OTLP get underscores for dots and other signs, and suffixes for unit and type. If it \
-            is empty, they get underscores, and `limits.otelMetricSuffixesEnabled` decides about suffixes.
+            Whether OTLP names get underscores for dots and other special characters, and suffixes for unit and type. \
+            If it is empty, they get underscores, and `limits.otelMetricSuffixesEnabled` decides about suffixes.
             """
         ),
         otlpSwitch(

@@ -68,7 +68,8 @@ extension TenantLimits {
             .number(\.maxFetchedSeriesPerQuery, 0...1_000_000_000),
             usedBy: [.querier],
             isUnlimitedAtZero: true,
-            "Series that one query may read; others fail with status 422. 0 is no limit."
+            "Maximum number of series that one query may read; beyond it, the query fails with status 422. 0 is "
+                + "no limit."
         ),
         LimitDefinition(
             "maxSamplesPerQuery",
@@ -76,22 +77,22 @@ extension TenantLimits {
             usedBy: [.querier],
             isUnlimitedAtZero: true,
             """
-            Samples that one query may read, whole chunks counted; others fail with status 422. 0 is no limit but \
-            that of the process, `querier.maxSamples`.
+            Maximum number of samples that one query may read, counting whole chunks; beyond it, the query fails with \
+            status 422. 0 is no limit but that of the process, `querier.maxSamples`.
             """
         ),
         LimitDefinition(
             "maxPointsPerSeries",
             .number(\.maxPointsPerSeries, 1...1_000_000),
             usedBy: [.querier],
-            "Steps that a range query may have; others fail with status 400."
+            "Maximum number of steps of a range query; beyond it, the query fails with status 400."
         ),
         LimitDefinition(
             "maxQueryResponseSize",
             .number(\.maxQueryResponseSize, 0...1_000_000_000_000),
             usedBy: [.querier],
             isUnlimitedAtZero: true,
-            "Bytes that a response may have before it is compressed; larger ones become status 422. 0 is no limit."
+            "Maximum size of a response before compression; beyond it, the query fails with status 422. 0 is no limit."
         ),
         LimitDefinition(
             "maxConcurrentQueries",
@@ -99,7 +100,7 @@ extension TenantLimits {
             usedBy: [.querier],
             isUnlimitedAtZero: true,
             """
-            Queries of the tenant that each querier runs at the same time; further ones wait. 0 is no limit but \
+            Maximum number of the tenant's concurrent queries per querier; further ones wait. 0 is no limit but \
             that of the process, `querier.maxConcurrent`.
             """
         ),
@@ -108,7 +109,7 @@ extension TenantLimits {
             .number(\.maxOutstandingRequestsPerTenant, 0...100_000),
             usedBy: [.querier],
             cortexDefault: "100",
-            "Queries of the tenant that wait in each querier; further ones fail with status 429."
+            "Maximum number of the tenant's queued queries per querier; further ones fail with status 429."
         ),
         LimitDefinition(
             "queryRejection",
@@ -139,7 +140,7 @@ extension TenantLimits {
             .number(\.tenantWeight, 1...1000),
             usedBy: [.distributor, .ingester, .querier],
             """
-            The tenant's part of cores, memory and requests while tenants compete for them, compared with the \
+            The tenant's share of cores, memory and requests while tenants compete for them, compared with the \
             others: with 3 it gets three times as much as a tenant with 1.
             """
         ),

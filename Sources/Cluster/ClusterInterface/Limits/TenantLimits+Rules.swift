@@ -8,8 +8,8 @@ extension TenantLimits {
             externalName: "ruler_max_rule_groups_per_tenant",
             isUnlimitedAtZero: true,
             """
-            Rule groups that the tenant may set over HTTP; 0 is no limit. At the limit, groups can still be \
-            changed and deleted.
+            Maximum number of rule groups that the tenant may set over HTTP; 0 is no limit. At the limit, groups can \
+            still be changed and deleted.
             """
         ),
         LimitDefinition(
@@ -18,7 +18,7 @@ extension TenantLimits {
             usedBy: [.querier],
             externalName: "ruler_max_rules_per_rule_group",
             isUnlimitedAtZero: true,
-            "Rules in each rule group that the tenant sets over HTTP; 0 is no limit."
+            "Maximum number of rules in each rule group that the tenant sets over HTTP; 0 is no limit."
         ),
         LimitDefinition(
             "externalLabels",
@@ -44,7 +44,7 @@ extension TenantLimits {
             externalName: "ruler_max_rule_evaluation_results",
             isUnlimitedAtZero: true,
             """
-            Series that a recording rule may write, and alerts that an alerting rule may have; with more, the rule \
+            Maximum number of series per recording rule, and of alerts per alerting rule; with more, the rule \
             fails. The `limit` of a group can only lower it. 0 is no limit.
             """
         ),

@@ -7,21 +7,21 @@ extension TenantLimits {
             usedBy: [.distributor],
             refusals: ["max_label_names_per_series"],
             cortexDefault: "30",
-            "Labels that a series may have, including its name."
+            "Maximum number of labels per series, including the metric name."
         ),
         LimitDefinition(
             "maxLabelNameLength",
             .number(\.maxLabelNameLength, 1...65_536),
             usedBy: [.distributor],
             refusals: ["label_name_too_long"],
-            "Bytes that a label name may have."
+            "Maximum length of a label name in bytes."
         ),
         LimitDefinition(
             "maxLabelValueLength",
             .number(\.maxLabelValueLength, 1...65_536),
             usedBy: [.distributor],
             refusals: ["label_value_too_long"],
-            "Bytes that a label value may have."
+            "Maximum length of a label value in bytes."
         ),
         LimitDefinition(
             "maxLabelsSize",
@@ -30,7 +30,7 @@ extension TenantLimits {
             externalName: "max_labels_size_bytes",
             isUnlimitedAtZero: true,
             refusals: ["labels_size_bytes_exceeded"],
-            "Bytes that all label names and values of a series may have together; 0 is no limit."
+            "Maximum total size in bytes of the label names and values of a series; 0 is no limit."
         ),
         LimitDefinition(
             "lateWindow",
@@ -71,8 +71,8 @@ extension TenantLimits {
                 instead: nil
             ),
             """
-            Exemplars that each ingester keeps in memory for a tenant. A new one replaces the oldest, which \
-            queries then read from blocks. 0 keeps none, unless `limits.maxGlobalExemplars` is set.
+            Maximum number of exemplars that each ingester keeps in memory for a tenant. A new one replaces the \
+            oldest, which queries then read from blocks. 0 keeps none, unless `limits.maxGlobalExemplars` is set.
             """
         ),
         LimitDefinition(
@@ -81,8 +81,8 @@ extension TenantLimits {
             usedBy: [.distributor, .ingester],
             externalName: "max_global_exemplars_per_user",
             """
-            Exemplars that all ingesters together keep in memory for a tenant, replicas counted once. Each \
-            ingester keeps its share, and at most `limits.maxExemplars` unless that is 0. With 0 here, only \
+            Maximum number of exemplars that all ingesters together keep in memory for a tenant, replicas counted \
+            once. Each ingester keeps its share, and at most `limits.maxExemplars` unless that is 0. With 0 here, only \
             `limits.maxExemplars` counts.
             """
         ),
@@ -95,8 +95,8 @@ extension TenantLimits {
             isForEachIngester: true,
             refusals: ["per_user_metadata_limit"],
             """
-            Metrics whose metadata (type, help, unit) each ingester keeps; 0 is no limit, but no ingester keeps \
-            that of more than 1000000. Further metadata is dropped; samples are accepted all the same.
+            Maximum number of metrics whose metadata (type, help, unit) each ingester keeps; 0 is no limit, but no \
+            ingester keeps that of more than 1000000. Further metadata is dropped; samples are accepted all the same.
             """
         ),
         LimitDefinition(
@@ -107,8 +107,8 @@ extension TenantLimits {
             isUnlimitedAtZero: true,
             refusals: ["per_user_metadata_limit"],
             """
-            Metrics whose metadata all ingesters together keep, replicas counted once; 0 is no limit. Each \
-            ingester applies its share.
+            Maximum number of metrics whose metadata all ingesters together keep, replicas counted once; 0 is no \
+            limit. Each ingester applies its share.
             """
         ),
         LimitDefinition(
@@ -119,9 +119,9 @@ extension TenantLimits {
             isForEachIngester: true,
             refusals: ["per_metric_metadata_limit"],
             """
-            Different metadata entries that each ingester keeps of one metric, if its senders disagree; 0 is no \
-            limit, but no ingester keeps more than 1000. An entry that no sender has repeated for 15 minutes \
-            makes room for a new one.
+            Maximum number of distinct metadata entries that each ingester keeps for one metric, if its senders \
+            disagree; 0 is no limit, but no ingester keeps more than 1000. An entry that no sender has repeated for 15 \
+            minutes makes room for a new one.
             """
         ),
         LimitDefinition(
@@ -140,7 +140,7 @@ extension TenantLimits {
             .number(\.maxMetadataLength, 1...1024),
             usedBy: [.distributor],
             refusals: ["metric_name_too_long", "help_too_long", "unit_too_long"],
-            "Bytes that the metric name, the help text and the unit in metadata may each have."
+            "Maximum length in bytes of each metadata field: metric name, help text and unit."
         ),
         LimitDefinition(
             "ingestionRate",
@@ -155,8 +155,8 @@ extension TenantLimits {
                 instead: "blockWrites"
             ),
             """
-            Samples and native histograms accepted per second; 0 is no limit. A request above the rate is \
-            refused as a whole with status 429 and a `Retry-After` header.
+            Maximum number of samples and native histograms accepted per second; 0 is no limit. A request above the \
+            rate is refused as a whole with status 429 and a `Retry-After` header.
             """
         ),
         LimitDefinition(
@@ -170,8 +170,8 @@ extension TenantLimits {
                 instead: "blockWrites"
             ),
             """
-            Samples that a distributor accepts at once after a pause; 0 is the rate of two seconds. A larger \
-            single request is accepted after a pause too, and makes the next ones wait longer.
+            Number of samples that a distributor accepts at once after a pause; 0 is two seconds' worth of the rate. A \
+            larger single request is accepted after a pause too, and makes the next ones wait longer.
             """
         ),
         LimitDefinition(

@@ -11,7 +11,7 @@ extension TenantLimits {
             refusals: ["per_user_series_limit"],
             cortexDefault: "5000000",
             """
-            Series that each ingester has in memory; 0 is no limit. Only samples of new series are refused. \
+            Maximum number of in-memory series per ingester; 0 is no limit. Only samples of new series are refused. \
             Series leave memory some hours after their last sample.
             """
         ),
@@ -23,7 +23,7 @@ extension TenantLimits {
             isUnlimitedAtZero: true,
             refusals: ["per_user_series_limit"],
             """
-            Series that all ingesters together have in memory, replicas counted once; 0 is no limit. Each \
+            Maximum number of in-memory series across all ingesters, replicas counted once; 0 is no limit. Each \
             ingester applies its share.
             """
         ),
@@ -35,7 +35,7 @@ extension TenantLimits {
             isForEachIngester: true,
             refusals: ["per_metric_series_limit"],
             cortexDefault: "50000",
-            "Series of one metric that each ingester has in memory; 0 is no limit."
+            "Maximum number of in-memory series of one metric per ingester; 0 is no limit."
         ),
         LimitDefinition(
             "maxGlobalSeriesPerMetric",
@@ -43,16 +43,16 @@ extension TenantLimits {
             usedBy: [.distributor, .ingester],
             isUnlimitedAtZero: true,
             refusals: ["per_metric_series_limit"],
-            "Series of one metric that all ingesters together have in memory; 0 is no limit."
+            "Maximum number of in-memory series of one metric across all ingesters; 0 is no limit."
         ),
         LimitDefinition(
             "ingestionTenantShardSize",
             .number(\.ingestionTenantShardSize, 0...100_000),
             usedBy: [.distributor, .ingester, .querier],
             """
-            Ingesters in the tenant's shard, which store its series and answer its queries; 0 is all. Rounded up \
-            to the same number in each zone, and to `ring.replicationFactor`. It must be the same in all processes \
-            of a cluster: change it in the overrides file, see docs/operation/limits.md.
+            Number of ingesters in the tenant's shard, which store its series and answer its queries; 0 is all. \
+            Rounded up to the same number in each zone, and to `ring.replicationFactor`. It must be the same in all \
+            processes of a cluster: change it in the overrides file, see docs/operation/limits.md.
             """
         ),
         LimitDefinition(
@@ -61,7 +61,7 @@ extension TenantLimits {
             usedBy: [.distributor, .ingester],
             refusals: ["per_labelset_series_limit"],
             """
-            How many series with certain labels all ingesters together have in memory. A series counts for each \
+            Maximum number of in-memory series with given labels, across all ingesters. A series counts for each \
             entry whose labels it has; if there is none, for the entry without labels.
             """
         ),

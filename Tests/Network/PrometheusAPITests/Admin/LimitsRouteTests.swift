@@ -35,7 +35,7 @@ import Testing
         try await Client.serve(parts.routes) { client async throws in
             let body = try await client.get("/api/v1/user_limits?sources=1&help=1").body
             #expect(
-                body.contains(#""key":"limits.maxLabelValueLength","help":"Bytes that a label"#)
+                body.contains(#""key":"limits.maxLabelValueLength","help":"Maximum length of"#)
             )
         }
     }
