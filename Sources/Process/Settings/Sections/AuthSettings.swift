@@ -107,19 +107,19 @@ package struct AuthSettings: Sendable, Equatable {
             "auth.jwtScopePrefix",
             \.auth.jwt.scopePrefix,
             .text,
-            "What stands before each scope in these claims: with `engram.`, `engram.admin` counts and `admin` does not."
+            "The prefix of each scope in a JSON Web Token: with `engram.`, `engram.admin` counts and `admin` does not."
         ),
         ConfigurationKey(
             "auth.jwtScopeSuffix",
             \.auth.jwt.scopeSuffix,
             .text,
-            "What stands after each scope in these claims, such as `:metrics` for `read:metrics`."
+            "The suffix of each scope in a JSON Web Token, such as `:metrics` for `read:metrics`."
         ),
         ConfigurationKey(
             "auth.jwtDefaultScopes",
             \.auth.jwt.defaultScopes,
             .scopes,
-            "The scopes of JSON Web Tokens without any of these claims."
+            "The scopes of JSON Web Tokens that have none of the claims in `auth.jwtScopeClaim`."
         ),
         ConfigurationKey(
             "auth.jwtSelectorClaim",
@@ -138,9 +138,9 @@ package struct AuthSettings: Sendable, Equatable {
             \.auth.mesh.proxies,
             .networks,
             """
-            The addresses from which the header `x-forwarded-client-cert` is believed: those of the proxies of a \
-            service mesh. It counts for requests without an access token. If the HTTP server has TLS, it does not \
-            count from loopback.
+            The addresses from which the header `x-forwarded-client-cert` is trusted: the proxies of a service mesh. \
+            The header applies to requests without an access token. If the HTTP server has TLS, the header is not \
+            trusted from loopback.
             """
         ),
         ConfigurationKey(
@@ -150,7 +150,7 @@ package struct AuthSettings: Sendable, Equatable {
             """
             What the workloads of a service mesh may do. A rule has a SPIFFE ID, the tenants with `|` between them \
             (`*` is every tenant), and scopes. The ID may end with `/*`. A part of it may be `{tenant}`, which \
-            then is the tenant too. The first rule that fits counts.
+            then is the tenant too. The first matching rule applies.
             """
         ),
     ]

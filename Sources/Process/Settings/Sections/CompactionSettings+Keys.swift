@@ -19,7 +19,7 @@ extension CompactionSettings {
             \.roles.compactor.concurrency,
             .integer(1...64),
             for: compactors,
-            "Merges that one process runs at the same time; each takes about one core and up to 500 MiB, "
+            "Maximum number of concurrent merges per process; each takes about one core and up to 500 MiB, "
                 + "or less if `process.memory` is small."
         ),
         ConfigurationKey(

@@ -15,7 +15,7 @@ extension DistributorSettings {
             \.roles.distributor.maximumRequestSize,
             .byteCount(sizes),
             for: writers,
-            "Largest body of a write request as it arrives, which is compressed."
+            "Maximum body size of a write request before decompression."
                 + " The default is lower if `process.memory` is small."
         ),
         ConfigurationKey(
@@ -34,8 +34,8 @@ extension DistributorSettings {
             .integer(1...100_000),
             for: writers,
             """
-            The most tenants that the label of one sender may name in a distributor within 24 hours; series of further \
-            ones are refused. Tenants that its token lists do not count.
+            Maximum number of tenants that the label of one sender may name in a distributor within 24 hours; series \
+            of further ones are refused. Tenants that its token lists do not count.
             """
         ),
         ConfigurationKey(
@@ -43,7 +43,7 @@ extension DistributorSettings {
             \.roles.distributor.requestLimits.maximumBodySize,
             .byteCount(sizes),
             for: writers,
-            "Largest body of a write request after decompression."
+            "Maximum body size of a write request after decompression."
                 + " The default is lower if `process.memory` is small."
         ),
         ConfigurationKey(
@@ -60,7 +60,7 @@ extension DistributorSettings {
             .integer(1...1_000_000),
             for: writers,
             """
-            Write requests that are received and processed at the same time; further ones are answered \
+            Maximum number of concurrent write requests; further ones are answered \
             with status 503 and a `Retry-After` header. The default is lower if `process.memory` is small.
             """
         ),

@@ -39,9 +39,9 @@ package struct HTTPSettings: Sendable, Equatable {
             .hostNames,
             """
             The names of this server. Requests whose `Host` has another name are answered 421, except those for IP \
-            addresses and `localhost`; `*` allows every name. Without this list, a server that listens on loopback only \
-            refuses names with a dot and its own port, because a web page of another site could use such a name to read \
-            from it.
+            addresses and `localhost`; `*` allows every name. Without this list, a loopback-only server refuses a \
+            `Host` that has both a dot and the server's port, because a web page of another site could use such a name \
+            to read from it.
             """
         ),
         ConfigurationKey(
@@ -58,7 +58,7 @@ package struct HTTPSettings: Sendable, Equatable {
             \.http.maximumConnections,
             .integer(0...1_000_000),
             """
-            Connections that the HTTP server has open at the same time; further clients wait. 0 allows one for each \
+            Maximum number of open HTTP connections; further clients wait. 0 allows one for each \
             256 KiB of `process.memory`. The server never uses more than half of the limit of open files.
             """
         ),

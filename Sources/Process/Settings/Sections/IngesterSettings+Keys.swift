@@ -57,7 +57,7 @@ extension IngesterSettings {
             \.roles.ingester.keeping.maximumSize,
             .bytes(0...17_592_186_044_416),
             for: ingesters,
-            "Most bytes of blocks that stay for `ingester.keepFlushed`; the oldest go first."
+            "Maximum total size of the blocks kept for `ingester.keepFlushed`; the oldest are deleted first."
         ),
         ConfigurationKey(
             "ingester.maxMemory",
@@ -66,7 +66,7 @@ extension IngesterSettings {
             for: ingesters,
             """
             Bytes of memory that recent samples and their series may use; 0 is about half of \
-            `process.memory`. From four fifths of it on, the oldest samples of the largest tenants are flushed \
+            `process.memory`. At 80% of the limit, the oldest samples of the largest tenants are flushed \
             early; near the limit, writes of tenants with more than their share are answered with status 503.
             """
         ),

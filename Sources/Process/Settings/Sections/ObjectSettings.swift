@@ -61,7 +61,7 @@ package struct ObjectSettings: Sendable, Equatable {
             \.objects.movesBlocks,
             .boolean,
             for: readers,
-            "Whether blocks move to the bucket. Those that are there are read either way."
+            "Whether blocks move to the bucket. Blocks already in the bucket are read either way."
         ),
         ConfigurationKey(
             "objects.remove",
@@ -121,8 +121,8 @@ package struct ObjectSettings: Sendable, Equatable {
             .integer(1...1024),
             for: readers,
             """
-            Most requests to the bucket that a process has in flight. Tenants take turns, and background work gets at \
-            most a quarter.
+            Maximum number of concurrent requests to the bucket per process. Tenants take turns, and background work \
+            gets at most a quarter.
             """
         ),
     ]

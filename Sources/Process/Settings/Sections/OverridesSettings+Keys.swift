@@ -9,7 +9,7 @@ extension OverridesSettings {
             .optionalPath,
             """
             YAML file with limits of single tenants, `overrides: {tenant: {limit: value}}`. With a mistake in \
-            it, the process does not start. If the mistake comes later, the tenant keeps its previous limits, \
+            it, the process does not start. If a reload finds a mistake, the tenant keeps its previous limits, \
             and `engram_overrides_reload_failed` is 1.
             """
         ),

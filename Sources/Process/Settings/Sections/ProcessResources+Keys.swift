@@ -11,7 +11,7 @@ extension ProcessResources {
             .integer(1...4096),
             default:
                 "the least of the machine's cores, the CPU affinity and the quota of the control group",
-            "Cores that the process computes on; its pools of threads follow this number."
+            "Number of CPU cores that the process uses; it sets the size of the thread pools."
         ),
         ConfigurationKey(
             "process.memory",
@@ -19,7 +19,7 @@ extension ProcessResources {
             .byteCount(ByteCount.mebibytes(64)...ByteCount.mebibytes(1 << 26)),
             default: "the memory of the machine, or the limit of the control group",
             """
-            Memory that the process may use. The defaults of its budgets are parts of it, and near it large \
+            Memory that the process may use. The default memory budgets are fractions of this limit, and near it large \
             requests are refused; see docs/operation/limits.md#memory-of-a-process.
             """
         ),

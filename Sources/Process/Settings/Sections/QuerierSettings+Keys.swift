@@ -23,7 +23,7 @@ extension QuerierSettings {
             \.roles.querying.timeout,
             .milliseconds(.seconds(1)...Duration.seconds(3600)),
             for: queriers,
-            "Longest time of a query; the `timeout` parameter of a request can only shorten it."
+            "Maximum duration of a query; the `timeout` parameter of a request can only shorten it."
         ),
         ConfigurationKey(
             "querier.lookbackDelta",
@@ -37,7 +37,7 @@ extension QuerierSettings {
             \.roles.querying.maximumSamples,
             .integer(1000...10_000_000_000),
             for: queriers,
-            "Samples that one query may have in memory at the same time."
+            "Maximum number of samples that one query may have in memory at the same time."
         ),
         ConfigurationKey(
             "querier.maxQueryMemory",
@@ -61,7 +61,7 @@ extension QuerierSettings {
             .bytes(0...1_099_511_627_776),
             for: queriers,
             """
-            Bytes of decompressed pages of blocks that stay in memory for later queries. The directories of \
+            Size of the in-memory cache of decompressed block pages. The directories of \
             blocks take up to a quarter as much in addition, and so do the cached results of range queries. Filters \
             that tell which pages have a label value take up to an eighth. The default is lower if `process.memory` is small.
             """
@@ -72,9 +72,8 @@ extension QuerierSettings {
             .bytes(0...17_592_186_044_416),
             for: queriers,
             """
-            Bytes of blocks, as stored, that stay in files of `data.directory`/block-cache, also after a \
-            restart; 0 is no such cache, and otherwise it is at least 16777216. Data of deleted tenants \
-            leaves it by age.
+            Size of the disk cache of blocks in `data.directory`/block-cache, which survives restarts; 0 disables it, \
+            and any other size is at least 16777216. Data of deleted tenants leaves it by age.
             """
         ),
         ConfigurationKey(
@@ -83,7 +82,7 @@ extension QuerierSettings {
             .integer(1...10_000),
             for: queriers,
             """
-            Queries that one process runs at the same time; further ones wait. A tenant without a running query \
+            Maximum number of concurrent queries per process; further ones wait. A tenant without a running query \
             does not wait for those of others.
             """
         ),
@@ -93,8 +92,9 @@ extension QuerierSettings {
             .integer(0...1_000_000_000_000),
             for: [.querier],
             """
-            A query that reads more samples is divided among the queriers; each series counts as a hundred more. \
-            With 0, this querier neither hands out parts nor takes any, and does not listen on `querier.rpcListen`.
+            A query that reads more samples than this is divided among the queriers; each series counts as 100 extra \
+            samples. With 0, this querier neither hands out parts nor takes any, and does not listen on \
+            `querier.rpcListen`.
             """
         ),
         ConfigurationKey(

@@ -17,9 +17,9 @@ package struct RingSettings: Sendable, Equatable {
             \.roles.membership.replicationFactor,
             .integer(1...8),
             """
-            Ingesters that have a copy of each series; more than half of them must acknowledge a write. It must \
-            be the same in every process; see docs/operation/operations.md#settings-that-must-agree. \
-            `engram` has only one ingester, so it accepts only 1.
+            Number of ingesters that have a copy of each series; more than half of them must acknowledge a write. It \
+            must be the same in every process; see docs/operation/operations.md#settings-that-must-agree. `engram` has \
+            only one ingester, so it accepts only 1.
             """
         ),
         ConfigurationKey(

@@ -22,8 +22,8 @@ extension RulesSettings {
             .optionalAlertLabel,
             for: rulers,
             """
-            The name of a label with the tenant that every alert gets before it is sent, and that no rule can set. \
-            Without it, alerts get the label `engram_tenant` once more than one tenant has had rules.
+            The label that identifies the tenant in every alert that is sent; rules cannot override it. If this is \
+            empty, alerts get the label `engram_tenant` once more than one tenant has had rules.
             """
         ),
         ConfigurationKey(
@@ -34,7 +34,7 @@ extension RulesSettings {
             masking: { AlertReceiverURL.masked(list: $0) },
             """
             URLs of Alertmanagers, such as `http://alertmanager:9093`, perhaps with a path, a user and a password. \
-            Each gets all alerts, also each address behind a name. `dns+HOST:PORT` is the same; \
+            All alerts go to every address that each host name resolves to. `dns+HOST:PORT` is the same; \
             `dnssrv+_web._tcp.alertmanager` finds hosts and ports in SRV records. Names are looked up again every 15 \
             seconds. Alerts wait while an Alertmanager does not answer.
             """

@@ -38,8 +38,8 @@ package struct RulesSettings: Sendable, Equatable {
                 .milliseconds(.zero...Duration.seconds(86_400)),
                 for: rulers,
                 """
-                How old the data is that rules see, for groups without a `query_offset`. It gives samples that arrive \
-                late time to do so.
+                How old the data is that rules see, for groups without a `query_offset`. It gives delayed samples time \
+                to arrive.
                 """
             ),
             ConfigurationKey(

@@ -44,7 +44,7 @@ extension TracingSettings {
             "tracing.attributes",
             \.tracing.attributes,
             .namedTexts(areHeaders: false),
-            "What all spans say about their process, such as `k8s.cluster.name=west`."
+            "Attributes that describe the process in all spans, such as `k8s.cluster.name=west`."
         ),
         ConfigurationKey(
             "tracing.sampleRatio",
@@ -62,7 +62,7 @@ extension TracingSettings {
             "tracing.maxRate",
             \.tracing.sampling.maximumRate,
             .integer(1...1_000_000),
-            "Most traces that a process begins in a second for one tenant and route."
+            "Maximum number of traces that a process starts per second for each tenant and route."
         ),
     ]
 }

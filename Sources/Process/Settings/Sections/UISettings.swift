@@ -32,8 +32,7 @@ package struct UISettings: Sendable, Equatable {
             .optionalPath,
             for: [.engram, .querier],
             """
-            Folder with the files of the web interface, which are then read for each request, for those who \
-            change them.
+            Folder with the files of the web interface, for development; they are read again for each request.
             """
         ),
         ConfigurationKey(
@@ -42,7 +41,7 @@ package struct UISettings: Sendable, Equatable {
             .link(with: "{trace_id}"),
             for: [.engram, .querier],
             """
-            Where the web interface leads from an exemplar, such as `https://jaeger.example/trace/{trace_id}`.
+            URL template for links from an exemplar to its trace, such as `https://jaeger.example/trace/{trace_id}`.
             """
         ),
         ConfigurationKey(
