@@ -69,7 +69,7 @@ package struct CatalogAPI: Sendable {
                 "Lists the tenants that have blocks, by name.",
                 parameters: [
                     .init("after", "the last name of the page before"),
-                    .init("limit", "names in the answer; 10,000 without it, which is the most"),
+                    .init("limit", "names per page; 10,000 is the default and the maximum"),
                 ],
                 answers: [
                     200: "`data` lists the names; fewer than `limit` mean that no more follow"

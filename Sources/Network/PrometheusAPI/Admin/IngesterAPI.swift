@@ -45,7 +45,7 @@ package struct IngesterAPI: Sendable {
             "Stores everything that the ingester has in memory.",
             answers: [
                 204: "everything is stored",
-                503: "the text says what is not stored; it stays in memory and is tried again",
+                503: "the body says what is not stored; it stays in memory and is tried again",
             ]
         ) { _, _ in await flush() }
         let statistics = Route(

@@ -24,7 +24,7 @@ package struct OverridesAPI: Sendable {
     var routes: [Route] {
         let comment = Route.Parameter(
             "comment",
-            "why, for the history; the header `X-Engram-Author` says who"
+            "the reason, for the history; the header `X-Engram-Author` names the author"
         )
         let changed: KeyValuePairs = [
             200: "the limits are changed; `ETag` is their new version",
@@ -57,7 +57,7 @@ package struct OverridesAPI: Sendable {
                 scope: .admin,
                 "Lists the changes of the tenant's limits, newest first.",
                 parameters: [
-                    .init("limit", "changes in the answer, up to 1000; 100 without it"),
+                    .init("limit", "maximum number of changes, up to 1000; 100 by default"),
                     .init("before", "only changes before this version"),
                 ],
                 answers: [200: "`data` lists version, time, author, comment and changes"],

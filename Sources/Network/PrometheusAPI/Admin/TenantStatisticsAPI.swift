@@ -36,7 +36,7 @@ package struct TenantStatisticsAPI: Sendable {
                 [.get],
                 ["/distributor/all_user_stats", "/all_user_stats"],
                 for: .operators,
-                "Tells the same about all tenants, those with the most series first.",
+                "Lists series counts and ingestion rates of all tenants, by descending series count.",
                 answers: [
                     200:
                         "JSON: a list with `userID`; each copy of a series counts, on the `queriedIngesters` that answer"

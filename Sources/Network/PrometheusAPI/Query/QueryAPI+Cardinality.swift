@@ -21,14 +21,17 @@ extension QueryAPI {
             "count_method",
             "`inmemory` counts the last 24 hours, `active` the last 20 minutes, if `start` is missing"
         )
-        let limit = Route.Parameter("limit", "entries of each list, up to 1,000,000; 20 without it")
+        let limit = Route.Parameter(
+            "limit",
+            "maximum entries per list, up to 1,000,000; 20 without it"
+        )
         return [
             route(
                 "status/tsdb",
                 "Counts series and label pairs, and ranks metrics, labels and pairs by their series.",
                 parameters: [
                     .countedStart, .end, selector,
-                    .init("limit", "entries of each list, up to 1,000,000; 10 without it"),
+                    .init("limit", "maximum entries per list, up to 1,000,000; 10 without it"),
                 ],
                 answer: "`data` as in Prometheus, and `countedRange` in milliseconds",
                 seriesStatistics

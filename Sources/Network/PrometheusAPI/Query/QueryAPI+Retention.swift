@@ -25,8 +25,14 @@ extension QueryAPI {
                 showsOnlyVisible: false,
                 "Counts what a retention would remove from blocks, and changes nothing.",
                 parameters: [
-                    .init("retention_rules", "the rules, as YAML or JSON; the tenant's without it"),
-                    .init("retention", "the period of all other series; the tenant's without it"),
+                    .init(
+                        "retention_rules",
+                        "the rules, as YAML or JSON; by default the tenant's setting"
+                    ),
+                    .init(
+                        "retention",
+                        "the period of all other series; by default the tenant's setting"
+                    ),
                     .firstBlock, .lastBlock,
                 ],
                 answer:

@@ -18,7 +18,11 @@ extension QueryAPI {
                 parameters: [
                     .query,
                     .init("start", "the first step", example: "2026-01-01T00:00:00Z"),
-                    .init("end", "no step is later", example: "2026-01-01T01:00:00Z"),
+                    .init(
+                        "end",
+                        "the end of the range, inclusive",
+                        example: "2026-01-01T01:00:00Z"
+                    ),
                     .init(
                         "step",
                         "a duration, more than 0; `limits.maxPointsPerSeries` limits the steps",
@@ -74,8 +78,8 @@ extension QueryAPI {
                 "Lists type, help and unit of metrics.",
                 parameters: [
                     .init("metric", "only this metric"),
-                    .init("limit", "metrics in the answer; all if it is missing"),
-                    .init("limit_per_metric", "entries of each metric; all if it is missing"),
+                    .init("limit", "maximum number of metrics; all if it is missing"),
+                    .init("limit_per_metric", "maximum entries per metric; all if it is missing"),
                     .init(
                         "start",
                         "blocks from this time on are read; a day before `end` if it is missing"
@@ -110,7 +114,7 @@ extension QueryAPI {
         .init("lookback_delta", "a duration in place of `querier.lookbackDelta`"),
         .limit,
         .init("stats", "`true` adds timings and sample counts, `all` also the counts of each step"),
-        .init("trace", "`1` adds where the time went"),
+        .init("trace", "`1` adds a breakdown of the query's time"),
         .init("explain", "`1` answers with the plan and does not run it"),
         .init("nocache", "`1` computes everything again"),
         .partialResponse,
@@ -152,7 +156,7 @@ extension Route.Parameter {
     )
     static let start = Self("start", "the first time; without it the range has no beginning")
     static let end = Self("end", "the last time; without it the range has no end")
-    static let limit = Self("limit", "results in the answer; 0, as without it, is all")
+    static let limit = Self("limit", "maximum number of results; 0, the default, is no limit")
     static let partialResponse = Self(
         "partial_response",
         "`1` answers with a warning if ingesters are missing that may hold samples"

@@ -8,11 +8,11 @@ internal import Querying
 extension QueryAPI {
     var runningRoutes: [Route] {
         let id = Route.Parameter("id", "the `id` in the list", example: "1")
-        let limit = Route.Parameter("limit", "entries in the answer; 20 without it")
+        let limit = Route.Parameter("limit", "maximum number of entries; 20 by default")
         let answer = (
             active: "`data` lists the requests, the oldest first; durations are in seconds",
             top:
-                "`data` lists the texts that took the most CPU time first; durations are in seconds",
+                "`data` lists the queries by CPU time, highest first; durations are in seconds",
             cancel: "the request ends, and its client gets an error"
         )
         return [

@@ -33,7 +33,7 @@ extension QueryAPI {
                 parameters: [
                     .firstBlock, .lastBlock,
                     .init("after", "the last name of the page before"),
-                    .init("limit", "tenants in the answer; 10,000 without it, which is the most"),
+                    .init("limit", "tenants per page; 10,000 is the default and the maximum"),
                 ],
                 answers: [
                     200: "`data` lists the tenants; fewer than `limit` mean that no more follow"

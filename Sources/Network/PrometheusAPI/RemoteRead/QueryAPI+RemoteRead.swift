@@ -20,7 +20,10 @@ extension QueryAPI {
                 showsOnlyVisible: true,
                 "Sends all samples of series to a Prometheus with remote read.",
                 parameters: [
-                    .init("start_timestamps", "`1` keeps them, in chunks of the encodings 4 and 6")
+                    .init(
+                        "start_timestamps",
+                        "`1` keeps start timestamps, in chunks of the encodings 4 and 6"
+                    )
                 ],
                 answers: [
                     200: "one message with samples, or a message with chunks for each series",

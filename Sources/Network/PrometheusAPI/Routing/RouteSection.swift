@@ -73,7 +73,7 @@ extension HTTPServer.Parts {
             RouteSection(
                 "Running queries",
                 on: [.querier],
-                note: "Each querier knows only its own.",
+                note: "Each querier knows only its own queries.",
                 query?.runningRoutes
             ),
             RouteSection(

@@ -22,7 +22,7 @@ struct RuleFilter {
         .init("state", "only alerts in this state: `firing`, `pending`, `inactive` or `unknown`"),
         .init("health", "only rules with this health: `ok`, `err` or `unknown`"),
         .init("exclude_alerts", "`true` leaves out the alerts of each rule"),
-        .init("group_limit", "the most groups in the answer"),
+        .init("group_limit", "maximum number of groups"),
         .init("group_next_token", "the `groupNextToken` of the page before"),
     ]
 

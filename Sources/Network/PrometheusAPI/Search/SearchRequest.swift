@@ -37,14 +37,14 @@ struct SearchRequest {
         .init("end", "the last time; now without it"),
         .init(
             "fuzz_alg",
-            "`subsequence`, as without it, or `jarowinkler`, which also finds similar texts"
+            "`subsequence` (the default) or `jarowinkler`, which also finds similar texts"
         ),
         .init("fuzz_threshold", "the lowest score of a result, from 0 to 100; 0 without it"),
         .init("case_sensitive", "`false` ignores case"),
-        .init("sort_by", "`alpha`, as without it, or `score`"),
+        .init("sort_by", "`alpha` (the default) or `score`"),
         .init("sort_dir", "`asc` or, with `sort_by=alpha`, `dsc`"),
         .init("include_score", "`true` adds the score of each result, which is at most 1"),
-        .init("limit", "most results; 100 without it"),
+        .init("limit", "maximum number of results; 100 by default"),
         .init("batch_size", "results on each line; 100 without it"),
     ]
 

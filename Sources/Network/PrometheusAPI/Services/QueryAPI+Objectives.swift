@@ -17,7 +17,10 @@ extension QueryAPI {
                 showsOnlyVisible: false,
                 "Reports how much of each error budget is left, the most endangered first.",
                 parameters: [
-                    .init("time", "the end of the counting; now if it is missing or in the future"),
+                    .init(
+                        "time",
+                        "the end of the reported period; now if it is missing or in the future"
+                    ),
                     .init(
                         "month",
                         "a month such as `2026-03` in place of each period, in the time zone of the objective"

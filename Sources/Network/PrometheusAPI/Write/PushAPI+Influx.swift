@@ -23,7 +23,7 @@ extension PushAPI {
                 parameters: [
                     Route.Parameter(
                         "precision",
-                        "the unit of timestamps; by default their size tells it"
+                        "the unit of timestamps; by default inferred from their magnitude"
                     ),
                     Self.extraLabel,
                 ],
@@ -34,7 +34,7 @@ extension PushAPI {
                     413: "the request is too large",
                     415: "the encoding is not supported",
                     429: "the tenant sends too fast; `Retry-After` says when to try again",
-                    503: "nothing may be stored; try again after `Retry-After`",
+                    503: "the data might not be stored; try again after `Retry-After`",
                 ],
                 failure: { error, _ in Self.influxResponse(to: WriteFailure(error)) },
                 handler: pushInflux

@@ -43,7 +43,7 @@ extension PushAPI {
                 413: "the request is too large",
                 415: "the content type or encoding is not supported",
                 429: "the tenant sends too fast; `Retry-After` says when to try again",
-                503: "nothing may be stored; try again after `Retry-After`",
+                503: "the data might not be stored; try again after `Retry-After`",
             ],
             failure: { error, request in
                 let failure = WriteFailure(error)

@@ -8,14 +8,14 @@ enum WriteResponse {
     static let answers: KeyValuePairs<Int, String> = [
         204: "everything is stored",
         200:
-            "all samples are stored; the text says which metadata, or exemplars of 1.0, are not",
+            "all samples are stored; the body says which metadata or remote write 1.0 exemplars are not",
         202: "nothing had to be stored, because another HA replica is elected",
-        400: "the text says what was refused and why; the rest is stored",
+        400: "the body says what was refused and why; the rest is stored",
         403: "the tenant may not write",
         413: "the request is too large",
         415: "the content type or encoding is not supported",
         429: "the tenant sends too fast; `Retry-After` says when to try again",
-        503: "nothing may be stored; try again after `Retry-After`",
+        503: "the data might not be stored; try again after `Retry-After`",
     ]
 
     /// - Parameter needsAllExemplars: Whether refused exemplars make the request fail.
