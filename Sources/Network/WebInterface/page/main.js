@@ -72,7 +72,7 @@ async function show() {
   const making = made.get(name) ?? (pages[name] ?? pages.explore)();
   made.set(name, making);
   const page = await making;
-  // Somebody may have gone on, or changed the tenant, in the meantime.
+  // The page or the tenant may have changed meanwhile.
   if (made.get(name) !== making || place().page !== name) return;
   if (page !== shown) {
     shown?.leave();
@@ -92,14 +92,14 @@ async function showServicesLink() {
   const own = services ??= data("services/kinds", { start: end - 86_400, end }, { isOptional: true })
     .then((found) => found.length > 0, (error) => error.status === 401 ? false : undefined);
   const hasServices = await own;
-  // The first metrics may still come.
+  // Check again later, as the first metrics may still arrive.
   if (!hasServices) setTimeout(() => services === own && (services = undefined), 30_000);
   servicesLink.hidden = hasServices === false && place().page !== "services";
   return hasServices;
 }
 
 /**
- * What is wrong stands above the pages that people see first.
+ * Shows the problem list above the landing pages.
  * @param {string} name
  * @param {URLSearchParams} parameters
  */
@@ -113,7 +113,7 @@ function showProblems(name, parameters) {
   problems[isFirst ? "start" : "stop"]();
 }
 
-/** Nothing of the tenant before may stay on any page. */
+/** Discards all pages and cached data of the previous tenant. */
 function reset() {
   shownTenant = currentTenant();
   forgetCatalog();

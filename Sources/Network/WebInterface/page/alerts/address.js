@@ -1,7 +1,7 @@
 import { addressOf } from "../frame/router.js";
 
 /**
- * The address of the page of an alert; it stays right after the alert has ended.
+ * The URL of an alert's page; it stays valid after the alert has ended.
  * @param {{labels: Record<string, string>}} alert As in `api/v1/alerts`.
  */
 export function alertAddress({ labels: { alertname, ...labels } }) {

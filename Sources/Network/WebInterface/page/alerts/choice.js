@@ -2,11 +2,11 @@
 /** @typedef {Record<string, string>} Labels */
 
 /**
- * The rule or the alert that an address names.
+ * The rule or the alert that a URL selects.
  * @typedef {object} Choice
  * @property {Row} rule A row of the rule.
  * @property {Row[]} alerts The rows of its pending and firing alerts.
- * @property {Labels} [labels] Of the alert, without its name; missing if the rule itself is meant.
+ * @property {Labels} [labels] The alert's labels without `alertname`; missing if the rule itself is selected.
  * @property {Row} [alert] Missing if the alert is not active.
  */
 
@@ -43,7 +43,7 @@ export function ruleParameters({ name, place }) {
 }
 
 /**
- * The labels that a rule gives to each of its alerts: those that are no templates.
+ * The labels of a rule that are not templates, and so are equal in all its alerts.
  * @param {{labels?: Labels}} rule
  */
 export function fixedLabels({ labels = {} }) {

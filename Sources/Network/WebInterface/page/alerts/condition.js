@@ -3,7 +3,7 @@ import { meaningful } from "../promql/tokens.js";
 /** @typedef {import("../promql/tokens.js").Token} Token */
 
 /**
- * What a rule watches, apart from the number that it is compared with.
+ * Splits a rule's expression into the query and its threshold.
  *
  * Without the comparison, a graph shows more than the moments at which the rule is true.
  * @param {string} expression
@@ -27,7 +27,7 @@ export function conditionOf(expression) {
 }
 
 /**
- * The places of the words that match and are in no brackets.
+ * The indices of the matching tokens outside all brackets.
  * @param {Token[]} words
  * @param {RegExp} pattern
  */
@@ -41,7 +41,7 @@ function outermost(words, pattern) {
   });
 }
 
-/** More pairs of parentheses around a whole expression are left as they are. */
+/** The maximum number of enclosing parenthesis pairs that are removed. */
 const deepest = 10;
 
 /** @param {Token[]} words */
@@ -58,8 +58,8 @@ function unwrapped(words) {
  * @param {Record<string, string>[]} series The labels of each.
  * @param {Record<string, string>} labels Of the alert.
  * @param {Record<string, string>} added The labels of the rule, which replace those of a series.
- * @returns {number | undefined} Of those that agree with the alert, the one with the most labels; undefined if
- *   that is not clear.
+ * @returns {number | undefined} The index of the matching series with the most labels; undefined if
+ *   there is none, or a tie.
  */
 export function ownLine(series, labels, added) {
   let [found, most] = [/** @type {number | undefined} */ (undefined), -1];

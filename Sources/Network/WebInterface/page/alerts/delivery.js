@@ -4,7 +4,7 @@ import { count } from "../text/numbers.js";
 /**
  * What is known about the delivery of an alert, or of the alerts of a rule.
  * @param {import("./choice.js").Choice} choice
- * @param {import("../data/exposition.js").Sample[] | undefined} own Undefined if the caller may not read them.
+ * @param {import("../data/exposition.js").Sample[] | undefined} own The server's own metrics; undefined if unreadable.
  * @param {boolean} isAlone False for a querier: another one may send the alerts.
  * @param {import("../cluster/troubles.js").Clock} clock
  * @param {number} now Seconds since 1970.

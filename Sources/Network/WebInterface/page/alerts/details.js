@@ -18,7 +18,7 @@ import { linked, runbook } from "./runbook.js";
 /** @typedef {import("./rows.js").Row} Row */
 /** @typedef {import("./choice.js").Choice} Choice */
 
-/** Alerts that the page of a rule lists. */
+/** The maximum number of alerts on a rule's page. */
 const fewAlerts = 10;
 
 /** The page of one alert or one rule. */
@@ -53,7 +53,7 @@ export function ruleDetails() {
     /**
      * @param {Choice} choice
      * @param {URLSearchParams} parameters
-     * @param {Row[]} rows All of the tenant.
+     * @param {Row[]} rows All rows of the tenant.
      * @param {import("../data/exposition.js").Sample[] | undefined} own
      */
     show(choice, parameters, rows, own) {
@@ -109,7 +109,7 @@ function stateLine({ rule, labels, alert, alerts }) {
 }
 
 /**
- * What the author says about an alert, and its labels.
+ * The annotations and labels of an alert.
  * @param {Choice} choice
  */
 function description({ rule: { rule, group }, labels, alert }) {

@@ -3,7 +3,7 @@ import { selectorText } from "../promql/selector.js";
 import { fixedLabels, isSame } from "./choice.js";
 import { extend } from "./spans.js";
 
-/** Alerts of one rule whose past is read. */
+/** The maximum number of alerts per rule whose history is read. */
 export const mostAlerts = 50;
 
 /**

@@ -29,7 +29,7 @@ const seconds = (/** @type {string} */ range) => parseDuration(range) ?? 0;
 export const between = (start, end) => ({ range: "", start: String(Math.floor(start)), end: String(Math.ceil(end)) });
 
 /**
- * What a rule watches, with its threshold, the line of the alert in front, and the time in which it fired.
+ * Graphs a rule's query with its threshold, highlights the alert's series, and shades when it fired.
  * @param {(range: Record<string, string>) => void} change
  */
 export function ruleGraph(change) {
@@ -63,7 +63,7 @@ export function ruleGraph(change) {
   const work = latest();
 
   /**
-   * A part of the graph is explained; a wider range, as the key for zooming out asks for, is shown.
+   * Opens *What changed?* for the range, or zooms out if it is wider than the graph.
    * @param {number} start
    * @param {number} end
    */

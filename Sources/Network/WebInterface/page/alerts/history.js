@@ -7,10 +7,10 @@ import { fired, mostAlerts } from "./fired.js";
 import { latest } from "./latest.js";
 import { howOften, month, timeline } from "./timeline.js";
 
-/** Seconds; a month of these is within the 11,000 steps of a query. */
+/** In seconds; a month stays within the limit of 11,000 steps per query. */
 const step = 300;
 
-/** Days that are read; a limit of the tenant may refuse the longer times. */
+/** History lengths in days, tried in order, as a tenant limit may refuse the longer ones. */
 const lengths = [30, 7, 1];
 
 /** When an alert, or the alerts of a rule, fired in the last month. */
@@ -31,7 +31,7 @@ export function firingHistory() {
     const whole = { start: end - month, end };
     let found;
     try {
-      // The window of the first step counts for a limit too.
+      // Start one step later: the first step's window also counts toward the limit.
       found = await fired(choice, { start: end - days * 86400 + step, end }, step, signal);
     } catch (error) {
       if (!(error instanceof ServerError) || fewer.length === 0 || ![400, 422].includes(error.status)) throw error;

@@ -4,8 +4,8 @@ export function latest() {
   let [known, begun] = ["", 0];
   return {
     /**
-     * @param {unknown} subject The work is done only if this has changed, or if the last one has become too old.
-     * @param {number} seconds That age.
+     * @param {unknown} subject The work runs only if `subject` has changed or the last result is too old.
+     * @param {number} seconds The maximum age of the last result.
      * @param {(signal: AbortSignal, isNew: boolean) => Promise<void>} work
      * @param {(message: string) => void} fail
      */

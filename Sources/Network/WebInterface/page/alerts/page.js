@@ -21,7 +21,7 @@ export function alertsPage() {
   let problem = "";
   /** @type {string[]} */
   let errors = [];
-  /** Undefined if the caller may not read them. */
+  /** The server's own metrics; undefined if the caller may not read them. */
   /** @type {import("../data/exposition.js").Sample[] | undefined} */
   let own;
   /** Undefined while another page is shown. */
@@ -42,7 +42,7 @@ export function alertsPage() {
     const [name, expression] = [address.get("rule"), address.get("expr")];
     const isList = !isTrial && !name && !expression;
     const choice = isList || isTrial ? undefined : chosen(rows ?? [], address);
-    // Links to a table of Prometheus look like those of alerts.
+    // Prometheus' table links look like alert links, so open Explore if no rule matches.
     if (rows && !problem && !isTrial && expression && !choice) {
       return go("explore", { "g0.expr": expression, "g0.tab": "1" }, { isSameStep: true });
     }

@@ -11,11 +11,11 @@ import { selectors } from "../promql/selector.js";
  * @property {boolean} isCut Whether its sources are left out for lack of room.
  */
 
-/** Recordings that one tree follows. */
+/** The maximum number of recorded metrics that one tree expands. */
 const mostRecordings = 30;
 
 /**
- * The recordings behind an expression, down to the metrics that are sent.
+ * The tree of recording rules behind an expression, down to the ingested metrics.
  * @param {string} expression
  * @param {Row[]} rows
  * @returns {Source[]}

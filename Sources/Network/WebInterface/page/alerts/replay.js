@@ -22,9 +22,9 @@ import { howOften, month, timeline } from "./timeline.js";
 
 /** Seconds that one request covers. */
 const day = 86400;
-/** Series for which the expression may be true on one day, and times at which it may become true in all. */
+/** A replay stops beyond this many series in one day, or this many true periods in total. */
 const [mostSeries, mostRuns] = [500, 100_000];
-/** Selectors for which it is looked up how far their samples go back. */
+/** The maximum number of selectors that are checked for missing history. */
 const mostSelectors = 3;
 
 /**
@@ -47,7 +47,7 @@ export function replay(cancel) {
     const step = Math.max(60, Math.round(trial.interval ?? 0));
     const end = Math.floor(Date.now() / 1000 / step) * step;
     const start = end - Math.ceil(month / step) * step;
-    // An alert that fires at the start has been pending before.
+    // Start earlier by `for`, to find alerts that already fire at `start`.
     const first = start - Math.ceil(Math.min(month, trial.pendingSeconds) / step) * step;
     const found = await evaluate(trial.query, { start: first, end }, step, signal, (part) => progress.value = part);
     const gaps = await missingData(trial.query, { start, end }, signal);

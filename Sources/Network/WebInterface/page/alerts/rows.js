@@ -7,7 +7,7 @@ import { urgency } from "./severity.js";
  * @typedef {object} Row
  * @property {"broken" | "firing" | "pending" | "inactive" | "recording"} state
  * @property {string} name
- * @property {number} place Among the rules of that name, from 1.
+ * @property {number} place The rule's 1-based position among rules of the same name.
  * @property {Record<string, string>} labels Without the name.
  * @property {string} labelText
  * @property {string} query
@@ -54,7 +54,7 @@ export function flattened(groups) {
 function rowsOf(rule, group, place) {
   const alerts = rule.alerts ?? [];
   const idle = rule.health === "err" ? "broken" : rule.type === "alerting" ? "inactive" : "recording";
-  // The alerts of a rule that fails go on.
+  // A failing rule keeps its alerts, so it gets a row beside theirs.
   const own = alerts.length === 0 || idle === "broken" ? [{ labels: rule.labels ?? {}, state: idle }] : [];
   /** @param {[string, unknown]} label */
   const isOfRule = ([name]) => Number(Object.hasOwn(rule.labels ?? {}, name));
@@ -62,7 +62,7 @@ function rowsOf(rule, group, place) {
     (
       /** @type {any} */ { labels: { alertname: _, ...labels }, state, activeAt, value, annotations, keepFiringSince },
     ) => {
-      // Those that tell alerts apart come first.
+      // Series labels come before the rule's labels, as they tell alerts apart.
       const labelText = Object.entries(labels).sort((a, b) => isOfRule(a) - isOfRule(b))
         .map(([name, value]) => `${name}=${value}`).join(", ");
       return {

@@ -5,7 +5,7 @@ import { sectionOf } from "./markdown.js";
 const script = /** @type {HTMLScriptElement} */ (document.querySelector("script"));
 
 /**
- * A text as a link if it is an address of the web; any other stays text.
+ * Returns a link if the text is an HTTP(S) URL, otherwise plain text.
  * @param {string} text
  * @param {string} [label]
  */
@@ -32,7 +32,7 @@ export function runbook() {
     const text = await response.text();
     const section = sectionOf(text, anchor);
     if (!section) throw new Error("it has no such section");
-    // The sections that it points to follow it.
+    // Linked sections are appended.
     const targets = new Set(section.paragraphs.flat().flatMap(({ target }) => target?.match(/^#(.+)/)?.[1] ?? []));
     const further = [...targets].flatMap((target) => sectionOf(text, target) ?? []);
     fill(
@@ -64,7 +64,7 @@ export function runbook() {
 function paragraph(pieces) {
   const parts = pieces.flatMap(({ text, isCode, target }) => {
     if (!target) return [isCode ? h("code", {}, text) : text];
-    // The server has no other documents, so their names are said.
+    // Other documents are not served, so show their path instead of a link.
     const isDocument = /^[\w/-]+\.md/.test(target);
     return [linked(target, text), isDocument && h("span.grey", {}, ` (docs/${target})`)];
   });

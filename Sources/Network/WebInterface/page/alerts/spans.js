@@ -6,9 +6,9 @@
  */
 
 /**
- * Adds times to runs: spans from the first to the last of some times that are one step apart.
- * @param {Span[]} runs They are changed.
- * @param {number[]} times Ascending, and behind the runs.
+ * Appends times to `runs`; a run is a span of times that are one step apart.
+ * @param {Span[]} runs Modified in place.
+ * @param {number[]} times Ascending, and later than all runs.
  * @param {number} step
  */
 export function extend(runs, times, step) {

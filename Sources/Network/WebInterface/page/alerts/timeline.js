@@ -71,7 +71,7 @@ function bar(lane, whole) {
   const percent = (/** @type {number} */ seconds) => `${(100 * seconds / (whole.end - whole.start)).toFixed(1)}%`;
   const parts = merged(lane.spans, (whole.end - whole.start) / 500).map(({ start, end }) => {
     const part = h("i");
-    // A short one that goes on grows to the left, where it is seen.
+    // Anchor on the right, so that a short, ongoing span stays visible.
     part.style.right = percent(whole.end - end);
     part.style.width = percent(end - start);
     return part;

@@ -10,7 +10,7 @@ import { count, number } from "../text/numbers.js";
 
 /** @typedef {{name: string, bytes: number, samples: number}} Row */
 
-/** The most metrics that are listed, and the tenants of one request. */
+/** The maximum number of listed metrics, and of tenants per request. */
 const mostRows = 10000;
 
 /** The bytes of each metric and tenant, and how long they are kept. */
@@ -52,7 +52,7 @@ export function bytesView() {
     const range = monthRange(text);
     const [own, all, retention] = await Promise.all([
       data("cardinality/bytes", { ...range, limit: mostRows }, { signal }),
-      // Only operators may see the others.
+      // Only operators may see other tenants.
       hasTenants() ? allTenants(range, signal).catch(() => []) : [],
       retentionOfTenant(signal),
     ]);

@@ -4,7 +4,7 @@ import { count } from "../text/numbers.js";
 import { timeText } from "../text/times.js";
 
 /**
- * The series of a day; blocks tell only bounds if some of them overlap.
+ * The series count of a day; only a lower bound if blocks overlap.
  * @typedef {{day: string, metrics: {series: {at_least: number, exact: boolean}}[]}} Day
  */
 

@@ -75,7 +75,7 @@ async function seriesLeft(metric, { seconds, end }, labels, signal) {
 }
 
 /**
- * Fills the panel; the result shows what is left without some labels.
+ * Fills the panel, and returns a function that shows the effect of dropping labels.
  * @param {HTMLElement} element
  * @param {string} metric
  * @param {Period} period
@@ -217,7 +217,7 @@ function graphOf(metric, type, { seconds, end }) {
 
 /**
  * @param {string[]} chosen
- * @param {boolean} isSame Whether no two series become one.
+ * @param {boolean} isSame Whether all series stay distinct.
  * @param {ReturnType<typeof addition>} adding
  */
 function adviceOn(chosen, isSame, adding) {

@@ -24,7 +24,7 @@ function change(changes, isSameStep) {
   go("cardinality", { ...Object.fromEntries(parameters), drop: parameters.getAll("drop"), ...changes }, { isSameStep });
 }
 
-/** What costs, and what could be dropped. */
+/** The page that shows which metrics cost most and what could be dropped. */
 export function cardinalityPage() {
   /** @type {Metric[]} */
   let metrics = [];
@@ -38,7 +38,7 @@ export function cardinalityPage() {
     type: "date",
     min: "2000-01-01",
     "aria-label": "Day (UTC)",
-    // While a year is typed, it is a very early one.
+    // A partly typed year is below `min`, and is ignored.
     change: () => day.validity.valid && change({ period: day.value }),
   });
   const labels = labelFilter(() => change({ labels: labels.value, metric: "", drop: [] }));
@@ -172,7 +172,7 @@ export function cardinalityPage() {
       metrics = answer.counts.seriesCountByMetricName;
       uses = answer.uses;
       describe(answer);
-      // Where the panel would hide the list, it waits for a choice.
+      // On narrow screens the panel would hide the list, so no metric is preselected.
       const first = matchMedia("(max-width: 900px)").matches ? "" : metrics[0]?.name ?? "";
       chosen = parameters.get("metric") ?? first;
       filter();
@@ -196,7 +196,7 @@ async function load(period, labels) {
   const counts = await filteredCounts(labels, rangeOf(period));
   const [uses, trend] = await Promise.all([
     metricUses(counts.seriesCountByMetricName.map(({ name }) => name)).catch(() => undefined),
-    // The past is counted by days, and without labels.
+    // Past counts exist only for whole days and without a label filter.
     period.seconds === 86400 && !labels ? weekBefore(counts.headStats.numSeries, period).catch(() => "") : "",
   ]);
   return { period, counts, uses, trend };

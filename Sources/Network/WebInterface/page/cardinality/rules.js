@@ -12,7 +12,7 @@ import { recorded } from "../promql/unit.js";
 /**
  * How series of a metric can be added up: as `rates`, as they are (`values`), or not at all.
  *
- * The original is no longer stored after such a rule, so a guess is not enough.
+ * Such a rule drops the original series, so an uncertain type gives undefined.
  * @param {string} metric
  * @param {string[]} labels The names of its labels.
  * @param {Record<string, import("../promql/suggested.js").Metadata[]>} metadata
@@ -39,12 +39,12 @@ export function addition(metric, labels, metadata) {
  * Rules for Prometheus that store a metric without some labels.
  *
  * Dropping labels is enough only if no two series become one. Otherwise they have to be added up: counters as rates,
- * because a sum of counters is wrong whenever one of them begins again.
+ * because a sum of counters is wrong whenever one of them resets.
  * @param {string} metric
  * @param {string[]} labels
  * @param {ReturnType<typeof addition>} adding
- * @param {boolean} isSame Whether no two series become one.
- * @returns {Rule | undefined} Undefined if series become one that cannot be added up.
+ * @param {boolean} isSame Whether all series stay distinct.
+ * @returns {Rule | undefined} Undefined if series would collide and cannot be summed.
  */
 export function ruleWithout(metric, labels, adding, isSame) {
   if (isSame) {

@@ -12,14 +12,14 @@ const period = "14d";
 /**
  * How to keep a metric for two weeks, and its sums as long as all other series.
  * @param {string} metric
- * @param {string[]} labels Those that the sums lack.
+ * @param {string[]} labels The labels to aggregate away.
  * @param {"rates" | "values" | undefined} adding
  * @param {AbortSignal} signal
  */
 export async function shorterView(metric, labels, adding, signal) {
   const known = (await retentionOfTenant(signal))?.retention_rules;
   if (!known) return [h("p.red", {}, "This page cannot see the retention of the tenant.")];
-  // Behind the present rules, so that what they keep longer stays.
+  // The new rule goes last, so that existing rules with a longer retention still win.
   const rules = [...known, { selector: `{__name__=${quoted(metric)}}`, period }];
   const proposed = { retention_rules: JSON.stringify(rules) };
   const preview = await data("retention/dry_run", proposed, { method: "POST", signal });

@@ -9,13 +9,13 @@ import { meaningful, unquoted } from "../promql/tokens.js";
  * @typedef {{query: string, by: string, isSure: boolean}} User
  */
 
-/** The most queries that are searched, and the most users that are listed. */
+/** The maximum numbers of searched queries and of listed users. */
 const most = { searched: 1000, listed: 20 };
 
 /**
  * The rules and recent queries that name a metric, or that select metrics by a pattern.
  * @param {string} metric
- * @param {boolean} wasQueried If it was not, recent queries that name it are those of these pages.
+ * @param {boolean} wasQueried If false, recent queries are skipped: any that name it came from this UI.
  * @param {AbortSignal} signal
  * @returns {Promise<User[]>}
  */

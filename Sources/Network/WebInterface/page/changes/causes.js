@@ -28,7 +28,7 @@ const [smallestShare, enoughShare, mostValues, leastSurprise, churn] = [0.1, 0.6
 const skipped = /^(__name__|le|reporter)$/;
 /** Labels that say how a request ended, not where. */
 const outcome = /(^|[_.])(code|status|flags)$|^error[_.]type$/;
-/** Of labels that say the same, people know these best. */
+/** Preferred among equivalent labels, the best known first. */
 const familiar = [
   "destination_workload",
   "source_workload",
@@ -147,7 +147,7 @@ function rank(entries, labels, isAll) {
  * @param {Entry[]} entries
  * @param {string} label
  * @param {boolean} isAll
- * @returns {Cause | undefined} Undefined if no few values account for the change.
+ * @returns {Cause | undefined} Undefined if more than `mostValues` values, or small ones, make up the change.
  */
 function causeOf(entries, label, isAll) {
   const groups = [...Map.groupBy(entries, ({ labels }) => labels[label] ?? "")].map(([value, own]) => ({
@@ -165,7 +165,7 @@ function causeOf(entries, label, isAll) {
   const share = sum(taken, (group) => group.share);
   if (!(share >= enoughShare * all && share > 0)) return undefined;
   const earlier = sum(groups, (group) => group.before);
-  // A new version has no past; what stands out in it shows beside its present traffic.
+  // A new version has no earlier traffic, so its current traffic is the baseline.
   const traffic = groups.map((group) => earlier > 0 ? group.before : group.after);
   return {
     label,
@@ -224,7 +224,7 @@ export function largestChange(values) {
 }
 
 /**
- * The line that rose most and the one that fell most, if that is half of its height; as when traffic is shifted.
+ * The lines that rose and fell most, if by over half their height, as when traffic is shifted.
  * @param {Means[]} means A line may have several, which are added up.
  * @returns {Means[]} Each with the labels in which the two differ from other lines.
  */

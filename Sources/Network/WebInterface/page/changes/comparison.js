@@ -11,7 +11,7 @@ import { formsOf } from "./form.js";
 /** @typedef {import("./causes.js").Means} Means */
 
 /**
- * A range beside the one before it.
+ * A time range compared with the preceding one.
  * @typedef {object} Comparison
  * @property {number} before The sum or the ratio in the earlier range.
  * @property {number} after
@@ -27,11 +27,11 @@ import { formsOf } from "./form.js";
  * @property {string[]} warnings
  */
 
-/** Most series that are compared. */
+/** The maximum number of compared series. */
 const maximumSeries = 10_000;
-/** Labels that are left out if there are more. */
+/** Labels that are aggregated away above `maximumSeries`. */
 const podLabels = "instance, pod, node, pod_template_hash";
-/** Values of a series from which its mean is taken. */
+/** The number of points from which a series' mean is computed. */
 const points = 30;
 /** The quantile that stands for a heatmap. */
 const heatmapQuantile = 0.9;
@@ -91,13 +91,13 @@ const matchedLabels = (terms) =>
 /**
  * The sum or the ratio as a query.
  * @param {Form} form
- * @param {string} [label] Gets a line for each of its values.
+ * @param {string} [label] The label to group by.
  */
 function added({ part, whole }, label) {
   const by = label ? ` by (${labelName(label)}) ` : "";
   const sum = (/** @type {Term[]} */ terms) =>
     terms.map(({ series, sign }, index) => `${sign < 0 ? "- " : index > 0 ? "+ " : ""}sum${by}(${series})`).join("\n");
-  // Without failures there may be no series of them.
+  // Without failures the numerator may have no series, so it defaults to 0.
   const [numerator, zero] = [sum(part), label ? "" : " or vector(0)"];
   return whole ? `(${numerator}${zero})\n/ (${sum(whole)})` : numerator + zero;
 }

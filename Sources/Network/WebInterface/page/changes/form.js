@@ -14,10 +14,10 @@ import { meaningful, tokens } from "../promql/tokens.js";
  * @property {Term[]} [whole] What a ratio divides by.
  * @property {number} [quantile]
  * @property {number} [factor] What the graph multiplies a sum by.
- * @property {boolean} [isRest] Whether the graph is what the ratio leaves, as in `1 - failures / requests`.
+ * @property {boolean} [isRest] Whether the graph is the ratio's complement, as in `1 - failures / requests`.
  */
 
-/** Functions that leave the shape of a graph as it is, and which of their arguments is the graph. */
+/** Functions that keep the shape of a graph. */
 const wrappers = /^(round|ceil|floor|abs|clamp(_min|_max)?|sort\w*|label_replace|label_join|scalar|(top|bottom)k)$/;
 
 /**
@@ -99,7 +99,7 @@ function isAggregated(text) {
 }
 
 /**
- * The words outside of all brackets; a pair of brackets with its content counts as one word.
+ * The tokens outside all brackets; a bracket pair with its content counts as one token.
  * @param {string} text
  */
 function outerWords(text) {

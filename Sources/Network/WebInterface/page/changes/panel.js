@@ -10,7 +10,7 @@ import { compare } from "./comparison.js";
 /** @typedef {import("./causes.js").Cause} Cause */
 /** @typedef {{query: string, start: number, end: number}} Range */
 
-/** Most labels in the table. */
+/** The maximum number of labels in the table. */
 const maximumRows = 6;
 
 /**

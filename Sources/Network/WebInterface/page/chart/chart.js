@@ -26,7 +26,7 @@ import { createTooltip } from "./tooltip.js";
  * @property {import("../text/numbers.js").Unit} unit
  * @property {boolean} isRate
  * @property {boolean} isLog
- * @property {Float64Array} [heights] Where the values are drawn if lines are put one on the other.
+ * @property {Float64Array} [heights] The cumulative values, if lines are stacked.
  * @property {number} [threshold] A value to compare with, drawn across.
  * @property {number} [front] The series that is drawn in front; all others are pale.
  * @property {{start: number, end: number}[]} [shaded] Times, in seconds, that are shaded behind the lines.
@@ -47,7 +47,7 @@ const pale = 0.25;
 /**
  * A graph of many lines.
  * @param {Partial<Handlers>} handlers
- * @param {string} [id] Of its description; no other element of the page may have it.
+ * @param {string} [id] The DOM ID of its description; must be unique in the page.
  */
 export function createChart(handlers, id = "chart-summary") {
   const surface = createSurface(["axes", "lines", "points", "top"]);

@@ -1,9 +1,9 @@
-/** Colours for lines; further lines begin again. */
+/** The number of line colours; further lines reuse them. */
 export const lineColours = 8;
 
 /** @type {HTMLElement | undefined} */
 let probe;
-/** By theme and name; to read a colour, the browser has to compute the styles of the page. */
+/** Colours cached by theme and name, because reading one forces a style computation. */
 /** @type {Record<string, string>} */
 const known = {};
 

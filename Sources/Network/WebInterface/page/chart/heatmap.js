@@ -69,7 +69,7 @@ export function createHeatmap({ zoom }) {
         const value = buckets.counts[row * frame.count + column];
         if (!(value > 0)) continue;
         context.globalAlpha = 0.06 + 0.94 * Math.sqrt(value / most);
-        // Whole pixels, as the borders of others would show.
+        // Round to whole pixels, or seams would show between cells.
         const x = Math.round(area.left + column * width);
         context.fillRect(x, y + 0.5, Math.round(area.left + (column + 1) * width) - x, height - 1);
       }

@@ -93,7 +93,7 @@ export function shade(context, values, scale, { left, top, width, height }) {
   }
 }
 
-/** Milliseconds of painting between two looks at what else the page has to do. */
+/** Milliseconds of painting before yielding to the browser. */
 const slice = 7;
 
 /**

@@ -101,7 +101,7 @@ export function pointer(element, target) {
   element.addEventListener("pointercancel", () => begun = undefined);
   element.addEventListener("pointerleave", (event) => {
     next = undefined;
-    // A finger leaves at once, and its value is to be read.
+    // A touch ends with `pointerleave`, so only a mouse hides the tooltip.
     if (event.pointerType === "mouse" && !begun) target.point(undefined);
   });
   element.addEventListener("keydown", (event) => {

@@ -7,7 +7,7 @@ import { colour } from "./colours.js";
 /** @typedef {import("../data/exemplars.js").Exemplar} Exemplar */
 /** @typedef {{x: number, y: number}} Place */
 
-/** Pixels from a point within which the pointer means it. */
+/** The hit radius of a point, in pixels. */
 const reach = 10;
 
 /**
@@ -113,7 +113,7 @@ export function exemplarPoints(element, { area, placeOf, unit, tooltip }) {
         const { x, y, isAbove } = visiblePlace(point);
         context.beginPath();
         if (isAbove) {
-          // It points to where the value is.
+          // A triangle shows that the value is above the axis.
           for (const [right, down] of [[0, -5], [4, 3], [-4, 3]]) context.lineTo(x + right, y + down);
           context.closePath();
         } else {

@@ -20,7 +20,7 @@ function roundStep(value) {
 }
 
 /**
- * An axis with about so many round values.
+ * A linear axis with about `count` round ticks.
  *
  * It begins at zero, unless the values lie high and close together.
  * @param {number} lowest
@@ -94,7 +94,7 @@ const steps = [
 ];
 
 /**
- * Round times of a zone.
+ * Ticks at round times in a time zone.
  * @param {number} start
  * @param {number} end
  * @param {number} count About how many.
@@ -106,7 +106,7 @@ export function timeTicks(start, end, count, zone) {
   const ticks = [];
   const offset = zoneOffset(start, zone);
   for (let shown = Math.ceil((start + offset) / step) * step; shown - offset <= end; shown += step) {
-    // The clocks may have been changed since the start.
+    // The UTC offset may have changed since `start`.
     const time = shown - zoneOffset(shown - offset, zone);
     if (time >= start && time <= end) ticks.push({ time, text: axisText(time, zone, step) });
   }

@@ -30,7 +30,7 @@ import { deliveryErrors, dropped, troubles, undelivered, warnings } from "./trou
 /** A failing server comes first, because alerts cannot be trusted then. */
 export const ranks = { server: 0, critical: 1, loss: 2, warning: 3, notice: 4 };
 
-/** Seconds for which a refusal counts as going on. */
+/** Seconds for which a refusal counts as ongoing. */
 const recent = 15 * 60;
 /** The server remembers this many refused series. */
 const keptRefusals = 100;
@@ -56,7 +56,7 @@ export function findings(seen, now, clock) {
 
 /**
  * @param {Seen} seen
- * @param {number} brokenRules Those of the tenant, which get a sentence of their own.
+ * @param {number} brokenRules The number of the tenant's broken rules, which are reported separately.
  * @param {number} now
  * @param {import("./troubles.js").Clock} clock
  * @returns {Finding[]}

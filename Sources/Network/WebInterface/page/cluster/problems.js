@@ -4,10 +4,10 @@ import { count } from "../text/numbers.js";
 import { ranks } from "./findings.js";
 import { watch } from "./watch.js";
 
-/** Lines that the list has until somebody asks for all. */
+/** The maximum number of lines in the collapsed list. */
 const fewLines = 4;
 
-/** What is wrong, the worst first; hidden while nothing is known to be. */
+/** The list of problems, the worst first; hidden while none is known. */
 export function problemList() {
   const list = h("ul");
   const more = h("button.plain", { type: "button", click: toggle });

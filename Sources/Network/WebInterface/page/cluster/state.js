@@ -14,7 +14,7 @@ import { ago } from "../text/times.js";
  * @property {string} [unreachable] Why there is no connection to it.
  */
 
-/** Samples are usually in a block after two to three hours; milliseconds. */
+/** The age in ms at which unflushed samples are a problem; two to three hours are normal. */
 const latestBlock = 4 * 3600 * 1000;
 
 /**

@@ -16,7 +16,7 @@ export function undelivered(samples, clock) {
         return name === wanted && alertmanager === labels.alertmanager && webhook === labels.webhook;
       })?.value ?? 0;
     const since = own("engram_rules_alerts_failing_since_timestamp_seconds");
-    // No request fails to a name without an address.
+    // An unresolved host name causes no failed request, so also report waiting alerts if none was ever sent.
     if (since === 0 && (waiting === 0 || own("engram_rules_alerts_sent_total") > 0)) return [];
     const amount = waiting === 1 ? "1 is waiting" : `${count(waiting)} are waiting`;
     return [`Alerts are not delivered to ${receiver(labels)}${since > 0 ? ` since ${clock(since)}` : ""}; ${amount}.`];

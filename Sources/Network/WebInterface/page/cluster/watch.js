@@ -7,7 +7,7 @@ import { findings } from "./findings.js";
 
 /** @typedef {{findings: import("./findings.js").Finding[], firing: number}} Report */
 
-/** Seconds between two looks. */
+/** Seconds between polls. */
 const pause = 30;
 
 /** Jobs that had samples in the last hour and have none now. */
@@ -27,10 +27,10 @@ let closed = new Set();
 const turns = refreshed(pause, look);
 
 /**
- * Tells what is wrong, at once and after each look. It never asks anybody to sign in.
+ * Reports problems at once and after each poll. It never opens the sign-in dialog.
  * @param {(report: Report) => void} listener
  * @param {boolean} [wantsSenders] Whether to look for senders that fell silent too.
- * @returns {() => void} Ends it.
+ * @returns {() => void} Unsubscribes.
  */
 export function watch(listener, wantsSenders = false) {
   listeners.set(listener, wantsSenders);
@@ -58,7 +58,7 @@ function tell(next) {
 
 /** @param {AbortSignal} signal */
 async function look(signal) {
-  // The pages that appear at the same moment share one look. The marks of the header alone let the page load first.
+  // Wait so that new listeners share one poll; longer if only the header listens, so the page loads first.
   await new Promise((resolve) => setTimeout(resolve, listeners.size > 1 ? 100 : 1000));
   if (signal.aborted || followCaller()) return;
   const options = { signal, isOptional: true, isOverview: true };
@@ -98,7 +98,7 @@ async function look(signal) {
 }
 
 /**
- * The groups with only those rules that fire or are broken; all of a tenant can be megabytes.
+ * The groups with only their firing or broken rules; the full list can be megabytes.
  * @param {Parameters<typeof data>[2]} options
  */
 async function notableRules(options) {

@@ -3,9 +3,9 @@ import { ask, data } from "./client.js";
 
 /** @typedef {import("../promql/suggested.js").Metadata} Metadata */
 
-/** Most names that are kept at once; a server with more of them is asked again for each word. */
+/** The maximum number of metric names that are fetched. */
 const maximumNames = 10_000;
-/** Answers stay valid for so long, in milliseconds. */
+/** The lifetime of cached responses, in milliseconds. */
 const lifetime = 60_000;
 
 /** @type {Map<string, {at: number, answer: Promise<any>}>} */
@@ -17,7 +17,7 @@ export function forgetCatalog() {
 }
 
 /**
- * Asks once for what several parts of the page need.
+ * Caches a response per tenant and key, so that callers share one request.
  * @template Result
  * @param {string} key
  * @param {() => Promise<Result>} load
@@ -75,7 +75,7 @@ export function seriesCounts() {
   return once("series", () => data("status/tsdb", { limit: maximumNames }));
 }
 
-/** Names of tenants in one answer, and the most answers that are read. */
+/** Tenant names per page, and the maximum number of pages. */
 const tenantPage = { size: 10_000, count: 10 };
 
 /**

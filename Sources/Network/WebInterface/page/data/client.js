@@ -26,8 +26,8 @@ export const api = "prometheus/api/v1/";
 /** @typedef {Record<string, string | number | string[] | undefined>} Parameters */
 
 /**
- * Headers that say who asks, and for which tenant.
- * @param {boolean} [isOverview] Whether the page reads metrics that no one has asked for, which does not count as a use.
+ * The request headers, including `Authorization` and `X-Scope-OrgID`.
+ * @param {boolean} [isOverview] Marks an automatic query, which does not count as a use of its metrics.
  * @returns {Record<string, string>}
  */
 export function headers(isOverview) {
@@ -51,10 +51,10 @@ export function form(parameters) {
 }
 
 /**
- * Sends a request until it is not refused for lack of a token or a tenant.
+ * Sends a request; on status 401, prompts for a token or tenant and retries.
  * @template Result
  * @param {() => Promise<Result>} send
- * @param {boolean} [isOptional] Whether the page can do without the answer, so that nobody is asked for them.
+ * @param {boolean} [isOptional] If true, status 401 is thrown without a prompt.
  * @returns {Promise<Result>}
  */
 export async function signedIn(send, isOptional = false) {
@@ -67,14 +67,14 @@ export async function signedIn(send, isOptional = false) {
     } catch (error) {
       if (error instanceof Unreachable) note(false);
       if (!(error instanceof ServerError) || error.status !== 401 || isOptional) throw error;
-      // Another request may have asked for it in the meantime.
+      // Skip the prompt if the credentials have changed meanwhile.
       if (used === JSON.stringify(headers()) && !(await signIn(error.message))) throw error;
     }
   }
 }
 
 /**
- * Asks the server; the answer is JSON unless `isText` is set.
+ * Sends a request; the response is parsed as JSON unless `isText` is set.
  * @param {string} path Relative to the root of the server.
  * @param {Parameters} [parameters] In the address, or with POST in a form.
  * @param {{method?: string, signal?: AbortSignal, isText?: boolean, json?: unknown, yaml?: string, isOverview?: boolean,
@@ -106,7 +106,7 @@ export function ask(
 }
 
 /**
- * The `data` of an answer of Prometheus' API.
+ * The `data` field of a Prometheus API response.
  * @param {string} path Relative to the API.
  * @param {Parameters} [parameters]
  * @param {{method?: string, signal?: AbortSignal, isOverview?: boolean, isOptional?: boolean}} [options]
@@ -116,7 +116,7 @@ export async function data(path, parameters, options) {
 }
 
 /**
- * The words of an error, which some routes send without JSON.
+ * The message of an error response, which may be JSON or plain text.
  * @param {string} text
  * @param {number} status
  * @returns {string}
@@ -125,7 +125,7 @@ export function reason(text, status) {
   try {
     return JSON.parse(text).error ?? text;
   } catch {
-    // Proxies send a page.
+    // Proxies send HTML, which is not shown.
     const hasWords = text.trim() && !text.trimStart().startsWith("<");
     return hasWords ? text.trim() : `the answer has status ${status}`;
   }

@@ -1,4 +1,4 @@
-/** When the server stopped to answer, in milliseconds; undefined while it answers. */
+/** When the server became unreachable, in milliseconds; undefined while it is reachable. */
 /** @type {number | undefined} */
 let awaySince;
 
@@ -6,7 +6,7 @@ let awaySince;
 const listeners = new Set();
 
 /**
- * Tells whether the last request reached the server.
+ * Records whether the last request reached the server.
  * @param {boolean} isReached
  */
 export function note(isReached) {

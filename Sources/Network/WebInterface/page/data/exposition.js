@@ -24,7 +24,7 @@ function parseMetrics(text) {
 }
 
 /**
- * What the process says about itself.
+ * Fetches the server's own `/metrics`.
  * @param {AbortSignal} [signal]
  * @param {boolean} [isOptional] See `signedIn`.
  */

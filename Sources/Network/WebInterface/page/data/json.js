@@ -1,8 +1,8 @@
-/** Finds a key that every object seems to have, such as `constructor`. */
+/** Matches a JSON key that objects inherit, such as `constructor`. */
 const inheritedKey = new RegExp(`"(${Object.getOwnPropertyNames(Object.prototype).join("|")})":`);
 
 /**
- * Parses JSON. If a label or metric is named like a member of all objects, no object inherits anything.
+ * Parses JSON. If a key matches `inheritedKey`, all objects get a null prototype.
  * @param {string} text
  * @returns {any}
  */

@@ -6,7 +6,7 @@ import { api, form, headers, reason, ServerError, signedIn, Unreachable } from "
 const script = /** @type {HTMLScriptElement} */ (document.querySelector("script"));
 const address = new URL("data/worker.js", script.src).href;
 
-/** The only text that may become a script: the address of our own worker. */
+/** The Trusted Types policy; it allows only the URL of our worker. */
 const policy = /** @type {any} */ (globalThis).trustedTypes?.createPolicy("engram-worker", {
   createScriptURL: () => address,
 });
@@ -24,7 +24,7 @@ worker.addEventListener("message", ({ data }) => {
   waiting.delete(data.id);
 });
 
-/** Most series that one graph shows. */
+/** The maximum number of series per range query. */
 export const maximumSeries = 5000;
 
 /**

@@ -7,7 +7,7 @@
  * @property {Record<string, string>[]} labels Of each series.
  * @property {Float64Array} values All values of the first series, then of the second one; NaN where there is none.
  * @property {Summary[]} summaries Of each series.
- * @property {number[]} lastColumns Of each series, where it has its last value, also one that is NaN; -1 if nowhere.
+ * @property {number[]} lastColumns The column of each series' last value, even if that is NaN; -1 if there is none.
  * @property {Buckets | undefined} buckets Of native histograms.
  * @property {string[]} warnings
  * @property {number} samplesRead
@@ -74,7 +74,7 @@ function summary(values) {
 }
 
 /**
- * Puts the answers of several queries for the same times into one.
+ * Merges frames that have the same timestamps.
  * @param {Frame[]} frames
  * @returns {Frame}
  */

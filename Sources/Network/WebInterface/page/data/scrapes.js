@@ -2,10 +2,10 @@ import { seriesText } from "../promql/selector.js";
 import { rateWindows } from "../promql/windows.js";
 import { data } from "./client.js";
 
-/** The shortest and the longest time, in seconds, in which samples of one series are looked at. */
+/** The bounds, in seconds, of the range that is read to estimate the scrape interval. */
 const looked = { least: 900, most: 6 * 3600 };
 
-/** Selectors of a query that are examined. */
+/** The maximum number of examined selectors per query. */
 const maximumSelectors = 4;
 
 /**

@@ -1,7 +1,7 @@
 /** @typedef {import("./range.js").Frame} Frame */
 
 /**
- * Whether lines can be put one on the other: all have the same sign.
+ * Whether lines can be stacked: all have the same sign.
  * @param {Frame} frame
  */
 export function canStack({ summaries }) {

@@ -1,4 +1,4 @@
-// Fetches answers and parses them, so that the page never stands still, however large they are.
+// Fetches and parses responses in a worker, so that large ones do not block the page.
 import { columns } from "./range.js";
 
 /** @type {Map<number, AbortController>} */

@@ -3,7 +3,7 @@ import { aggregations, keywords } from "../promql/functions.js";
 import { tokens } from "../promql/tokens.js";
 
 /**
- * The expression with a colour for each kind of word.
+ * The expression with syntax highlighting.
  * @param {string} text
  * @param {number | undefined} errorAt A character to underline.
  * @returns {Node[]}

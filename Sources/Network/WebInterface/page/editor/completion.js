@@ -2,7 +2,7 @@ import { fill, h } from "../frame/elements.js";
 
 /** @typedef {import("./suggestions.js").Suggestion} Suggestion */
 
-/** Lists that were made; each field has its own. */
+/** A counter that gives each list a unique ID. */
 let lists = 0;
 
 /**

@@ -105,7 +105,7 @@ export function createEditor(handlers) {
 
   /** @param {import("./suggestions.js").Suggestion} suggestion */
   function accept(suggestion) {
-    // Somebody may have typed on since the list was made.
+    // The text may have changed since the list was made.
     const context = contextAt(field.value, field.selectionStart);
     if (!context) return;
     const { kind, from, to } = context;
@@ -122,7 +122,7 @@ export function createEditor(handlers) {
     }
     close();
     insert(text);
-    // Before the brace, so that a comma goes on with the next label.
+    // Put the cursor before the brace, ready for another matcher.
     if (text.endsWith("}")) field.setSelectionRange(field.selectionEnd - 1, field.selectionEnd - 1);
   }
 

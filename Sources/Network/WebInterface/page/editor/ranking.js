@@ -1,4 +1,4 @@
-/** Most entries of a list. */
+/** The maximum number of matches. */
 const maximum = 50;
 
 /**
@@ -20,11 +20,11 @@ export function best(words, typed) {
   return ranks.flatMap((rank) => rank.sort((a, b) => a.length - b.length)).slice(0, maximum);
 }
 
-/** Characters of a word that count for its distance to another. */
+/** The edit distance compares at most this many characters. */
 const comparedLength = 100;
 
 /**
- * Words that may be meant by one that does not exist: those with few typing errors first, then those that begin alike.
+ * Suggestions for an unknown word: those with a small edit distance first, then those that contain its prefix.
  * @param {string[]} words
  * @param {string} wanted
  */

@@ -2,7 +2,7 @@ import { data } from "../data/client.js";
 import { isRangeVector } from "../promql/windows.js";
 import { rough } from "../text/numbers.js";
 
-/** Samples of a series that may be in memory, whose number the server does not count. */
+/** The assumed maximum of in-memory samples per series; the server does not count them. */
 const inMemory = 3 * 3600 / 15;
 
 /**

@@ -8,10 +8,10 @@ import { grouped } from "../promql/grouped.js";
 import { suggestedQuery, typeOf } from "../promql/suggested.js";
 import { recentQueries } from "./history.js";
 
-/** Entries of a list. */
+/** The maximum number of entries per list. */
 const maximum = 8;
 
-/** The lines for Prometheus, with the address that this page was opened at. */
+/** The `remote_write` configuration, with the URL that this page was opened at. */
 export function howToSend() {
   const url = facts.takesWrites ? `${root}api/v1/push` : "http://DISTRIBUTOR:9010/api/v1/push";
   const lines = ["remote_write:", `  - url: ${url}`];

@@ -21,7 +21,7 @@ import { activeQueries } from "./state.js";
 /** With a longer step, in seconds, the last value of a graph is too old to be called *Now*. */
 const longestCurrentStep = 60;
 
-/** Exemplars of one graph; more would hide the lines. */
+/** The maximum number of exemplars per graph; more would hide the lines. */
 const maximumPoints = 60;
 
 /**

@@ -14,7 +14,7 @@ import { costText } from "./cost.js";
 /** Labels that are shown before *more*. */
 const shortList = 6;
 
-/** Selectors of a query whose labels are asked for. */
+/** The maximum number of selectors whose labels are fetched. */
 const maximumSelectors = 4;
 
 /** Windows of so many seconds hold two scrapes at every usual interval, and are not examined. */

@@ -1,7 +1,7 @@
 import { facts } from "../frame/facts.js";
 import { currentTenant } from "../frame/tenant.js";
 
-/** Queries that are kept for each tenant. */
+/** The maximum number of stored queries per tenant. */
 const maximum = 100;
 
 const key = () => `engram.history.${currentTenant()}`;
@@ -20,7 +20,7 @@ export function recentQueries() {
 
 /** @param {string[]} queries */
 export function remember(queries) {
-  // With a token, somebody else may be the next to use this browser.
+  // With tokens, store nothing: another user may share this browser.
   if (facts.authentication === "token") return;
   const wanted = queries.filter(Boolean);
   const others = recentQueries().filter((query) => !wanted.includes(query));

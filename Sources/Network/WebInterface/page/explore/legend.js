@@ -17,7 +17,7 @@ import { seriesDetails } from "./details.js";
  * @property {boolean} isCurrent Whether its last step is recent as well.
  */
 
-/** Rows of the legend; the largest series are shown. */
+/** The maximum number of rows; the largest series are shown. */
 const maximum = 100;
 
 /**

@@ -2,7 +2,7 @@ import { lineColours } from "../chart/colours.js";
 import { seriesText } from "../promql/selector.js";
 
 /**
- * Gives each series a colour that it keeps from answer to answer; the largest get the first ones.
+ * Gives each series a colour that survives refreshes; the largest series get the first colours.
  */
 export function colourKeeper() {
   /** @type {Map<string, number>} */

@@ -1,7 +1,7 @@
 import { seriesText } from "../promql/selector.js";
 
 /**
- * How the series of one answer are called: by the labels in which they differ.
+ * The display names of a result's series, made of the labels that differ.
  * @typedef {object} Names
  * @property {string[]} differing
  * @property {[string, string][]} shared

@@ -14,10 +14,10 @@ import { planOf } from "./cost.js";
 /** @typedef {import("../promql/selector.js").Selector} Selector */
 /** @typedef {{start: number, step: number, count: number}} Grid */
 
-/** Names or values that are offered instead. */
+/** The maximum number of suggested names or values. */
 const maximum = 6;
 
-/** Operators of a query whose sides are compared. */
+/** The maximum number of operators checked for mismatched sides. */
 const maximumOperators = 4;
 
 /**
@@ -138,7 +138,7 @@ export function nothingFound(change) {
 }
 
 /**
- * Says which operator finds no partners, and why; undefined if there is none.
+ * Explains which operator's sides do not match, and why; undefined if there is none.
  * @param {string} query
  * @param {Grid} grid
  * @param {AbortSignal} signal
@@ -149,7 +149,7 @@ async function unmatched(query, grid, signal) {
     const plans = await Promise.all([left, right].map((side) => planOf(side, grid, signal)));
     if (plans.some(({ plan }) => plan.type !== "vector")) continue;
     const [one, other] = await Promise.all([left, right].map((side) => queryRange(side, grid, signal)));
-    // A side that was cut may have partners that are not seen.
+    // A truncated side may have matching series that were not returned.
     if ([one, other].some(({ labels }) => labels.length >= maximumSeries)) continue;
     const reason = mismatch(operator, one.labels, other.labels);
     if (reason) return `The two sides of ${operator} do not match: ${reason}.`;

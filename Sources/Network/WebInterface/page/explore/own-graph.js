@@ -5,17 +5,17 @@ import { count } from "../text/numbers.js";
 
 /** @typedef {import("../data/range.js").Frame} Frame */
 
-/** What Engram says about itself: the samples that it has taken. */
+/** Engram's own count of received samples. */
 const received = "sum(engram_distributor_samples_received_total)";
 const rate = "sum(rate(engram_distributor_samples_received_total[1m]))";
 
 /** Seconds that the graph shows. */
 const shownSeconds = 300;
 const step = 2;
-/** Values that are shown at least, also of a server that has just started. */
+/** The minimum number of steps shown, even if the server has just started. */
 const fewest = 30;
 
-/** The graph that moves before anybody has asked for anything. */
+/** The live ingestion graph, shown before the first query. */
 export function ownGraph() {
   const title = h("h1.sentence", {}, "Engram runs.");
   const caption = h("p.grey", { hidden: true });
@@ -23,7 +23,7 @@ export function ownGraph() {
   chart.element.hidden = true;
   return {
     element: h("div", {}, title, chart.element, caption),
-    /** @param {boolean} isAlone Whether nobody has sent anything yet; then the total is more to look at than a rate. */
+    /** @param {boolean} isAlone Whether only Engram's own metrics exist; then the total is shown, not the rate. */
     async draw(isAlone) {
       const start = Math.floor(Date.now() / 1000) - shownSeconds;
       const answer = await queryRange(isAlone ? received : rate, { start, step, count: shownSeconds / step + 1 });
@@ -41,7 +41,7 @@ export function ownGraph() {
 }
 
 /**
- * Without the time before the first value.
+ * Trims the steps before the first value.
  * @param {Frame} frame The answer of one series.
  * @returns {Frame}
  */

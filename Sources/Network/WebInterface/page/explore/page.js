@@ -21,10 +21,10 @@ import { switches } from "./switches.js";
 /** @typedef {import("./state.js").State} State */
 /** @typedef {import("./state.js").View} View */
 
-/** A link to a query that reads more samples waits for somebody to press *Run*. */
+/** A query opened from a link waits for *Run* if it reads more samples than this. */
 const maximumUnasked = 20_000_000;
 
-/** Characters of a query in the title of the tab. */
+/** The maximum length of a query in the tab title. */
 const maximumTitle = 120;
 
 /** @type {[View, string][]} */
@@ -164,7 +164,7 @@ export function explorePage() {
     go("explore", writeState({ ...state, time }), { isSameStep: true });
   }
 
-  /** An address with times that mean the same tomorrow. */
+  /** A URL with an absolute time range. */
   function link() {
     const fixed = writeState({ ...state, range: "", ...shownSpan(), isLive: false });
     return new URL(addressOf("explore", fixed), document.baseURI).href;
@@ -215,7 +215,7 @@ export function explorePage() {
     let isAnswered = false;
     try {
       const samples = estimate(grid, signal);
-      // An error of the query itself comes with its answer.
+      // Running the query reports its errors.
       samples.catch(() => {});
       if (!isWanted && (await samples) > maximumUnasked) {
         if (state.view === "explain") {
@@ -251,7 +251,7 @@ export function explorePage() {
       if (running === controller) {
         waiting.stop();
         result.classList.remove("stale");
-        // What is still shown answers another question.
+        // Without a new result, the shown one is outdated.
         result.classList.toggle("outdated", !isAnswered);
         if (!isAnswered) status.textContent = answered = "";
         if (state.isLive) timer = setTimeout(live, Math.max(2000, grid.step * 1000));
@@ -276,7 +276,7 @@ export function explorePage() {
     else update(true);
   }
 
-  /** What the answer depends on; only a table has a moment. */
+  /** The state that the result depends on; `time` matters only for a table. */
   function writtenState() {
     const isTable = state.view === "table" || state.queries.some(isRangeVector);
     return JSON.stringify(writeState({ ...state, hasChanges: false, time: isTable ? state.time : 0 }));

@@ -1,7 +1,7 @@
 import { fill, h } from "../frame/elements.js";
 
 /**
- * Says that something runs: a thin bar after a moment, then the seconds and a way to end it.
+ * A progress indicator: a thin bar after a moment, then the elapsed seconds and *Cancel*.
  * @param {() => void} cancel
  */
 export function progress(cancel) {

@@ -77,7 +77,7 @@ export function queryFields(handlers) {
         })
       ),
     );
-    // Somebody may have typed on.
+    // The text may have changed meanwhile.
     if (texts.includes(undefined) || own.some(({ value }, index) => value !== before[index])) return;
     own.forEach((editor, index) => editor.value = texts[index]);
     handlers.formatted(before.map((text) => text.trim()));
@@ -132,7 +132,7 @@ export function queryFields(handlers) {
 
   /** @param {Editor} editor */
   async function check(editor) {
-    // Whoever is still choosing a word need not hear that it is missing.
+    // Postpone syntax errors while the completion list is open.
     if (editor.isCompleting) return void (timer = setTimeout(() => check(editor), pause));
     const own = ++checks;
     const error = await parseError(editor.value);
@@ -186,14 +186,14 @@ export function queryFields(handlers) {
       editors[editors.length - 1].focus();
     },
     /**
-     * Shows what the server says about the queries.
+     * Shows the server's error for the queries.
      * @param {string} message
      */
     async refuse(message) {
       const own = ++checks;
       const active = filled().filter((one) => !muted.has(one));
       let editor = active[0] ?? editors[0];
-      // With several fields, a message with a place belongs to the first that the parser refuses.
+      // With several fields, an error with a position belongs to the first that does not parse.
       if (active.length > 1 && located(message, "").index !== undefined) {
         const errors = await Promise.all(active.map((one) => parseError(one.value)));
         const index = errors.findIndex(Boolean);
@@ -214,7 +214,7 @@ export function queryFields(handlers) {
 }
 
 /**
- * What the parser of the server says about a text; empty if it takes it, or cannot be asked.
+ * The server's parse error; empty if the query is valid or the server is unreachable.
  * @param {string} query
  * @returns {Promise<string>}
  */

@@ -19,7 +19,7 @@ import { tableView } from "./table.js";
 /** @typedef {{start: number, step: number, count: number}} Grid */
 
 /**
- * What is said about an answer.
+ * The status and messages of a drawn result.
  * @typedef {object} Outcome
  * @property {import("./state.js").View} view What the answer is shown as.
  * @property {string} [status]

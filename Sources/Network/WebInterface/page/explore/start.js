@@ -9,10 +9,10 @@ import { ownGraph } from "./own-graph.js";
 /** Everything that is not from Engram itself. */
 const foreign = '{__name__!="", job!="engram"}';
 
-/** Names among which `up` is looked for. */
+/** The maximum number of metric names searched for `up`. */
 const maximumNames = 10_000;
 
-/** Milliseconds between two looks at the server. */
+/** Milliseconds between polls. */
 const pause = 2000;
 
 /** Seconds by which the last step of the first graph may lie in the past. */
@@ -34,7 +34,7 @@ export function startView(open) {
     try {
       if (!document.hidden) await Promise.all([graph.draw(isWaiting), isWaiting && look()]);
     } catch {
-      // The frame says that the server is away; the next turn tries again.
+      // A notice already reports an unreachable server; the next poll retries.
     }
     setTimeout(refresh, pause);
   }

@@ -24,7 +24,7 @@ import { parseDuration } from "../text/times.js";
 const views = ["graph", "table", "heatmap", "explain"];
 
 /**
- * Reads an address of ours, or one of Prometheus' graphs.
+ * Parses the URL parameters of Explore or of a Prometheus graph.
  * @param {URLSearchParams} parameters
  * @returns {State}
  */
@@ -77,7 +77,7 @@ function ofPrometheus(parameters) {
 }
 
 /**
- * The parameters of an address; whatever has its usual value is left out.
+ * The URL parameters of a state; defaults are omitted.
  * @param {State} state
  * @returns {Record<string, string | string[]>}
  */
@@ -127,11 +127,11 @@ export function span(state, now) {
 }
 
 /**
- * The times that a graph asks for: multiples of the step, so that the next graph has the same. Long steps end with the
- * range instead, as its last hours would be missing.
+ * The evaluation times of a graph: multiples of the step, so that refreshes use the same times. Steps over 5 minutes
+ * align to the end of the range instead, or its last hours could be missing.
  * @param {{start: number, end: number}} span
  * @param {number} step
- * @param {boolean} [isChosen] Whether somebody chose the step, whose multiples then stay.
+ * @param {boolean} [isChosen] Whether the user chose the step; then times are always its multiples.
  */
 export function gridOf({ start, end }, step, isChosen) {
   const first = Math.ceil(start / step) * step;

@@ -4,7 +4,7 @@ import { toggle } from "../frame/toggle.js";
 /** @typedef {import("./state.js").State} State */
 
 /**
- * The boxes to tick for how an answer is drawn.
+ * The checkboxes for display options.
  * @param {(change: Partial<State>) => void} change
  */
 export function switches(change) {
@@ -15,7 +15,7 @@ export function switches(change) {
   return {
     element: h("div.switches", {}, stacked, log, quantiles, live),
     /**
-     * Shows those that have an effect on a view.
+     * Shows the checkboxes that affect the view.
      * @param {State} state
      * @param {import("./state.js").View} view
      */

@@ -36,7 +36,7 @@ export function rowsOf({ resultType, result }, query) {
 /**
  * The labels that all series share, and the others, the most telling first.
  *
- * `needed` are those of the others that tell series apart which the ones before them do not.
+ * `needed` has each differing label that separates series which the earlier labels do not.
  * @param {Record<string, string>[]} series
  */
 export function labelLayout(series) {

@@ -15,11 +15,11 @@ import { labelLayout, rowsOf, sortedRows } from "./table-rows.js";
  * @typedef {object} Column
  * @property {string} title
  * @property {(row: Row) => string | number} key What it is sorted by.
- * @property {(row: Row) => string | (HTMLElement | string)[]} [cell] The key without it.
+ * @property {(row: Row) => string | (HTMLElement | string)[]} [cell] Defaults to `key`.
  * @property {boolean} [isNumber]
  */
 
-/** Series that are asked for, rows that are kept, and rows that are shown at once. */
+/** The maximum numbers of requested series, kept rows, and rows per page. */
 const maximum = { series: 10_000, rows: 100_000, page: 100 };
 
 /** With more differing labels, only those that tell the rows apart are shown at first. */

@@ -1,7 +1,7 @@
 import { h } from "./elements.js";
 
 /**
- * Copies a text, also where the page is not encrypted and browsers offer no clipboard.
+ * Copies a text, even over plain HTTP, where browsers offer no Clipboard API.
  * @param {string} text
  * @returns {Promise<boolean>} Whether it was copied.
  */

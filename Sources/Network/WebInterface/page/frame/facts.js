@@ -1,5 +1,5 @@
 /**
- * What the server says in the document.
+ * The settings that the server embeds in the HTML.
  * @typedef {object} Facts
  * @property {string} version
  * @property {"none" | "header" | "token"} authentication

@@ -47,7 +47,7 @@ export function startHeader() {
 function follow(event) {
   const link = /** @type {Element} */ (event.target).closest?.("a[href]:not([target], [download], .skip)");
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.defaultPrevented) return;
-  // The addresses of our pages are a word, relative to each other.
+  // A link to one of our pages is a single relative path segment.
   const [, name, parameters] = link.getAttribute("href")?.match(/^([a-z]+)(?:#(.*))?$/) ?? [];
   if (!name) return;
   event.preventDefault();

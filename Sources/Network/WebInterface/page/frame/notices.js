@@ -5,17 +5,17 @@ import { facts } from "./facts.js";
 import { zone } from "./settings.js";
 import { isoText } from "../text/times.js";
 
-/** Seconds between tries to reach the server again; the last one goes on. */
+/** Seconds between reconnection attempts; the last value repeats. */
 const pauses = [2, 5, 10, 30];
 
-/** Lines above the page for what concerns all of it. */
+/** The banners above every page. */
 export function notices() {
   const away = h("p.notice", { hidden: true });
   const version = h("p.notice", { hidden: true });
   let tries = 0;
 
   async function tryAgain() {
-    // An answer tells the connection, which tells us.
+    // On success, `ask` triggers the `onConnection` listener below.
     await ask("live", {}, { isText: true }).catch(() => setTimeout(tryAgain, nextPause()));
   }
   const nextPause = () => pauses[Math.min(tries++, pauses.length - 1)] * 1000;
@@ -35,7 +35,7 @@ export function notices() {
   async function lookForVersion() {
     const response = await fetch(location.pathname, { headers: { Accept: "text/html" } }).catch(() => undefined);
     const text = response?.ok ? await response.text() : "";
-    // The address of our files changes with any of them.
+    // The script's URL changes whenever any of our files does.
     const script = text.match(/"(files\/[^"]*main\.js)"/)?.[1];
     if (!script || document.querySelector(`script[src="${script}"]`)) return;
     version.hidden = false;

@@ -1,5 +1,5 @@
 /**
- * Calls a function again and again while its page is shown; it waits for the answer before.
+ * Calls `load` repeatedly while its page is shown, pausing after each call has finished.
  * @param {number} seconds
  * @param {(signal: AbortSignal) => Promise<void>} load
  */

@@ -28,10 +28,10 @@ export function addressOf(page, parameters = {}) {
 }
 
 /**
- * Goes to another place; each one is a step of the browser's *back*.
+ * Navigates to a page and adds a browser history entry.
  * @param {string} page
  * @param {Parameters<typeof addressOf>[1]} [parameters]
- * @param {{isSameStep?: boolean}} [options] Whether the last step is replaced.
+ * @param {{isSameStep?: boolean}} [options] `isSameStep` replaces the current history entry.
  */
 export function go(page, parameters, { isSameStep = false } = {}) {
   const address = new URL(addressOf(page, parameters), document.baseURI).href;

@@ -6,7 +6,7 @@ import { browserZone, change, current } from "./settings.js";
 import { toggle } from "./toggle.js";
 import { setToken, token } from "./token.js";
 
-/** What people choose for themselves. */
+/** The menu of user preferences. */
 export function settingsMenu() {
   return menu("Settings", () => {
     const { zone, theme, raw } = current();

@@ -1,5 +1,5 @@
 /**
- * What people choose for themselves; it stays in this browser.
+ * User preferences, stored in this browser.
  * @typedef {object} Settings
  * @property {string} zone The time zone; empty for the browser's.
  * @property {"system" | "light" | "dark"} theme

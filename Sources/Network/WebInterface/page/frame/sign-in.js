@@ -10,8 +10,8 @@ const creation = "engram tokens create --tenant NAME --scope read";
 let open;
 
 /**
- * Asks for what the server misses: the access token, or the name of the tenant.
- * @param {string} reason The server's words.
+ * Prompts for the missing access token or tenant name.
+ * @param {string} reason The server's error message.
  * @returns {Promise<boolean>} Whether there is something new to try.
  */
 export function signIn(reason) {
@@ -19,7 +19,7 @@ export function signIn(reason) {
   return open;
 }
 
-/** Asks for a tenant, for a token that is for all of them. */
+/** Prompts for a tenant when the token is valid for all tenants. */
 export const askForTenant = () => show("The access token is for all tenants.", false);
 
 /**

@@ -38,7 +38,7 @@ export const canTypeTenant = () => own === undefined;
 
 /** @returns {string[]} */
 function remembered() {
-  // They may be from a time without tokens.
+  // Ignore names stored before tokens were enabled.
   if (facts.authentication === "token") return [];
   try {
     return JSON.parse(localStorage.getItem(key) ?? "[]");

@@ -1,7 +1,7 @@
 import { h } from "./elements.js";
 
 /**
- * A box to tick.
+ * A labelled checkbox.
  * @param {string} label
  * @param {boolean} checked
  * @param {(checked: boolean) => void} change

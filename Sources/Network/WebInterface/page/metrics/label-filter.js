@@ -12,7 +12,7 @@ import { h } from "../frame/elements.js";
  * @property {Ranking} seriesCountByLabelValuePair Names are like `job=api`.
  */
 
-/** The most entries of a ranking. */
+/** The maximum length of a ranking. */
 export const mostRanked = 10_000;
 
 /**
@@ -25,15 +25,15 @@ export function labelFilter(change) {
 }
 
 /**
- * The text of that field as a selector; empty if there is none.
+ * Converts the label filter's text to a selector; empty for an empty filter.
  * @param {string} text
  */
 export const filterSelector = (text) => text.trim().replace(/^[^{].*/s, "{$&}");
 
 /**
- * Counts the series that match the text of that field.
+ * Counts the series that match the label filter.
  * @param {string} text
- * @param {{start?: number, end?: number}} [range] The last 24 hours without it.
+ * @param {{start?: number, end?: number}} [range] Defaults to the last 24 hours.
  * @returns {Promise<Counts>}
  */
 export function filteredCounts(text, { start, end } = {}) {

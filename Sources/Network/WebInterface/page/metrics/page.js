@@ -17,7 +17,7 @@ import { sparkline } from "./sparkline.js";
  * @typedef {import("./families.js").Family & {series: number | undefined, use: string}} Metric
  */
 
-/** The most labels that are offered for the words of a search. */
+/** The maximum number of matchers suggested for a search. */
 const mostOffered = 6;
 
 const types = ["all types", "counter", "gauge", "histogram", "summary", "info"];
@@ -37,7 +37,7 @@ function lineOf({ name, type, query }) {
   return isRecordedBuckets(name) ? `histogram_quantile(0.95, ${query})` : type === "summary" ? `max(${query})` : query;
 }
 
-/** Browses what is there. */
+/** The page for browsing metrics. */
 export function metricsPage() {
   /** @type {Metric[]} */
   let metrics = [];
@@ -132,7 +132,7 @@ export function metricsPage() {
     ]);
     const series = new Map(counts.seriesCountByMetricName.map(({ name, value }) => [name, value]));
     const names = stored ?? [...series.keys()].sort();
-    // Older servers do not tell.
+    // Older servers lack this endpoint.
     const uses = await metricUses(names).catch(() => undefined);
     if (text !== loaded) return;
     const now = Date.now() / 1000;

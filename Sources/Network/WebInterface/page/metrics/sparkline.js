@@ -5,7 +5,7 @@ import { queryRange } from "../data/query.js";
 import { h } from "../frame/elements.js";
 import { currentTenant } from "../frame/tenant.js";
 
-/** Requests at the same time. */
+/** The maximum number of concurrent requests. */
 const maximumRunning = 2;
 /** Values of a graph. */
 const points = 60;

@@ -9,7 +9,7 @@ import { tokens, unquoted } from "./tokens.js";
  * @property {number} from The part that the completion replaces.
  * @property {number} to
  * @property {string} [label] The label whose values are wanted.
- * @property {string} [selector] What the values have to go with; empty if nothing is known.
+ * @property {string} [selector] Restricts the suggestions to matching series; empty if unknown.
  */
 
 /**

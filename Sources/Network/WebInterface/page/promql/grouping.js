@@ -68,7 +68,7 @@ function list(words, index) {
 }
 
 /**
- * The index of the parenthesis that closes one; that of the last word if there is none.
+ * The index of the parenthesis that closes `open`; that of the last token if there is none.
  * @param {Token[]} words
  * @param {number} open
  */
@@ -146,6 +146,6 @@ export function canSplitBy(query, label) {
   const words = meaningful(query).map(({ text }) => text);
   const isQuantile = words.includes("histogram_quantile");
   if ((isQuantile && label === "le") || isRangeVector(query)) return false;
-  // It would get a sum, and shares and quantiles cannot be added up.
+  // Without a grouping, `toggleLabel` adds a `sum`, which is wrong for ratios and quantiles.
   return groupings(query).length > 0 || !(isQuantile || words.some((word) => /^\/$|[_:]ratio(_|$)|:p\d/.test(word)));
 }

@@ -23,7 +23,7 @@ export const quantileName = (quantile) => `p${Math.round(quantile * 100)}`;
 const isBuckets = (name) => name.endsWith("_bucket") || isRecordedBuckets(name);
 
 /**
- * The histogram of a quantile, or of buckets with at most rates and sums.
+ * Recognizes a `histogram_quantile` query, or buckets with nothing but rates and sums around them.
  *
  * The same quantile of several histograms, joined by `or`, counts as one.
  * @param {string} query

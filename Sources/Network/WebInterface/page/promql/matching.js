@@ -10,7 +10,7 @@ import { meaningful, unquoted } from "./tokens.js";
  */
 export function mismatch(operator, left, right) {
   const words = meaningful(operator);
-  // These have a result without partners.
+  // `or` and `unless` give results without matching series.
   if (/^(or|unless)$/i.test(words[0]?.text ?? "") || left.length === 0 || right.length === 0) return undefined;
   const at = words.findIndex(({ text }) => /^(on|ignoring)$/i.test(text));
   const listed = at < 0 ? [] : words.slice(at + 2, words.findIndex(({ text }) => text === ")"))

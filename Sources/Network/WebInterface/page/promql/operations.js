@@ -4,10 +4,10 @@ import { meaningful } from "./tokens.js";
 /** @typedef {import("./tokens.js").Token} Token */
 /** @typedef {{left: string, operator: string, right: string}} Operation The operator includes its modifiers. */
 
-/** A longer expression is not split, as the work grows with the square of its words. */
+/** Expressions with more tokens are not split, as the cost is quadratic. */
 const maximumWords = 1500;
 
-/** Binary operators, those that bind the least first. */
+/** Binary operators, the lowest precedence first. */
 const levels = [/^or$/i, /^(and|unless)$/i, /^([=!<>]=|[<>])$/, /^[+-]$/, /^([*/%]|atan2)$/i, /^\^$/];
 
 /**
@@ -76,7 +76,7 @@ function split(words) {
 }
 
 /**
- * The indices of the words that no brackets enclose.
+ * The indices of the tokens outside all brackets.
  * @param {Token[]} words
  */
 function outermost(words) {

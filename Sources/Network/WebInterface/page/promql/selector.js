@@ -104,7 +104,7 @@ export function selectorText(name, matchers = []) {
 }
 
 /**
- * A label's name as an expression takes it.
+ * A label name for PromQL, quoted if necessary.
  * @param {string} name
  */
 export function labelName(name) {
@@ -122,7 +122,7 @@ export function seriesText(labels) {
 }
 
 /**
- * Adds a matcher to every selector of an expression; one for the same label and value goes.
+ * Adds a matcher to every selector, replacing any with the same label and value.
  * @param {string} query
  * @param {{name: string, operator: string, value: string}} matcher
  */

@@ -4,7 +4,7 @@ import { recorded } from "./unit.js";
 /** @typedef {{type: string, help: string}} Metadata */
 
 /**
- * What its program says about a metric; OpenMetrics says it of a counter or an info without the suffix.
+ * The metadata of a metric; OpenMetrics lists counters and infos without their suffix.
  * @param {string} name
  * @param {Record<string, Metadata[]>} all
  * @returns {Metadata | undefined}
@@ -16,7 +16,7 @@ export function metadataOf(name, all) {
 }
 
 /**
- * The type of a metric: as its program says, otherwise as its name suggests.
+ * The type of a metric: from its metadata, otherwise guessed from its name.
  * @param {string} name
  * @param {Metadata | undefined} metadata
  */

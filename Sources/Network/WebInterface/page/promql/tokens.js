@@ -1,10 +1,10 @@
 /**
- * A word of an expression.
+ * A lexical token of PromQL.
  * @typedef {object} Token
  * @property {"space" | "comment" | "string" | "number" | "duration" | "name" | "symbol"} kind
  * @property {string} text
  * @property {number} from
- * @property {number} to Behind the last character.
+ * @property {number} to The end offset, exclusive.
  */
 
 const pattern = new RegExp(
@@ -21,7 +21,7 @@ const pattern = new RegExp(
 );
 
 /**
- * Splits an expression into words; every character belongs to one.
+ * Splits an expression into tokens; every character belongs to one.
  * @param {string} text
  * @returns {Token[]}
  */
@@ -39,7 +39,7 @@ export function tokens(text) {
 }
 
 /**
- * The words that mean something: without spaces and comments.
+ * The tokens without spaces and comments.
  * @param {string} text
  */
 export function meaningful(text) {
@@ -64,7 +64,7 @@ export function quoted(text) {
 }
 
 /**
- * The expression as it can become a part of another one.
+ * Strips comments, so that the expression can be embedded in another.
  * @param {string} text
  */
 export function withoutComments(text) {

@@ -17,7 +17,7 @@ const scaling = /^([*/^%]|bool|atan2)$/i;
 const rates = ["rate", "irate", "deriv"];
 /** These turn a histogram into a value like its observations. */
 const observations = ["histogram_quantile", "histogram_avg", "histogram_stddev"];
-/** Words before a parenthesis that leave the unit as it is; after any other one, it is not known. */
+/** Functions and keywords that keep the unit. */
 const keepers = new Set(
   ("by without on ignoring and or unless sum avg min max topk bottomk quantile stddev increase delta idelta " +
     "predict_linear abs ceil floor round clamp clamp_min clamp_max sort sort_desc label_replace label_join " +
@@ -147,6 +147,6 @@ function meaningOfName(name) {
  * @returns {Meaning}
  */
 function perSecond(unit) {
-  // Seconds in a second are a plain number, such as processors in use.
+  // Seconds per second have no unit, as with CPU cores in use.
   return unit === "seconds" || unit === "time" ? plain : { unit: unit === "bytes" ? unit : "", isRate: true };
 }

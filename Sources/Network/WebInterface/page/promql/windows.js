@@ -23,7 +23,7 @@ export function shortWindows(query, step) {
 }
 
 /**
- * The expression with windows that leave no time out.
+ * Widens the windows that are shorter than the step to the step.
  * @param {string} query
  * @param {number} step Seconds.
  */

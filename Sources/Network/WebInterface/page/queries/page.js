@@ -160,7 +160,7 @@ function head(titles) {
 }
 
 /**
- * Who asked, without the versions that every browser lists.
+ * The user agent, shortened to "browser" for browsers.
  * @param {string} [agent]
  */
 const nameOf = (agent) => agent?.startsWith("Mozilla/") ? "browser" : agent;

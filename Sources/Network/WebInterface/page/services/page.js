@@ -95,7 +95,7 @@ export function servicesPage() {
   }
 
   /**
-   * Counts the work of one refresh, says what went wrong with it, and starts the next one.
+   * Tracks the pending requests of a refresh, shows their errors, and schedules the next refresh.
    * @param {AbortSignal} signal
    * @param {Set<string>} warnings
    * @returns {View["awaits"]}

@@ -22,8 +22,8 @@
 /** @typedef {"rows" | "pods" | "nodes" | "callers" | "callees" | "versions" | "operations" | "hosts"} TableName */
 
 /**
- * The server's report, which `docs/guides/mesh.md` describes. Only that of all workloads has `detail` and `edges`, and only that
- * of one has the members after these.
+ * The server's report; see `docs/guides/mesh.md`. Only the report of all workloads has `detail` and `edges`,
+ * and only the report of one workload has the fields listed after them.
  * @typedef {Record<TableName, Row[]> & {kinds: {id: string, title: string}[], kind: string, has_callers: boolean,
  *   remarks: string[], start: number, end: number, interval: number, cells: number[], headline: Sentence,
  *   incidents: Incident[], incident_count: number, detail: Sentence, edges: (Traffic & {from: number, to: number})[],

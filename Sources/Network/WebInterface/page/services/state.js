@@ -6,8 +6,8 @@ import { addressOf } from "../frame/router.js";
 /**
  * What Services shows; all of it is in the address.
  * @typedef {object} State
- * @property {import("../explore/state.js").State} time Of it, the range, `before` and `isLive` count.
- * @property {string} source Empty for the first one that exists.
+ * @property {import("../explore/state.js").State} time Only the range, `before` and `isLive` are used.
+ * @property {string} source The kind of metrics; empty for the first kind that exists.
  * @property {boolean} isMap
  * @property {string} find
  * @property {string} sort A column of the table; empty for the worst first.

@@ -18,7 +18,7 @@ const pageSize = 25;
  * Requests, success rate and durations of rows, with small graphs and earlier numbers.
  * @param {string} title Of the first column.
  * @param {import("./report.js").TableName} name The rows of the report.
- * @param {(sort: string) => void} [sort] Makes the heads buttons.
+ * @param {(sort: string) => void} [sort] If given, the column headers are sort buttons.
  */
 export function trafficTable(title, name, sort) {
   const [head, body] = [h("thead"), h("tbody")];

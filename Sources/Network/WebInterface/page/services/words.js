@@ -32,7 +32,7 @@ export function placeOf({ type, namespace, cluster }) {
 }
 
 /**
- * A share that is only written as 0 % or 100 % if it is that.
+ * Formats a share as a percentage, without rounding it to 0 % or 100 %.
  * @param {number} share
  */
 export function shareText(share) {

@@ -1,12 +1,12 @@
 import { selectors } from "../promql/selector.js";
 
-/** The most repetitions that a regular expression of Prometheus can name at once. */
+/** The maximum `n` of `{n}` in a Prometheus regular expression. */
 const maximumRepeat = 1000;
 /** The longest limit for which a rule is still readable. */
 const maximumLength = 20 * maximumRepeat;
 
 /**
- * Lines for the Prometheus that sends a refused series, after which it no longer sends such series.
+ * The `write_relabel_configs` that stop Prometheus from sending a refused series.
  *
  * The rule matches only series that are refused anyway. One that removed or shortened the label would mix series that
  * differ only in it, and one for the whole metric would drop series that are stored today.

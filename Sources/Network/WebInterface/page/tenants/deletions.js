@@ -13,7 +13,7 @@ import { ago } from "../text/times.js";
  * @property {number} removedSamples
  */
 
-/** What the phases of the API are called. */
+/** Display names for the API's phases. */
 /** @type {Record<string, string>} */
 const words = { ordered: "pending", stored: "flushed" };
 

@@ -11,7 +11,7 @@ import { limitForm } from "./limit-form.js";
 /** @type {Record<string, string>} */
 const sources = { default: "default", file: "overrides file", api: "API or command", hard_limit: "hard limit" };
 
-/** Up to so many limits that are found have their whole help. */
+/** The full help is shown if at most this many limits match. */
 const fewLimits = 3;
 
 /** @type {(text: string, words: string[]) => boolean} */

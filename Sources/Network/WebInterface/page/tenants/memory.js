@@ -3,7 +3,7 @@ import { h } from "../frame/elements.js";
 import { number } from "../text/numbers.js";
 
 /**
- * What a tenant holds in the process that serves the page, in bytes.
+ * A tenant's memory usage in the process that serves the page, in bytes.
  * @typedef {{tenant: string, bytes: number, uses: Record<string, number>}} Memory
  */
 
@@ -23,7 +23,7 @@ const useNames = {
 };
 
 /**
- * Asks what each tenant holds; only operators may know.
+ * Fetches each tenant's memory usage; only operators are allowed to.
  * @param {AbortSignal} signal
  * @returns {Promise<Map<string, Memory>>}
  */

@@ -17,10 +17,10 @@ import { refusedByTenant, usageByTenant } from "./usage.js";
 
 /** @typedef {{name: string, usage: import("./usage.js").Usage, refused: number}} Tenant */
 
-/** From this number on, tenants can be searched for. */
+/** The search field appears from this many tenants on. */
 const fewTenants = 20;
 
-/** Only processes that take samples can refuse some. */
+/** Only processes that accept writes count refused samples. */
 const knowsRefused = facts.takesWrites;
 
 /** How much tenants send, what was refused, and what they may do. */
@@ -86,7 +86,7 @@ export function tenantsPage() {
     const [usage, refusedSamples, stored, held] = await Promise.all([
       usageOfTenants(signal),
       knowsRefused ? ownMetrics(signal).then(refusedByTenant, unlessRefused) : undefined,
-      // Only operators may see the others.
+      // Only operators may see other tenants.
       hasTenants() ? storedTenants().catch(() => []) : [],
       memoryByTenant(signal).catch(unlessRefused),
     ]);
@@ -108,7 +108,7 @@ export function tenantsPage() {
     );
     find.hidden = tenants.length < fewTenants;
     filter();
-    // Who sees some can choose one there.
+    // Do not prompt for a tenant if the table offers some.
     const own = await ask("api/v1/user_limits", {}, { signal, isOptional: tenants.length > 0 }).catch(unlessRefused);
     if (!own) return;
     maximum = own.max_global_series_per_user || own.max_series_per_user;

@@ -3,7 +3,7 @@ import { refusedMetric } from "./advice.js";
 
 /** @typedef {import("./refusals.js").Refusal} Refusal */
 
-/** So many metrics of one reason have a group each, so that no reason hides another; the rest shares one. */
+/** This many metrics per reason get their own group; the rest share one, so that no reason hides another. */
 const metricsOfReason = 3;
 
 /**
@@ -23,7 +23,7 @@ export function refusalGroups(refusals) {
 }
 
 /**
- * A series in which long values have lost their middle.
+ * Shortens long label values with an ellipsis in the middle.
  * @param {string} text
  */
 export const shortened = (text) => text.replace(/(?<==")([^"]{40})[^"]{40,}([^"]{20})(?="|$)/gu, "$1…$2");

@@ -20,7 +20,7 @@ import { readableMessage, refusalGroups, shortened } from "./refusal-groups.js";
  * @property {number} lastTime
  */
 
-/** The most series that the server remembers, and those that a group shows. */
+/** The maximum numbers of series that the server remembers and that a group shows. */
 const most = { known: 100, shown: 5 };
 
 /**
@@ -121,7 +121,7 @@ export function refusals(limits) {
 function advice(refusals) {
   const [{ reason, series = "" }] = refusals;
   const rules = [...new Set(refusals.flatMap((one) => senderRule(one) ?? []))];
-  // All rules are below the heading of the first one.
+  // Only the first rule keeps its `write_relabel_configs:` line.
   const text = rules.map((rule, index) => index > 0 ? rule.replace(/.*\n/, "") : rule).join("");
   if (text) {
     return [

@@ -8,7 +8,7 @@ import { timeText } from "../text/times.js";
 /** @typedef {Policy & {pending: {takes_effect_at: number, is_recorded: boolean, earlier: Policy[]} | null}} Retention */
 
 /**
- * What the tenant keeps; undefined if the server does not tell this caller.
+ * The tenant's retention; undefined if the server refuses the request.
  * @param {AbortSignal} signal
  * @returns {Promise<Retention | undefined>}
  */
@@ -20,7 +20,7 @@ export function retentionOfTenant(signal) {
 }
 
 /**
- * The periods in the order in which they decide.
+ * The retention periods in order of precedence.
  * @param {Policy} policy
  */
 export function periodList({ retention, retention_rules: rules }) {

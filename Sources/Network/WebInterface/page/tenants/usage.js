@@ -12,7 +12,7 @@
 
 /**
  * @param {Statistics[]} statistics
- * @param {number} copies Of each series.
+ * @param {number} copies The replication factor.
  * @returns {Map<string, Usage>}
  */
 export function usageByTenant(statistics, copies) {

@@ -1,7 +1,7 @@
 /**
  * Rows as CSV (RFC 4180).
  *
- * Programs for tables take a cell that begins with `=` for a formula, so such text is quoted with an apostrophe.
+ * Spreadsheets treat a cell that begins with `=` as a formula, so such text gets a leading apostrophe.
  * @param {(string | number)[][]} rows
  */
 export function csv(rows) {

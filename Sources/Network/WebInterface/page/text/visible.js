@@ -3,7 +3,7 @@
 const invisible = /[\u0000-\u001f\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
 
 /**
- * Text as it can be shown: characters that nobody sees become their code, such as `\u202e`.
+ * Replaces invisible characters with escape sequences such as `\u202e`.
  * @param {string} text
  */
 export function visible(text) {

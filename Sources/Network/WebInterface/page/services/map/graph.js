@@ -29,7 +29,7 @@ import { isFound, placeOf } from "../words.js";
 
 /** @typedef {{boxes: Box[], edges: Edge[], places?: import("./layout.js").Places}} Graph */
 
-/** Nodes or namespaces side by side; callers or callees of a selection; edges that are always drawn. */
+/** The limits for boxes, for callers or callees of a selection, and for edges that are always drawn. */
 const [mostBoxes, mostNeighbours, mostEdges] = [40, 15, 40];
 
 /**
@@ -122,7 +122,7 @@ function namespaceBox(name, members) {
 }
 
 /**
- * The worst boxes in the order of their names, and one for the rest. Traffic does not choose, so the choice is steady.
+ * The worst boxes sorted by name, and one for the rest. Volume is ignored, so the choice is stable.
  * @param {Box[]} boxes
  * @param {number} limit
  * @param {string} noun

@@ -14,7 +14,7 @@ import { meshOf } from "./mesh.js";
 
 /** Below this scale, names cannot be read; a wider map scrolls. */
 const smallestFit = 0.75;
-/** Vanished boxes that are still drawn. */
+/** The maximum number of vanished boxes that are still drawn. */
 const mostGone = 10;
 
 /**
@@ -36,7 +36,7 @@ export function mapView(change) {
     arrangeButton,
   ];
   const element = h("div", { keydown: leaveByEscape }, h("div.map-tools", {}, caption, h("div", {}, tools)), frame);
-  /** The places of the overview also outlive a selection. */
+  /** The overview's layout, which is kept while a node is selected. */
   let layout = { id: "", places: new Map(), boxes: /** @type {Box[]} */ ([]) };
   let [zoom, width] = [1, 1];
   /** @type {View | undefined} */
@@ -88,7 +88,7 @@ export function mapView(change) {
     function address({ kind, members: [first], note }) {
       if (kind === "namespace") return mapAddress({ open: first.namespace });
       if (kind === "node" && first !== selected) return mapAddress({ party: first });
-      // The tables have all that the map counts only.
+      // Link to the tables, which list the nodes that the map only counts.
       return selected
         ? page
         : viewAddress(state, { find: note === "workloads" ? state.find || first.namespace : state.find });

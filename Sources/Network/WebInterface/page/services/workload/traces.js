@@ -15,7 +15,7 @@ import { searchAddress } from "./trace-search.js";
  *   share?: number, is_unanswered?: boolean}} Trace
  */
 
-/** Traces of each list. */
+/** The maximum number of traces per list. */
 const maximumRows = 3;
 
 /** The latest failed and the slowest traces of a workload, and searches for more. */
