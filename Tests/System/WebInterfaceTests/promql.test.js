@@ -63,6 +63,7 @@ test("a label is added to an aggregation, and taken away again", () => {
     assert.ok(isSplitBy(after, "x") && !isSplitBy(before, "x"));
   }
   assert.equal(toggleLabel("sum by (x) (a)", "x"), "sum(a)");
+  assert.equal(toggleLabel("a # why", "x"), "sum by (x) (a)");
 });
 
 test("a matcher restricts every selector", () => {

@@ -1,6 +1,6 @@
 import { aggregations } from "../promql/functions.js";
 import { lastOperation } from "../promql/operations.js";
-import { meaningful, tokens } from "../promql/tokens.js";
+import { meaningful, withoutComments } from "../promql/tokens.js";
 
 /**
  * An expression whose series are added up, or subtracted if `sign` is -1.
@@ -121,7 +121,7 @@ function outerWords(text) {
  * @returns {string}
  */
 function bare(expression = "") {
-  const text = tokens(expression).filter(({ kind }) => kind !== "comment").map(({ text }) => text).join("").trim();
+  const text = withoutComments(expression);
   const words = outerWords(text);
   return words.length === 1 && words[0].text === "(" ? bare(text.slice(1, -1)) : text;
 }

@@ -2,6 +2,7 @@ import { swatch } from "../chart/swatch.js";
 import { lastValue } from "../data/range.js";
 import { fill, h } from "../frame/elements.js";
 import { current, zone } from "../frame/settings.js";
+import { withoutComments } from "../promql/tokens.js";
 import { count, measure } from "../text/numbers.js";
 import { clockText } from "../text/times.js";
 import { seriesDetails } from "./details.js";
@@ -114,7 +115,7 @@ export function createLegend(handlers) {
       more > 0 && h("span.grey", {}, `The ${maximum} largest of ${count(found.length)}.`),
       more > 0 && h("button.plain", {
         type: "button",
-        click: () => handlers.change((query) => `topk(20, ${query})`),
+        click: () => handlers.change((query) => `topk(20, ${withoutComments(query)})`),
       }, "Ask for the largest 20"),
     );
   }

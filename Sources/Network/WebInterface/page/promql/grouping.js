@@ -1,6 +1,6 @@
 import { aggregations } from "./functions.js";
 import { labelName } from "./selector.js";
-import { meaningful, unquoted } from "./tokens.js";
+import { meaningful, unquoted, withoutComments } from "./tokens.js";
 import { isRangeVector } from "./windows.js";
 
 /**
@@ -95,7 +95,7 @@ export const keeps = ({ kind, labels }, label) => labels.includes(label) !== (ki
  */
 export function toggleLabel(query, label) {
   const found = groupings(query);
-  if (found.length === 0) return `sum by (${labelName(label)}) (${query.trim()})`;
+  if (found.length === 0) return `sum by (${labelName(label)}) (${withoutComments(query)})`;
   const isWanted = !keeps(found[0], label);
   // Inner aggregations may need a label that the result loses, as in `max by (pod) (sum by (pod) (…))`.
   const changed = found.filter((one) => keeps(one, label) !== isWanted && (isWanted || !isInner(query, one)));
