@@ -53,6 +53,7 @@ async function next() {
     const frame = await queryRange(query, { start, step: 60, count: points }, undefined, true);
     const values = frame.values.subarray(0, points);
     known.set(key, values);
+    setTimeout(() => known.delete(key), 60_000);
     paint(canvas, values);
   } catch {
     // It stays empty.
