@@ -107,6 +107,7 @@ export function createChart(handlers, id = "chart-summary") {
       stop = inSlices(amount, (index) => fillBelow(lines, amount - 1 - index));
       return;
     }
+    const indexes = new Map(before ? frame.labels.map((labels, series) => [JSON.stringify(labels), series]) : []);
     const hasFront = front !== undefined && front >= 0 && front < amount;
     stop = inSlices(amount + earlier + Number(hasFront), (index) => {
       if (hasFront && index === amount + earlier) {
@@ -119,7 +120,8 @@ export function createChart(handlers, id = "chart-summary") {
       lines.globalAlpha = hasFront ? pale : isEarlier ? 0.35 : 1;
       // Many lines stay apart only if they are thin.
       lines.lineWidth = amount > 200 ? 0.7 : amount > 30 ? 1.1 : 1.8;
-      stroke(lines, isEarlier && before ? before : frame, series);
+      if (!isEarlier || !before) return stroke(lines, frame, series);
+      stroke(lines, before, series, indexes.get(JSON.stringify(before.labels[series])) ?? -1);
     });
   }
 
@@ -148,9 +150,10 @@ export function createChart(handlers, id = "chart-summary") {
    * @param {CanvasRenderingContext2D} context
    * @param {Frame} frame
    * @param {number} series
+   * @param {number} [current] The index of the current series with the same labels; -1 if there is none.
    */
-  function stroke(context, frame, series) {
-    context.strokeStyle = palette[drawing?.colour(series) ?? 0];
+  function stroke(context, frame, series, current = series) {
+    context.strokeStyle = current < 0 ? colour("--grey") : palette[drawing?.colour(current) ?? 0];
     context.beginPath();
     const values = frame === drawing?.frame && drawing.heights || frame.values;
     trace(context, values.subarray(series * frame.count, (series + 1) * frame.count), scale, area);
