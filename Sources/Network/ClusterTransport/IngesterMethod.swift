@@ -21,8 +21,8 @@ enum IngesterMethod: String, CaseIterable {
     /// Takes a ``SelectMessage`` and returns ``SeriesPieceMessage``s; the last one is marked.
     case streamSeries = "StreamSeries"
     case countedSeries = "CountedSeries"
-    /// Takes a ``SelectMessage`` without matchers, whose range starts at the departure time; returns a list with at
-    /// most one timestamp.
+    /// Takes a ``SelectMessage`` whose matchers name the known ingesters, and whose range starts at the departure
+    /// time; returns a list with at most one timestamp.
     case wholeSince = "WholeSince"
     /// Takes a ``SelectMessage`` without matchers; returns a list.
     case changes = "Changes"

@@ -52,7 +52,7 @@ extension DistributorSettings {
             .duration(.milliseconds(100)...Duration.seconds(300)),
             for: writers + [.ingester],
             "How long a write waits for a quorum of ingesters before it is answered with status 503. An ingester "
-                + "waits as long for writes that are under way before it flushes them, and if it has a new disk."
+                + "waits as long for writes that are under way before it flushes them, and when it starts with a new disk."
         ),
         ConfigurationKey(
             "distributor.maxInflightRequests",
