@@ -33,7 +33,7 @@ package final class MemberLifecycle: Sendable {
         /// The time since which all calls to the store have failed; nil if the last call succeeded.
         var failingSince: Int64?
 
-        /// Whether a request to stop has to pass the gate first.
+        /// Whether the ingester, if asked to stop, first waits until the ring can spare it; see ``LeaveGate``.
         var hasToWait: Bool { passage != .through && membership.phase == .serving }
     }
 

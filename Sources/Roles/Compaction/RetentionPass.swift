@@ -28,7 +28,7 @@ struct RetentionPass {
     let workers: any WorkerPool
     let settings: CompactionSettings
     let lease: Lease
-    /// Whether the tenant still has the policy of the plan.
+    /// Whether the tenant's retention policy is still the one that the jobs were planned with.
     let isCurrent: @Sendable () -> Bool
 
     /// The maximum number of blocks per tenant and pass, so that a backlog does not delay merges and other tenants.

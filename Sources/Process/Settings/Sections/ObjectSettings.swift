@@ -80,7 +80,7 @@ package struct ObjectSettings: Sendable, Equatable {
             for: readers,
             masking: maskingUser,
             """
-            The S3 service; without it, `AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL` or AWS. The bucket is named in the \
+            URL of the S3 service. If it is empty, Engram uses `AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL` or AWS. The bucket is named in the \
             path, unless the host begins with `{bucket}.`.
             """
         ),
