@@ -59,9 +59,11 @@ extension IntegrationTests.RuleTests {
             let complete = Set(
                 try Self.points(of: rules.name + "_alerts", in: prometheus).map(\.time)
             )
+            // After a late tick, Prometheus may evaluate a time again, and its rules then read their own results.
+            let repeated = try Self.points(of: rules.name + "_twice", in: prometheus).first?.time
             let evaluations = Array(
                 try Self.evaluations(of: rules, in: prometheus).prefix {
-                    complete.contains($0.time)
+                    complete.contains($0.time) && $0.time != repeated
                 }
             )
             guard let end = evaluations.last?.time else { continue }

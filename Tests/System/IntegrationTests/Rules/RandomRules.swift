@@ -28,12 +28,16 @@ struct RandomRules {
     /// The group in a rule file.
     ///
     /// Its first rule records the version, which also shows when it is evaluated. Its last rules count the series that
-    /// have no staleness marker, and show that the evaluation was complete.
+    /// have no staleness marker, and show that the evaluation was complete. The second rule has a result only if a time
+    /// is evaluated twice.
     ///
     /// - Parameter hasOpenRanges: Whether ranges leave out their start, as they do since Prometheus 3.
     func yaml(version: Int, hasOpenRanges: Bool) -> String {
         let rules =
-            ["{record: \(name)_version, expr: vector(\(version))}"] + versions[version] + [
+            [
+                "{record: \(name)_version, expr: vector(\(version))}",
+                "{record: \(name)_twice, expr: timestamp(\(name)_alerts) == time()}",
+            ] + versions[version] + [
                 #"{record: \#(name)_series, expr: 'count({__name__=~"\#(name)_r.+"}) or vector(0)'}"#,
                 #"{record: \#(name)_alerts, expr: 'count({alertname=~"\#(name)_a.+"}) or vector(0)'}"#,
             ]
