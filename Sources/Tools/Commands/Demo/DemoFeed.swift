@@ -72,7 +72,7 @@ actor DemoFeed: SampleFeed {
         to distributor: Distributor,
         limits: LimitsTable
     ) async throws {
-        let series = model.run(through: times)
+        let series = model.run(through: times.lazy.prefix { _ in !Task.isCancelled })
         for attempt in 1... {
             try Task.checkCancellation()
             do {
