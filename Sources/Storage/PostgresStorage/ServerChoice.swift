@@ -36,7 +36,7 @@ struct ServerChoice {
                 ? "\(server.name) has a state from before the last restore"
                 : "\(server.name) is on timeline \(found.timeline), but this process knows of timeline \(position.timeline)"
             throw .refused(
-                "\(reason); a former primary must stay down, and a restored backup needs 'engram ring clear --force'"
+                "\(reason); a former primary must stay down, and a restored backup needs 'engram restore'"
             )
         }
         current = server

@@ -139,10 +139,9 @@ struct RestoreCommand: AsyncParsableCommand {
         while true {
             let waited = Int64((.now - began) / .milliseconds(1))
             let members = try await access.store.members()
-            let open = members.filter {
-                $0.heartbeatAge >= waited && $0.heartbeatAge <= heartbeat.timeout
-            }
-            guard !open.isEmpty else { return members }
+            // An old heartbeat proves nothing, because the ingester may have refused this database until now.
+            let open = members.filter { $0.heartbeatAge >= waited }
+            guard !open.isEmpty, waited <= heartbeat.timeout else { return members }
             line.show(
                 Double(waited) / Double(heartbeat.timeout),
                 "waiting for heartbeats of \(open[0].instance)"

@@ -176,6 +176,22 @@ extension IntegrationTests.FailoverTests {
         try FileManager.default.removeItem(atPath: distributor.folder.file("log"))
         try distributor.launch()
         try awaitLog("but this process knows of timeline 2", in: distributor)
+
+        // Taken as a restored backup, the former primary keeps the ingesters that have refused it so far.
+        for ingester in ingesters {
+            try FileManager.default.removeItem(atPath: ingester.folder.file("log"))
+            try ingester.launch()
+            try awaitLog("but this process knows of timeline 2", in: ingester)
+        }
+        _ = try primary.query(
+            "update ring_members set heartbeat_at = heartbeat_at - interval '1 hour'",
+            url: database
+        )
+        let restore = try CommandRun(["restore"] + store)
+        #expect(
+            restore.status == 0 && !restore.text.contains(/removed from the ring: [1-9]/),
+            "\(restore)"
+        )
     }
 
     @Test func `a distributor that restarts in a failover revokes a token again`() throws {
