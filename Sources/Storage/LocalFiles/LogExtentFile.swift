@@ -30,6 +30,8 @@ final class LogExtentFile: Sendable {
         if handle >= 0 { close(handle) }
     }
 
+    var entries: [SegmentExtent] { state.withLock { $0.entries } }
+
     /// Numbers of the segments that must exist, ascending.
     var segments: [UInt64] { state.withLock { $0.entries.map(\.number) } }
 
@@ -47,8 +49,12 @@ final class LogExtentFile: Sendable {
         if let newest = segments.last, (present.last ?? UInt64.max) > newest {
             try forget(below: present.first ?? UInt64.max, calls)
         }
-        let found = present.map { SegmentExtent(number: $0) }
-        state.withLock { $0.entries = Self.merged($0.entries + found) }
+        add(present.map { SegmentExtent(number: $0) })
+    }
+
+    /// Adds entries without writing the file.
+    func add(_ entries: [SegmentExtent]) {
+        state.withLock { $0.entries = Self.merged($0.entries + entries) }
     }
 
     /// Adds a segment that is on stable storage, and syncs the file.

@@ -11,6 +11,8 @@ package struct LogSnapshot: ~Copyable {
     }
 
     package private(set) var files: [File] = []
+    /// The segments and sizes that the open files must have.
+    private var extent: [SegmentExtent] = []
 
     /// The maximum number of attempts to open all files; an attempt fails if a file is removed meanwhile.
     private static let maximumAttempts = 20
@@ -19,17 +21,23 @@ package struct LogSnapshot: ~Copyable {
     package init(directory: String) throws(FileLogError) {
         guard access(directory, F_OK) == 0 else { return }
         for _ in 0..<Self.maximumAttempts {
-            guard try !open(directory) else { return }
+            // Sizes only grow, and a segment leaves the extent before it is deleted.
+            let before = LogExtentFile(directory: directory).entries
+            guard try open(directory) else { continue }
+            let remaining = Set(LogExtentFile(directory: directory).segments)
+            extent = before.filter { remaining.contains($0.number) }
+            return
         }
         throw .system(operation: "open", path: directory, code: ENOENT)
     }
 
     deinit { for file in files { close(file.handle) } }
 
-    /// Reads all records of a log that no process uses.
-    package static func verify(directory path: String) throws -> ReplayReport {
+    /// Reads all records of a copy of the files, and reports those that are damaged or missing.
+    package func verify(copyIn path: String) throws -> ReplayReport {
         let directory = try LogDirectory(path)
         defer { unlink(path + "/lock") }
+        directory.extent.add(extent)
         let (present, missing) = try LogReplay.segments(of: directory, in: 0..<UInt64.max)
         var report = ReplayReport()
         report.missing = missing

@@ -122,6 +122,18 @@ import WriteAheadLog
         #expect(try directory.segments == names)
     }
 
+    @Test(arguments: [nil, 1, 3] as [UInt64?])
+    func `a backup of a log without its oldest or newest segment is damaged`(
+        lost: UInt64?
+    ) async throws {
+        let directory = try await filled()
+        if let lost { try FileManager.default.removeItem(at: segment(lost, directory)) }
+        let copy = try directory.snapshot()
+        let report = try LogSnapshot(directory: directory.path).verify(copyIn: copy.path)
+        #expect(report.isDamaged == (lost != nil))
+        extendLifetime(copy)
+    }
+
     /// A closed log of three segments with three records each.
     private func filled(sync: FileLog.Sync = .batch) async throws -> ScratchDirectory {
         let directory = try ScratchDirectory()

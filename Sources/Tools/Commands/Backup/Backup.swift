@@ -109,8 +109,7 @@ struct Backup {
                 ) { _ in line.show(0, "copying the log") }
             )
         }
-        extendLifetime(log)
-        let report = try LogSnapshot.verify(directory: logCopy)
+        let report = try log.verify(copyIn: logCopy)
         result.recordCount = report.recordCount
         if report.isDamaged { result.damage.append("the log has parts that cannot be read") }
         try LocalDirectory.sync(logCopy)
