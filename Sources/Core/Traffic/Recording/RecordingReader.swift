@@ -10,8 +10,6 @@ struct RecordingReader: Sendable {
     ///
     /// Late samples are common in this span, and are recorded only after their flush.
     private static let provisionalTime = 26 * Slots.hour
-    /// The maximum number of unchecked days whose sample counts a read compares; with more, it always warns.
-    private static let maximumComparedDays = 3
 
     /// Counts the `recorded` spans from the recording, and the rest of the slots with `countRest`.
     ///
@@ -33,29 +31,12 @@ struct RecordingReader: Sendable {
             }
             start = span.upperBound
         }
-        if try await mayBeOutdated(recorded) {
+        if try await RecordingCheck(reader: self).mayBeOutdated(recorded) {
             counts.doubts.insert(
                 "Samples of this time were imported or have changed. The numbers may be too high or too low until the recordings are updated."
             )
         }
         return counts
-    }
-
-    /// Whether the sources may have samples in or between some recorded spans that the recorder has not counted.
-    ///
-    /// Gaps matter because the hour after a gap has recorded the events of the gap.
-    private func mayBeOutdated(_ recorded: [ClosedRange<Int64>]) async throws -> Bool {
-        guard let first = recorded.first?.lowerBound, let last = recorded.last?.upperBound,
-            first < last
-        else { return false }
-        let hours =
-            first.roundedDown(to: Slots.hour)...(last - 1).roundedDown(to: Slots.hour) + Slots.hour
-        let spans = try await UncheckedDays(in: hours, inMemoryUntil: hours.upperBound, self).spans
-        guard spans.count <= Self.maximumComparedDays else { return true }
-        for span in spans.map({ $0.clamped(to: hours) }) where span.length > 0 {
-            if try await SourceHour.all(in: span, self).contains(where: \.hasGrown) { return true }
-        }
-        return false
     }
 
     /// The parts of a range that are read from the recording, in their order.

@@ -18,10 +18,11 @@ package struct RecordingRound: Sendable {
     /// The hours that remain to be looked at; nil before the first step.
     private var pending: [ClosedRange<Int64>]?
     private var stepLength = 6 * Slots.hour
-    /// Whether the previous hour with samples has gained samples.
+    /// Recorded hours that have to be counted again before the changed hours that precede them.
     ///
-    /// The next hour must then be counted again, because it may have recorded the same events after a gap.
-    private var followsChange = false
+    /// The first sample of a series after a gap has recorded the events of that gap. Correcting such hours first leaves
+    /// the changed hours unrecorded until all is done, so a restart in between loses nothing.
+    private var followers: ClosedRange<Int64> = 0...0
     private var hasSeries = false
 
     /// `stepLength` grows while a step covers fewer source samples than this.
@@ -33,6 +34,8 @@ package struct RecordingRound: Sendable {
     /// The usual age limit of samples in ingesters, in milliseconds; newer samples are rechecked
     /// only after their flush.
     private static let unflushedTime = 6 * Slots.hour
+    /// A sample can affect the counts of at most this many milliseconds after it.
+    private static let longestLookback = 32 * Slots.day
 
     /// - Parameter oldBlockAt: When the tenant's last block with samples of more than a day ago was stored.
     package init(_ recording: Recording, oldBlockAt: Int64, at now: Int64) {
@@ -56,25 +59,55 @@ package struct RecordingRound: Sendable {
         let reader = RecordingReader(recording: recording, storage: storage)
         recordedUntil = nil
         if pending == nil { try await begin(reader) }
-        guard let span = pending?.first else { return try await finish(reader, write) }
-        guard let start = try await storage.firstHour(of: recording.sources, in: span) else {
+        let recorder = TrafficRecorder(reader: reader, write: write)
+        guard followers.length == 0 else {
+            let span = stepSpan(of: followers)
+            let hours = try await changedHours(in: span, followsChange: true, reader)
+            recordedUntil = try await recorder.record(hours.filter { !$0.hasGrown })
+            followers = span.upperBound...followers.upperBound
+            return
+        }
+        guard let rest = pending?.first else { return try await finish(reader, write) }
+        guard let start = try await storage.firstHour(of: recording.sources, in: rest) else {
             pending?.removeFirst()
             return
         }
-        let end = min(span.upperBound, start.roundedDown(to: stepLength) + stepLength)
-        let hours = try await changedHours(in: start...end, reader)
-        recordedUntil = try await TrafficRecorder(reader: reader, write: write).record(hours)
+        let span = stepSpan(of: start...rest.upperBound)
+        let hours = try await changedHours(in: span, followsChange: false, reader)
+        if hours.contains(where: { $0.hasGrown && !$0.isProtected }),
+            let later = try await recordedDay(after: span.upperBound, storage),
+            later.upperBound > followers.upperBound
+        {
+            followers = max(later.lowerBound, followers.upperBound)...later.upperBound
+            return
+        }
+        recordedUntil = try await recorder.record(hours)
         hasSeries = true
-        var rest = Coverage()
-        rest.add(
-            end...max(
+        pending?[0] = span.upperBound...rest.upperBound
+        if span.upperBound == rest.upperBound { pending?.removeFirst() }
+        try await markDays(until: span.upperBound, write)
+    }
+
+    private func stepSpan(of span: ClosedRange<Int64>) -> ClosedRange<Int64> {
+        span
+            .lowerBound...min(
                 span.upperBound,
-                followsChange ? min(bounds.upperBound, end + Slots.day) : end
+                span.lowerBound.roundedDown(to: stepLength) + stepLength
             )
-        )
-        for later in pending?.dropFirst() ?? [] { rest.add(later) }
-        pending = rest.spans.filter { $0.length > 0 }
-        try await markDays(until: end, write)
+    }
+
+    /// The 24 hours from the next sample on; nil if none of them is recorded.
+    private func recordedDay(
+        after time: Int64,
+        _ storage: any TrafficStorage
+    ) async throws -> ClosedRange<Int64>? {
+        let later = (time...time + Self.longestLookback).clamped(to: bounds)
+        guard let start = try await storage.firstHour(of: recording.sources, in: later) else {
+            return nil
+        }
+        let day = (start...start + Slots.day).clamped(to: bounds)
+        return try await storage.hasSamples([recording.selector(Recording.hoursName)], in: day)
+            ? day : nil
     }
 
     private mutating func begin(_ reader: RecordingReader) async throws {
@@ -95,6 +128,8 @@ package struct RecordingRound: Sendable {
             // Recorded hours are corrected even if they have moved beyond the reach of a first round.
             (start, bounds) = (oldest, oldest...bounds.upperBound)
         }
+        // Readers also look at the days before the first recorded hour, so these are marked as checked too.
+        if start == bounds.lowerBound { start -= Self.longestLookback }
         unchecked = try await UncheckedDays(
             in: start...bounds.upperBound,
             inMemoryUntil: now - Self.unflushedTime,
@@ -132,6 +167,7 @@ package struct RecordingRound: Sendable {
     /// The hours that have to be counted.
     private mutating func changedHours(
         in span: ClosedRange<Int64>,
+        followsChange: Bool,
         _ reader: RecordingReader
     ) async throws -> [SourceHour] {
         let hours = try await SourceHour.all(
@@ -139,7 +175,7 @@ package struct RecordingRound: Sendable {
             reader
         )
         let removals = try await reader.removals(around: span)
-        var changed: [SourceHour] = []
+        var (changed, followsChange) = ([SourceHour](), followsChange)
         for (previous, var hour) in zip(hours, hours.dropFirst()) where hour.sampleCount > 0 {
             hour.isProtected =
                 hour.mark > 0
@@ -148,11 +184,9 @@ package struct RecordingRound: Sendable {
             hour.needsWarning =
                 (hour.isProtected || previous.hasLostSamples)
                 && (hour.hasGrown || followsChange || removals.expiredUntil <= previous.end)
-            hour.isAtCutoff = removals.cutoffs.contains {
-                previous.span.lowerBound...hour.end + Recording.interval ~= $0
-            }
+            hour.isAtCutoff = removals.hasCutoff(near: hour.span)
             if hour.hasGrown || hour.isProtected || followsChange { changed.append(hour) }
-            followsChange = hour.hasGrown && !hour.isProtected
+            if hour.hasGrown, !hour.isProtected { followsChange = true }
         }
         let isSmall =
             (hours.map(\.sampleCount).max() ?? 0) * Double(stepLength / Slots.hour) < Self.smallStep

@@ -111,7 +111,7 @@ struct MeshNode {
         var hasRecorded = false
         for recording in recordings {
             var round = RecordingRound(recording, oldBlockAt: .max, at: TestNode.now)
-            for _ in 0..<30 where !round.isDone {
+            for _ in 0..<100 where !round.isDone {
                 round = try await read { [round] in
                     var round = round
                     try await round.step(in: $0, write: write)

@@ -243,4 +243,31 @@ import Testing
             #expect(tenant != slow && early == nil)
         }
     }
+
+    @Test(arguments: 0..<6 as Range<UInt64>)
+    func `the parts of counters may arrive in any order`(seed: UInt64) async throws {
+        var random = SeededGenerator(seed: seed)
+        let (node, plain) = (MeshNode(), MeshNode())
+        let parts = [40, 42, 52, 70].map { ("web-1", $0) } + [40, 46].map { ("web-2", $0) }
+        func report(of node: MeshNode) async throws -> (requests: Double?, warns: Bool) {
+            let report = try await node.report(hours: 80)
+            return (
+                report.row("cart")?.counts[0]?.rounded(),
+                report.text(of: "warnings").contains("until the recordings")
+            )
+        }
+        for (pod, age) in parts.shuffled(using: &random) {
+            var (labels, samples) = Input.series(["pod": pod], every: 300) {
+                $0 > -7200 ? 1e6 + $0 - 3600 * Double(age) : nil
+            }
+            samples.timestamps = samples.timestamps.map { $0 - Int64(age) * MeshNode.hour }
+            for target in [node, plain] { try await target.write([(labels, samples)]) }
+            let (expected, early) = (
+                try await report(of: plain).requests, try await report(of: node)
+            )
+            #expect(early.warns || early.requests == expected)
+            try await node.record([Recording.ofMesh[0]], alsoIn: MeshNode())
+            #expect(try await report(of: node) == (expected, false))
+        }
+    }
 }

@@ -1,0 +1,39 @@
+internal import MetricsModel
+
+/// Finds out during a read whether the recorder still has to correct the hours that are read.
+struct RecordingCheck {
+    let reader: RecordingReader
+
+    /// The maximum number of unchecked days whose sample counts are compared; with more, the check assumes a change.
+    private static let maximumDays = 10
+    /// After this many samples, the check assumes a change instead of comparing a further day, except for the first two.
+    private static let maximumSamples = 5e7
+
+    /// Whether the sources may have changed in, between or just before some recorded spans.
+    ///
+    /// Unrecorded times matter because the hour after a gap has recorded the events of the gap.
+    func mayBeOutdated(_ recorded: [ClosedRange<Int64>]) async throws -> Bool {
+        guard let first = recorded.first?.lowerBound, let last = recorded.last?.upperBound,
+            first < last
+        else { return false }
+        let start =
+            first - (try await reader.storage.lookback(of: reader.recording.sources, before: first))
+        let hours =
+            start.roundedDown(to: Slots.hour)...(last - 1).roundedDown(to: Slots.hour) + Slots.hour
+        let spans = try await UncheckedDays(in: hours, inMemoryUntil: hours.upperBound, reader)
+            .spans
+            .map { $0.clamped(to: hours) }.filter { $0.length > 0 }
+        guard spans.count <= Self.maximumDays else { return true }
+        var sampleCount = 0.0
+        for (index, span) in spans.enumerated() {
+            guard index < 2 || sampleCount < Self.maximumSamples else { return true }
+            let removals = try await reader.removals(around: span)
+            for hour in try await SourceHour.all(in: span, reader)
+            where hour.sampleCount > 0 && !removals.hasCutoff(near: hour.span) {
+                if hour.hasGrown || hour.hasLostSamples { return true }
+                sampleCount += hour.sampleCount
+            }
+        }
+        return false
+    }
+}
