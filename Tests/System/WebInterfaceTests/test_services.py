@@ -2,6 +2,7 @@
 
 import json
 import re
+import subprocess
 import time
 import urllib.parse
 import urllib.request
@@ -11,7 +12,7 @@ import pytest
 import traffic
 from everybody import assert_is_for_everybody
 from remote_write import send, series
-from servers import Engram, wait_for
+from servers import BUILD, Engram, wait_for
 from test_explore import drawn
 from test_explore_histograms import native
 from traffic import FAILED, SLOW, WEEK, Flow
@@ -473,5 +474,37 @@ def test_one_limit_brings_alerts_and_keeps_the_counts_beyond_the_retention(folde
         assert "cart" not in get(f"query?query=istio_requests_total&time={end}")
         page = loaded(open_page(engram.base + "/ui/services", {"start": end - 3 * 3600, "end": end}))
         assert table(page, "Workload", ["requests", "success", "p50"])[0] == ("cart", "4/s", "75 %", "7.5 ms")
+    finally:
+        engram.stop()
+
+
+def test_deleted_counts_are_recorded_again_beside_samples_of_1970(tmp_path):
+    start = int(time.time()) // 3600 * 3600 - 3 * 86_400
+    labels = {"__name__": "istio_requests_total", "reporter": "source", "destination_workload": "cart"}
+    lines = [
+        {"metric": labels | {"pod": pod}, "values": [0, 7], "timestamps": [1000 * (at + 60), 1000 * (at + 120)]}
+        for pod, at in (("old", 0), ("new", start))
+    ]
+    source = tmp_path / "past.jsonl"
+    source.write_text("".join(json.dumps(line) + "\n" for line in lines))
+    subprocess.run([BUILD / "engram", "import", source, "--data-directory", tmp_path / "data"], check=True)
+    engram = Engram(tmp_path, "--limits-record-services=true", "--compactor-interval=1s")
+
+    def get(path, data=None):
+        with urllib.request.urlopen(f"{engram.base}/prometheus/api/v1/{path}", data) as answer:
+            return answer.read().decode()
+
+    def is_recorded():
+        return '"7"' in get("query?query=sum(sum_over_time(engram:recorded:requests[4d]))")
+
+    try:
+        wait_for(lambda: is_recorded() and "requests" in get("query?query=engram:recorded:rounds"), "a round")
+        get("admin/tsdb/delete_series", b"match[]=engram:recorded:requests")
+        assert "until the recordings" in get(f"services?start={start - 86_400}&end={start + 86_400}")
+        wait_for(lambda: "deleted samples" in engram.log(), "the deletion")
+        # A start begins a round at once.
+        engram.stop()
+        engram.start()
+        wait_for(is_recorded, "the second recording")
     finally:
         engram.stop()

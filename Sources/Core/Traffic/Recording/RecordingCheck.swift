@@ -16,8 +16,12 @@ struct RecordingCheck {
         guard let first = recorded.first?.lowerBound, let last = recorded.last?.upperBound,
             first < last
         else { return false }
-        let start =
+        let earlier =
             first - (try await reader.storage.lookback(of: reader.recording.sources, before: first))
+        let start = min(
+            last,
+            max(earlier, try await reader.earliestTime(inStepsOf: Slots.hour, near: earlier...last))
+        )
         let hours =
             start.roundedDown(to: Slots.hour)...(last - 1).roundedDown(to: Slots.hour) + Slots.hour
         let spans = try await UncheckedDays(in: hours, inMemoryUntil: hours.upperBound, reader)
@@ -28,6 +32,9 @@ struct RecordingCheck {
         for (index, span) in spans.enumerated() {
             guard index < 2 || sampleCount < Self.maximumSamples else { return true }
             let removals = try await reader.removals(around: span)
+            guard try await reader.deletedCounts(in: span, besides: removals).isEmpty else {
+                return true
+            }
             for hour in try await SourceHour.all(in: span, reader)
             where hour.sampleCount > 0 && !removals.hasCutoff(near: hour.span) {
                 if hour.hasGrown || hour.hasLostSamples { return true }

@@ -10,6 +10,8 @@ struct RecordingReader: Sendable {
     ///
     /// Late samples are common in this span, and are recorded only after their flush.
     private static let provisionalTime = 26 * Slots.hour
+    /// Distributors refuse earlier samples, although an import can bring some.
+    private static let year2000: Int64 = 946_684_800_000
 
     /// Counts the `recorded` spans from the recording, and the rest of the slots with `countRest`.
     ///
@@ -54,8 +56,11 @@ struct RecordingReader: Sendable {
         ) {
             ends.removeAll { $0 >= first }
         }
+        let start = try await earliestTime(inStepsOf: Recording.interval, near: range)
         var recorded = Coverage()
-        for end in ends { recorded.add((end - Slots.hour...end).clamped(to: range)) }
+        for end in ends where min(end, range.upperBound) > start {
+            recorded.add((max(start, end - Slots.hour)...end).clamped(to: range))
+        }
         return recorded.spans
     }
 
@@ -64,6 +69,29 @@ struct RecordingReader: Sendable {
         try await storage.removals(
             of: recording.sources,
             in: TimeRange(after: span.lowerBound - Slots.hour...span.upperBound)
+        )
+    }
+
+    /// The earliest time from which the recording can be written and has not expired, rounded up to a step.
+    ///
+    /// If it is before `span`, any earlier time may be returned.
+    func earliestTime(inStepsOf step: Int64, near span: ClosedRange<Int64>) async throws -> Int64 {
+        let keptFrom = try await ownRemovals(in: span).keptFrom
+        return (max(Self.year2000, keptFrom) + step - 1).roundedDown(to: step)
+    }
+
+    /// The times in a span from which recorded counts were deleted without their sources.
+    func deletedCounts(
+        in span: ClosedRange<Int64>,
+        besides ofSources: Removals
+    ) async throws -> [TimeRange] {
+        try await ownRemovals(in: span).deleted.filter { !ofSources.deleted.contains($0) }
+    }
+
+    private func ownRemovals(in span: ClosedRange<Int64>) async throws -> Removals {
+        try await storage.removals(
+            of: [recording.selector(recording.metric)],
+            in: TimeRange(after: span)
         )
     }
 

@@ -135,6 +135,8 @@ package struct RecordingRound: Sendable {
             inMemoryUntil: now - Self.unflushedTime,
             reader
         )
+        let earliest = try await reader.earliestTime(inStepsOf: Slots.hour, near: bounds)
+        bounds = (earliest...Int64.max).clamped(to: bounds)
         for span in unchecked.spans { spans.add(span) }
         (pending, hasSeries) = (spans.spans.map { $0.clamped(to: bounds) }, last != nil)
     }
@@ -175,6 +177,7 @@ package struct RecordingRound: Sendable {
             reader
         )
         let removals = try await reader.removals(around: span)
+        let deleted = try await reader.deletedCounts(in: span, besides: removals)
         var (changed, followsChange) = ([SourceHour](), followsChange)
         for (previous, var hour) in zip(hours, hours.dropFirst()) where hour.sampleCount > 0 {
             hour.isProtected =
@@ -185,7 +188,10 @@ package struct RecordingRound: Sendable {
                 (hour.isProtected || previous.hasLostSamples)
                 && (hour.hasGrown || followsChange || removals.expiredUntil <= previous.end)
             hour.isAtCutoff = removals.hasCutoff(near: hour.span)
-            if hour.hasGrown || hour.isProtected || followsChange { changed.append(hour) }
+            let isDeleted = deleted.contains(where: TimeRange(after: hour.span).overlaps)
+            if hour.hasGrown || hour.isProtected || followsChange || isDeleted {
+                changed.append(hour)
+            }
             if hour.hasGrown, !hour.isProtected { followsChange = true }
         }
         let isSmall =

@@ -4,6 +4,8 @@ package import MetricsModel
 package struct Removals: Sendable {
     /// The times before which the retention or one of its rules removes samples, in milliseconds since the Unix epoch.
     package var cutoffs: [Int64] = []
+    /// All earlier samples of a single selector have expired, whatever their other labels are.
+    package var keptFrom = Int64.min
     package var deleted: [TimeRange] = []
 
     package init() {}

@@ -92,7 +92,8 @@ struct UncheckedDays: Sendable {
         guard !counts.isEmpty else { return [:] }
         // A deletion changes the version too, so that deleted recordings are written again.
         let deleted = try await storage.removals(
-            of: recording.sources + [recording.selector(Recording.hoursName)],
+            of: recording.sources
+                + [Recording.hoursName, recording.metric].map(recording.selector),
             in: range
         ).deleted
         return counts.reduce(into: [:]) { versions, entry in

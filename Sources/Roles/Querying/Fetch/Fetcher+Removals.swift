@@ -7,10 +7,12 @@ extension Fetcher {
     /// Adds the time ranges in which deletions or the retention may have removed samples of a request.
     func addRemovals(of request: SelectRequest, to removals: inout Removals) async throws {
         let (tenant, range) = (request.tenant, request.range)
-        removals.cutoffs +=
+        let times =
             retention.cutoffs(of: tenant, matching: request.matchers, from: range.start)?.times
             ?? []
-        removals.cutoffs.append(retention.oldestTime(of: tenant) ?? .min)
+        let oldest = retention.oldestTime(of: tenant) ?? .min
+        removals.cutoffs += times + [oldest]
+        removals.keptFrom = max(times.min() ?? .min, oldest)
         var found = try await deletions(request)
         if !found.isEmpty, let deletions {
             found = try await QueryError.translating {

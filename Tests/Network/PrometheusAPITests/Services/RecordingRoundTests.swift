@@ -248,7 +248,9 @@ import Testing
     func `the parts of counters may arrive in any order`(seed: UInt64) async throws {
         var random = SeededGenerator(seed: seed)
         let (node, plain) = (MeshNode(), MeshNode())
-        let parts = [40, 42, 52, 70].map { ("web-1", $0) } + [40, 46].map { ("web-2", $0) }
+        // The counting bridges the pause of a single pod for up to a day.
+        var parts = [40, 42, 52, 64].map { ("web-1", $0) } + [40, 46].map { ("web-2", $0) }
+        parts.shuffle(using: &random)
         func report(of node: MeshNode) async throws -> (requests: Double?, warns: Bool) {
             let report = try await node.report(hours: 80)
             return (
@@ -256,7 +258,7 @@ import Testing
                 report.text(of: "warnings").contains("until the recordings")
             )
         }
-        for (pod, age) in parts.shuffled(using: &random) {
+        for (pod, age) in parts {
             var (labels, samples) = Input.series(["pod": pod], every: 300) {
                 $0 > -7200 ? 1e6 + $0 - 3600 * Double(age) : nil
             }
@@ -267,7 +269,36 @@ import Testing
             )
             #expect(early.warns || early.requests == expected)
             try await node.record([Recording.ofMesh[0]], alsoIn: MeshNode())
-            #expect(try await report(of: node) == (expected, false))
+            let (requests, warns) = try await report(of: node)
+            #expect(
+                requests == expected && !warns,
+                "\(requests ?? 0) for \(expected ?? 0) after \(pod) at \(age) h of \(parts)"
+            )
         }
+    }
+
+    @Test func `expired recordings are replaced by the series that remain`() async throws {
+        var (labels, samples) = Input.steady(1)
+        samples.timestamps = samples.timestamps.map { $0 - 48 * MeshNode.hour }
+        let matchers = [
+            try LabelMatcher(
+                name: Labels.metricName,
+                operation: .notEqual,
+                value: "istio_requests_total"
+            )
+        ]
+        var limits = TenantLimits()
+        limits.retentionRules = [
+            RetentionRule(
+                selector: "{}",
+                matchers: matchers,
+                period: TestNode.now - samples.timestamps[53]
+            )
+        ]
+        let (node, expired) = (MeshNode(), MeshNode(limits: limits))
+        for target in [node, expired] { try await target.write([(labels, samples)]) }
+        try await node.record(alsoIn: expired)
+        let report = try await expired.report(hours: 60)
+        #expect(report.row("cart")?.counts == [7200, 0] && report.text(of: "warnings") == "")
     }
 }
