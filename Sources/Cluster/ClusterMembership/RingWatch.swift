@@ -138,7 +138,7 @@ package final class RingWatch: IngesterDirectory {
         known.withLock { $0.readers }?.readers(of: tenant, by: shards) ?? .unread
     }
 
-    /// Those of the tenants whose shards have not included an ingester recently, so that queries may skip it.
+    /// Returns the tenants whose queries may skip an ingester, because their shards have not included it recently.
     ///
     /// - Returns: nil if the ring has not been watched for long enough, or does not list the ingester.
     package func strayTenants(among tenants: [TenantID], on instance: String) -> [TenantID]? {
