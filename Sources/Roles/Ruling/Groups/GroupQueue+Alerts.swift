@@ -50,6 +50,7 @@ extension GroupQueue {
     /// group.
     func ends(of departed: [DepartedRule], _ tenant: TenantID, at now: Int64) -> [AlertNotification]
     {
+        let departed = departed.filter { $0.state.alerts.alerts.contains { $0.state == .firing } }
         guard !departed.isEmpty else { return [] }
         let present = groups.filter { $0.key.tenant == tenant }.flatMap(\.value.rules)
         return departed.map(\.state).flatMap { state -> [AlertNotification] in
@@ -91,7 +92,7 @@ extension GroupQueue {
     }
 
     /// The groups whose states are newer than those in the store.
-    var unsaved: [RuleGroupKey] { entries.filter(\.value.isUnsaved).keys.sorted(by: <) }
+    var unsaved: [RuleGroupKey] { entries.compactMap { $1.isUnsaved ? $0 : nil }.sorted(by: <) }
 
     /// Returns a state that has to be saved; the group is not evaluated until ``end(_:)`` is called.
     ///

@@ -288,22 +288,24 @@ package final class Ruler: Sendable {
 
     /// Ends the series and alerts of groups that have been gone for two intervals, unless another group has continued them.
     func endRemovedGroups(at now: Int64) async {
-        for group in queue.withLock({ $0.takeRemoved(at: now) { mayBegin($0) && !isBorrowed($0) } })
-        {
-            do {
-                try await end(group)
-            } catch {
+        let removed = queue.withLock { $0.takeRemoved(at: now) { mayBegin($0) && !isBorrowed($0) } }
+        for (tenant, groups) in Dictionary(grouping: removed, by: \.key.tenant).sorted(by: {
+            $0.key < $1.key
+        }) {
+            let others = try? await store.groupStates(of: tenant, logger: logger) { other in
+                queue.withLock { $0.isInForce(other) }
+            }
+            let continued = others.map { Set($0.values.flatMap(\.series)) }
+            for group in groups {
+                if let continued, (try? await end(group, except: continued)) != nil { continue }
                 queue.withLock { $0.postpone(group, at: now) }
             }
         }
     }
 
-    private func end(_ group: RemovedGroup) async throws {
+    /// - Parameter continued: The series that other groups of the tenant write.
+    private func end(_ group: RemovedGroup, except continued: Set<Labels>) async throws {
         let key = group.key
-        let others = try await store.groupStates(of: key.tenant, logger: logger) { other in
-            queue.withLock { $0.isInForce(other) }
-        }
-        let continued = Set(others.values.flatMap(\.series))
         let markers = group.state.series.filter { !continued.contains($0) }
             .map { SampledSeries(endOf: $0, at: group.removedAt) }
         let writer = LeasedWriter(writer: evaluator.writer) { self.mayWrite(group.partition) }

@@ -481,6 +481,26 @@ import Testing
         }
     }
 
+    @Test func `removing many groups reads the states once`() async throws {
+        let (tenant, store, start) = (Tenant(), SimulatedRuleStore(), 1000 * Self.minute)
+        let names = (0..<5).map { "r\($0)" }
+        let rules = try names.flatMap {
+            try groups("  - {record: \($0), expr: vector(1)}\n", name: $0)
+        }
+        let ruler = try await ruler(
+            tenant,
+            store,
+            rules.reduce(into: [:]) { $0[$1.key] = $1.value },
+            at: start
+        )
+        for _ in names { await evaluateDue(ruler, at: start + Self.minute) }
+        ruler.replaceGroups([:], at: start + 2 * Self.minute)
+        store.state.withLock { $0.readCount = 0 }
+        await ruler.endRemovedGroups(at: start + 5 * Self.minute)
+        #expect(names.filter(tenant.isEnded) == names)
+        #expect(store.state.withLock { ($0.readCount, $0.rows.count) } == (1, 0))
+    }
+
     /// The time with which the store marks deletions.
     private func time(of store: some DeletionStore) async throws -> Int64 {
         try await store.order(["up"], of: try TenantID("unrelated"), in: .all).requestedAt

@@ -12,6 +12,7 @@ final class SimulatedRuleStore: RuleStore {
         var leases: [String: (lease: Lease, holder: String, end: Int64)] = [:]
         var epoch: Int64 = 0
         var rows: [RuleGroupKey: RuleStateRow] = [:]
+        var readCount = 0
     }
 
     let state = Mutex(State())
@@ -63,7 +64,8 @@ final class SimulatedRuleStore: RuleStore {
 
     func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow] {
         try perform { state in
-            state.rows.values.filter { tenant == nil || $0.key.tenant == tenant }
+            state.readCount += 1
+            return state.rows.values.filter { tenant == nil || $0.key.tenant == tenant }
         }
     }
 
