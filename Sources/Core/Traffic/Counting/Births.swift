@@ -16,6 +16,10 @@ struct Births {
         var newAt: Set<Int64> = []
     }
 
+    /// A target that is not scraped for more than this many milliseconds, while others are, counts as a new target.
+    ///
+    /// The limit bounds how far back a count has to read, and how many recorded hours a late sample can change.
+    static let longestGap = Slots.day
     /// The extra events that first values may contain and still count as new, whatever the later rate is.
     ///
     /// `young` applies to a new pod, `watched` to a pod that was already being scraped, and `job` to a short job.
@@ -26,8 +30,11 @@ struct Births {
     private var targets: [Labels: Target] = [:]
     /// The times at which any target had been scraped before.
     private var watched = Coverage()
+    /// The time of the first sample of any target.
+    private var start = Int64.max
 
     mutating func add(_ life: Lifetime, of labels: Labels) {
+        start = min(start, life.start)
         var target = targets.removeValue(forKey: labels) ?? Target()
         for run in life.runs {
             guard let interval = life.interval, run.length >= interval * 9 / 10 else { continue }
@@ -48,6 +55,20 @@ struct Births {
 
     func isScraped(_ target: Labels, at time: Int64) -> Bool {
         targets[target]?.watched.contains(time) == true
+    }
+
+    /// Whether a series begins clearly later than the samples of all targets do.
+    func beginsLate(_ life: Lifetime) -> Bool { life.start - start > CounterReading.longestPause }
+
+    /// The gaps of a series whose events are not counted; see ``longestGap``.
+    func uncountedGaps(of life: Lifetime, on target: Labels) -> [ClosedRange<Int64>] {
+        life.longGaps.filter { gap in
+            let (first, last) = (
+                gap.lowerBound + CounterReading.longestPause, gap.upperBound - Self.longestGap
+            )
+            return first < last && watched.length(within: first...last) > 0
+                && !isScraped(target, at: gap.lowerBound + gap.length / 2)
+        }
     }
 
     /// Whether the first values of the target's series that begin at `time` are new events.

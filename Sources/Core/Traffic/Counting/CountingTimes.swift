@@ -8,8 +8,10 @@ struct CountingTimes: Sendable {
     /// The range to read: samples before the slots show which series are new, and later ones reveal other reporters.
     let samples: TimeRange
 
+    static let usualLookback = 2 * CounterReading.longestPause
+
     /// - Parameter lookback: Milliseconds.
-    init(_ slots: Slots, lookback: Int64 = 2 * CounterReading.longestPause) {
+    init(_ slots: Slots, lookback: Int64 = usualLookback) {
         let range = slots.range
         // Long ranges are compared by the hour, for which blocks have summaries.
         let isCoarse =

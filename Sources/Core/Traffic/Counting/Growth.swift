@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Finds the events in the samples of a counter.
 ///
 /// Events count at the time of the first sample that includes them. Nothing is extrapolated, so the slots add up to the
@@ -20,12 +22,33 @@ struct Growth {
     let interval: Int64
     /// Whether the first value counts; see ``Births``.
     let isBorn: Bool
-    /// The gaps in which the counter's target was not scraped, and whose events are counted from another reporter.
-    var replacedPauses = Coverage()
+    /// The gaps in which the counter's target was not scraped, and whose events it does not count.
+    private var skippedGaps = Coverage()
     /// The fraction of the counter's events that counts in each cell; nil if all events count.
     var shares: (cells: Slots, values: [Double])?
     /// Later samples are ignored.
     var end = Int64.max
+    /// The times of the samples that include events which are not counted, because their age is unknown.
+    ///
+    /// The first samples of a tenant are not listed, because nobody expects counts from before them.
+    private(set) var omissions: [Int64] = []
+
+    init(_ form: StoredMetric.Form, of life: Lifetime, on target: Labels, _ births: Births) {
+        self.form = form
+        interval = life.interval ?? births.interval(of: target)
+        isBorn = births.isNew(at: life.start, on: target)
+        guard form == .counter else { return }
+        if !isBorn, life.firstValue > 0, births.beginsLate(life) { omissions.append(life.start) }
+        for gap in births.uncountedGaps(of: life, on: target) {
+            skip(gap)
+            omissions.append(gap.upperBound)
+        }
+    }
+
+    /// Leaves out the events between two consecutive samples.
+    mutating func skip(_ gap: ClosedRange<Int64>) {
+        skippedGaps.add(gap.lowerBound...gap.upperBound - 1)
+    }
 
     /// Calls `body` for each sample that may have events.
     ///
@@ -43,7 +66,7 @@ struct Growth {
                 step.weight = Double(distance > 5 * Slots.minute ? interval : distance) / 1000
             case (_, nil): guard isBorn else { continue }
             case (_, let previous?):
-                if !replacedPauses.isEmpty, replacedPauses.contains(point.time - 1) { continue }
+                if !skippedGaps.isEmpty, skippedGaps.contains(point.time - 1) { continue }
                 if previous.value <= point.value {
                     step.base = previous
                 } else if form == .sumOfCounters || point.value > max(10_000, 0.9 * previous.value)

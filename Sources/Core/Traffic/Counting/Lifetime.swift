@@ -2,6 +2,8 @@
 struct Lifetime {
     /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
+    /// The gaps of more than ``Births/longestGap`` during which the value has grown.
+    private(set) var longGaps: [ClosedRange<Int64>] = []
     /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
     let interval: Int64?
     let firstValue: Double
@@ -14,8 +16,12 @@ struct Lifetime {
         guard let first = points.first else { return nil }
         var start = first.time
         for index in points.indices.dropFirst() where reading.beginsRun(index) {
-            runs.append(start...points[index - 1].time)
-            start = points[index].time
+            let (before, after) = (points[index - 1], points[index])
+            runs.append(start...before.time)
+            start = after.time
+            if after.time - before.time > Births.longestGap, after.value > before.value {
+                longGaps.append(before.time...after.time)
+            }
         }
         runs.append(start...points[points.count - 1].time)
         (interval, firstValue, lastValue) = (

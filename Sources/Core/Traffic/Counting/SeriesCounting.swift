@@ -5,6 +5,11 @@ internal import PromQL
 struct SeriesCounting {
     private typealias Entry = SeriesSurvey.Entry
 
+    static let unscrapedTraffic: ByteString =
+        "Some pods were scraped for the first time, or again after more than a day. Their traffic before that scrape is not counted."
+    static let unscrapedDurations: ByteString =
+        "Some pods were not scraped for a while, so the durations of their requests in that time may be missing or wrong."
+
     private let selection: TrafficSelection
     private let times: CountingTimes
     private let memory: MemoryAccount
@@ -38,7 +43,7 @@ struct SeriesCounting {
         }
         for (entry, growth) in try survey.decide(check: check) {
             try check()
-            try count(entry, growth, survey.births, check: check)
+            try count(entry, growth, survey, check: check)
         }
         if selection.measure == .requests, let flow = survey.undercounted.first {
             counts.doubts.insert(
@@ -63,7 +68,7 @@ struct SeriesCounting {
     private mutating func count(
         _ entry: Entry,
         _ growth: Growth,
-        _ births: Births,
+        _ survey: SeriesSurvey,
         check: () throws -> Void
     ) throws {
         let (labels, range) = (entry.report.flow.labels, times.slots.range)
@@ -73,7 +78,7 @@ struct SeriesCounting {
         }
         if entry.metric.isFailedPart { return try countFailedPart(entry, growth, coverage) }
         guard selection.matchers.allMatch(labels) else { return }
-        note(entry, growth, births)
+        note(entry, growth, survey)
         let flow = try counts.flow(labels, covering: coverage)
         if entry.instrument.parts.count > 1 {
             return try countBuckets(entry, growth, flow, check: check)
@@ -94,19 +99,35 @@ struct SeriesCounting {
         }
     }
 
-    private mutating func note(_ entry: Entry, _ growth: Growth, _ births: Births) {
-        let life = entry.life
+    private mutating func note(_ entry: Entry, _ growth: Growth, _ survey: SeriesSurvey) {
+        let (life, births, range) = (entry.life, survey.births, TimeRange(after: times.slots.range))
         for run in life.runs { counts.sampled.add(run) }
         // Senders of deltas leave out the intervals without events.
         if growth.form != .delta { counts.interval = max(counts.interval, life.interval ?? 0) }
         if let doubt = entry.report.doubt { counts.doubts.insert(ByteString(doubt)) }
-        guard growth.form == .counter, !growth.isBorn, life.firstValue > 0,
-            life.start > times.slots.range.lowerBound
-        else { return }
+        func isOnlyReporter(before time: Int64) -> Bool {
+            !survey.hasOtherReporter(than: entry, at: time - CounterReading.longestPause)
+        }
+        for time in growth.omissions where range.contains(time) && isOnlyReporter(before: time) {
+            counts.addDoubt(
+                selection.measure.hasBuckets ? Self.unscrapedDurations : Self.unscrapedTraffic,
+                at: time
+            )
+        }
+        guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
+            return
+        }
+        if case let target = entry.instrument.target, !births.isScraped(target, at: life.start),
+            growth.isBorn || isOnlyReporter(before: life.start)
+        {
+            counts.newTargets[target] = life.start
+        }
+        guard !growth.isBorn else { return }
         counts.hasUnexplainedBirths = true
         if entry.report.flow.outcome == .failure, births.isWatched(at: life.start) {
-            counts.doubts.insert(
-                "Some pods had failures before they were first scraped. These may be old, and count only if the other side has seen them."
+            counts.addDoubt(
+                "Some pods had failures before they were first scraped. These may be old, and count only if the other side has seen them.",
+                at: life.start
             )
         }
     }

@@ -98,21 +98,21 @@ struct SeriesSurvey {
 
     private func growth(of entry: Entry) -> Growth {
         let (life, target) = (entry.life, entry.instrument.target)
-        var growth = Growth(
-            form: entry.form,
-            interval: life.interval ?? births.interval(of: target),
-            isBorn: births.isNew(at: life.start, on: target)
-        )
+        var growth = Growth(entry.form, of: life, on: target, births)
         for (before, after) in zip(life.runs, life.runs.dropFirst()) {
             let middle = (before.upperBound + after.lowerBound) / 2
-            let isReplaced = edges[entry.report.edge]?.coverage.contains {
-                $0.key != entry.rank && $0.value.contains(middle)
-            }
-            if isReplaced == true, !births.isScraped(target, at: middle) {
-                growth.replacedPauses.add(middle...after.lowerBound - 1)
+            if hasOtherReporter(than: entry, at: middle), !births.isScraped(target, at: middle) {
+                growth.skip(before.upperBound...after.lowerBound)
             }
         }
         return growth
+    }
+
+    /// Whether another reporter of the entry's edge was scraped at a time.
+    func hasOtherReporter(than entry: Entry, at time: Int64) -> Bool {
+        edges[entry.report.edge]?.coverage.contains {
+            $0.key != entry.rank && $0.value.contains(time)
+        } == true
     }
 
     /// Returns, for each cell, the fraction of a rank's events that the earlier ranks of the edge do not explain.

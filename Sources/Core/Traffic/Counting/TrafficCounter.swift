@@ -75,12 +75,19 @@ struct TrafficCounter: Sendable {
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
         let matchers = try selection.storedMatchers()
-        let counts = try await count(selection, from: matchers, CountingTimes(slots), memory)
+        var counts = try await count(selection, from: matchers, CountingTimes(slots), memory)
+        let all = try TrafficSelection(kind: selection.kind, measure: selection.measure).sources()
         // The evidence that a pod was scraped before may be in its calls to other workloads, or precede an outage, so
         // count again with more series and a longer lookback. For buckets, that would take too long.
-        guard counts.hasUnexplainedBirths, !selection.measure.hasBuckets
-        else { return counts }
-        let all = try TrafficSelection(kind: selection.kind, measure: selection.measure).sources()
+        guard !selection.measure.hasBuckets else {
+            if await counts.hasResumedTarget(of: all, in: storage) {
+                for time in counts.newTargets.values {
+                    counts.addDoubt(SeriesCounting.unscrapedDurations, at: time)
+                }
+            }
+            return counts
+        }
+        guard await counts.needsLongerLookback(of: all, in: storage) else { return counts }
         let lookback = try await storage.lookback(of: all, before: slots.range.lowerBound)
         return try await count(
             selection,

@@ -23,8 +23,12 @@ struct TrafficCounts: Sendable {
     var interval: Int64 = 0
     /// Sentences that say why numbers may be wrong.
     var doubts: Set<ByteString> = []
+    /// The ends of the affected hours, for those ``doubts`` that do not concern all slots.
+    private(set) var doubtedHours: [ByteString: Set<Int64>] = [:]
     /// Whether the first value of a series was left out, because it may be old.
     var hasUnexplainedBirths = false
+    /// When targets first appear with values above zero; a longer lookback may show that they had only paused.
+    var newTargets: [Labels: Int64] = [:]
     private var indexes: [Labels: Int] = [:]
     private let memory: MemoryAccount
 
@@ -84,7 +88,18 @@ struct TrafficCounts: Sendable {
         }
         sampled.add(part.sampled)
         interval = max(interval, part.interval)
-        doubts.formUnion(part.doubts)
+        addDoubts(of: part)
+    }
+
+    /// Adds a doubt about the events that count at one time.
+    mutating func addDoubt(_ text: ByteString, at time: Int64) {
+        doubts.insert(text)
+        doubtedHours[text, default: []].insert((time - 1).roundedDown(to: Slots.hour) + Slots.hour)
+    }
+
+    mutating func addDoubts(of other: TrafficCounts) {
+        doubts.formUnion(other.doubts)
+        doubtedHours.merge(other.doubtedHours) { $0.union($1) }
     }
 }
 

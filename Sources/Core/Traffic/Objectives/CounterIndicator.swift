@@ -35,8 +35,9 @@ struct CounterIndicator: Sendable {
             sources: [total.matchers, part.matchers]
         ) { slots, memory in
             let counts = try await count(CountingTimes(slots), storage, memory)
-            // A series that seems to be new may only have paused.
-            guard counts.hasUnexplainedBirths else { return counts }
+            guard await counts.needsLongerLookback(of: [total.matchers], in: storage) else {
+                return counts
+            }
             let lookback = try await storage.lookback(
                 of: [total.matchers],
                 before: slots.range.lowerBound

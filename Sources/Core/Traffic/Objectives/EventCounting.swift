@@ -24,6 +24,8 @@ struct EventCounting {
     /// The times at which the histogram buckets have samples; nil unless good events are counted from buckets.
     private var measured: Coverage?
 
+    private static let uncountedEvents: ByteString =
+        "Some targets had events before their first sample, or in a pause of more than a day. These may be old, so they are not counted."
     /// The HA replica labels without `replica`, which applications use for other purposes.
     private static let replicaLabels = Instrument.replicaLabels.filter { $0 != "replica" }
 
@@ -116,12 +118,13 @@ struct EventCounting {
 
     private mutating func count(_ entry: Entry, until end: Int64) throws {
         let (life, parts, bound) = (entry.life, entry.instrument.parts, entry.bound)
-        let growth = Growth(
-            form: entry.instrument.isOfDeltas ? .delta : .counter,
-            interval: life.interval ?? births.interval(of: entry.target),
-            isBorn: births.isNew(at: life.start, on: entry.target),
-            end: end
+        var growth = Growth(
+            entry.instrument.isOfDeltas ? .delta : .counter,
+            of: life,
+            on: entry.target,
+            births
         )
+        growth.end = end
         let (budget, coverage) = (
             entry.instrument.labels.keeping(grouping), life.coverage(interval: growth.interval)
         )
@@ -201,18 +204,23 @@ struct EventCounting {
         }
     }
 
-    /// Notes that a first value was not counted because it may contain events from before the target's first scrape.
+    /// Notes the events that were not counted because they may be much older than the sample that includes them.
     private mutating func noteBirth(of entry: Entry, _ growth: Growth, _ budget: Labels) throws {
-        let life = entry.life
-        guard growth.form == .counter, !growth.isBorn, life.firstValue > 0,
-            life.start > times.slots.range.lowerBound
-        else { return }
+        let (life, range) = (entry.life, TimeRange(after: times.slots.range))
+        for time in growth.omissions where range.contains(time) {
+            counts.addDoubt(Self.uncountedEvents, at: time)
+        }
+        guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
+            return
+        }
+        if !births.isScraped(entry.target, at: life.start) {
+            counts.newTargets[entry.target] = life.start
+        }
+        guard !growth.isBorn else { return }
         counts.hasUnexplainedBirths = true
         let isWatched = births.isWatched(at: life.start)
         guard entry.kind == .bad || entry.kind == .tested && isWatched else { return }
-        counts.doubts.insert(
-            "Some targets had events before their first sample. These may be old, so they are not counted."
-        )
+        counts.addDoubt(Self.uncountedEvents, at: life.start)
         guard entry.kind == .bad, isWatched else { return }
         let flow = try counts.flow(EventKind.uncertain.labels(of: budget), covering: Coverage())
         try counts.add([life.firstValue], to: flow, from: times.slots.slot(of: life.start))

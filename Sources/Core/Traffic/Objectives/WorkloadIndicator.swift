@@ -35,11 +35,12 @@ struct WorkloadIndicator: Sendable {
         let count = usesRecordings ? counter.count(_:in:) : counter.countSent(_:in:)
         let traffic = try await count(selection, slots)
         var (flows, events) = (traffic.flows, TrafficCounts(slots, in: storage.memory))
-        events.doubts = traffic.doubts.union(kind.remark.map { [ByteString($0)] } ?? [])
+        events.addDoubts(of: traffic)
+        if let remark = kind.remark { events.doubts.insert(ByteString(remark)) }
         if let unrouted = try unrouted(to: flows.map { $0.labels.first(of: "host") }) {
             let lost = try await count(unrouted, slots)
             flows += lost.flows.filter { ResponseCode($0.labels.first(of: "code")).neverArrived }
-            events.doubts.formUnion(lost.doubts)
+            events.addDoubts(of: lost)
         }
         for flow in flows {
             try events.add([], as: .all, covering: flow.coverage)

@@ -96,7 +96,9 @@ package struct RecordingRound: Sendable {
             )
     }
 
-    /// The 24 hours from the next sample on; nil if none of them is recorded.
+    /// The hours in which a counted gap can end that includes `time`; nil if none of them is recorded.
+    ///
+    /// They reach a day beyond the next sample, with a margin because its time is known only to the hour.
     private func recordedDay(
         after time: Int64,
         _ storage: any TrafficStorage
@@ -105,7 +107,7 @@ package struct RecordingRound: Sendable {
         guard let start = try await storage.firstHour(of: recording.sources, in: later) else {
             return nil
         }
-        let day = (start...start + Slots.day).clamped(to: bounds)
+        let day = (start...start + Births.longestGap + 2 * Slots.hour).clamped(to: bounds)
         return try await storage.hasSamples([recording.selector(Recording.hoursName)], in: day)
             ? day : nil
     }

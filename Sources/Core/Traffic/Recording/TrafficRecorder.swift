@@ -94,7 +94,9 @@ package struct TrafficRecorder: Sendable {
             batch += series(
                 name,
                 [label: text.string],
-                of: hours.filter { !$0.isProtected },
+                of: hours.filter {
+                    !$0.isProtected && change.counts.doubtedHours[text]?.contains($0.end) != false
+                },
                 pass,
                 value: \.nextMark
             )

@@ -43,15 +43,22 @@ package struct ServiceReport: Sendable {
             sampled: sampled,
             interval: volumes.map(\.1.interval).max() ?? 0
         )
-        let doubts =
-            Set(volumes.flatMap(\.1.doubts)).sorted().map(\.string)
-            + limitations(of: timeline, kind, storage)
         let mesh = try await storage.compute { [volumes] in try Mesh(kind, volumes, check: $0) }
+        let durations = try await durations(in: mesh, timeline.cells, counter)
+        let doubts =
+            Set((volumes + durations).flatMap(\.1.doubts)).sorted().map(\.string)
+            + limitations(of: timeline, kind, storage)
         let isIncomplete = await storage.mayLackSamples(
             in: TimeRange(start: range.lowerBound, end: range.upperBound)
         )
         var data = head(mesh, kinds, timeline).appending(
-            try await body(mesh, timeline, hasDoubts: isIncomplete || !doubts.isEmpty, counter)
+            try await body(
+                mesh,
+                durations,
+                timeline,
+                hasDoubts: isIncomplete || !doubts.isEmpty,
+                counter
+            )
         )
         if let party {
             let leads = TraceLeads(node: mesh[party], mesh: mesh, pattern: traceService)
@@ -106,11 +113,11 @@ package struct ServiceReport: Sendable {
 
     private func body(
         _ mesh: Mesh,
+        _ durations: [(Measure, TrafficCounts)],
         _ timeline: Timeline,
         hasDoubts: Bool,
         _ counter: TrafficCounter
     ) async throws -> JSON {
-        let durations = try await durations(in: mesh, timeline.cells, counter)
         var attempts: TrafficCounts?
         if let party, party.kind == .workload {
             let selection = TrafficSelection(

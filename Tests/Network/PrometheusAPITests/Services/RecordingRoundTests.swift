@@ -248,7 +248,7 @@ import Testing
     func `the parts of counters may arrive in any order`(seed: UInt64) async throws {
         var random = SeededGenerator(seed: seed)
         let (node, plain) = (MeshNode(), MeshNode())
-        // The counting bridges the pause of a single pod for up to a day.
+        // `ScrapePauseTests` has the pauses of more than a day.
         var parts = [40, 42, 52, 64].map { ("web-1", $0) } + [40, 46].map { ("web-2", $0) }
         parts.shuffle(using: &random)
         func report(of node: MeshNode) async throws -> (requests: Double?, warns: Bool) {

@@ -1,0 +1,113 @@
+import JSONCoding
+import MetricsModel
+import TestSupport
+import Testing
+
+@testable import Traffic
+
+@Suite struct ScrapePauseTests {
+    private typealias Input = ServiceReportTests
+
+    /// Two hours of a counter that has one request each second; the last sample is `age` hours old.
+    private func part(of pod: String, age: Int, reporter: String = "source") -> Input.Series {
+        var (labels, samples) = Input.series(["pod": pod, "reporter": reporter], every: 300) {
+            $0 > -7200 ? 1e6 + $0 - 3600 * Double(age) : nil
+        }
+        samples.timestamps = samples.timestamps.map { $0 - Int64(age) * MeshNode.hour }
+        return (labels, samples)
+    }
+
+    @Test(arguments: Effort.seeds(0..<60 as Range<UInt64>))
+    func
+        `whatever pauses, and in any order of arrival, requests count once or a warning says that they are missing`(
+            seed: UInt64
+        ) async throws
+    {
+        var random = SeededGenerator(seed: seed)
+        let (node, plain) = (MeshNode(), MeshNode())
+        let objective = try MeshNode.objective(
+            #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}'"#
+        )
+        let pods = ["web-1", "web-2"].map { pod in
+            let later = stride(from: 4, to: 70, by: 2).shuffled(using: &random).prefix(
+                1 + Int(seed % 4)
+            )
+            return (name: pod, ages: later.sorted() + [70])
+        }
+        for series in pods.flatMap({ pod in pod.ages.map { part(of: pod.name, age: $0) } })
+            .shuffled(using: &random)
+        {
+            for target in [node, plain] { try await target.write([series]) }
+            try await node.record(
+                [Recording.ofMesh[0], objective.indicator.recording],
+                alsoIn: MeshNode()
+            )
+        }
+        let truth = pods.map { Double(72 - $0.ages[0]) * 3600 - 300 }.sum
+        let distances: [Int] = pods.flatMap { zip($0.ages.dropFirst(), $0.ages).map(-) }
+        let longGaps: [Double] = distances.filter { $0 >= 26 }.map { Double($0) * 3600 - 6900 }
+        for target in [node, plain] {
+            let report = try await target.report(hours: 80)
+            let budget = try await target.read {
+                try await ObjectiveReport(at: MeshNode.end).rows(of: [("", objective)], from: $0)
+            }.elements[0]
+            for (count, warnings) in [
+                (report.row("cart")?.counts[0], report.text(of: "warnings")),
+                (
+                    budget["events"]?.number,
+                    budget["warnings"]?.elements.compactMap(\.string).joined() ?? ""
+                ),
+            ] {
+                let missing = truth - (try #require(count)).rounded()
+                #expect((0...longGaps.sum).contains(missing), "\(pods)")
+                #expect(
+                    warnings.contains("more than a day") == (missing > 0),
+                    "\(missing) of \(pods)"
+                )
+            }
+        }
+    }
+
+    @Test func `a long pause needs no warning if the other side has reported its requests`()
+        async throws
+    {
+        let node = MeshNode()
+        for age in stride(from: 70, through: 30, by: -2) {
+            try await node.write([part(of: "cart-1", age: age, reporter: "destination")])
+            if age == 70 || age == 30 { try await node.write([part(of: "web-1", age: age)]) }
+        }
+        try await node.record(alsoIn: MeshNode())
+        let report = try await node.report(hours: 80)
+        // The first interval after a change of the reporter looks like a difference in scrape times.
+        let (truth, oneScrape) = (150_900.0, 300.0)
+        #expect(report.row("cart")?.counts[0]?.rounded() == truth - oneScrape)
+        #expect(report.text(of: "warnings") == "")
+    }
+
+    @Test(arguments: [(value: 5.0, end: 0.0), (value: 5000, end: -1500)])
+    func `a pod that resumes is taken neither for a new pod nor for a short job`(
+        value: Double,
+        end: Double
+    ) async throws {
+        let node = MeshNode()
+        try await node.write([
+            Input.steady(1),
+            Input.series(["pod": "web-2", "response_code": "503"]) {
+                $0 < -6000 ? value : (-1800...end).contains($0) ? value + 1 : nil
+            },
+        ])
+        #expect(try await node.report().row("cart")?.counts == [3601, 1])
+    }
+
+    @Test(arguments: [false, true])
+    func `a report says when the durations of a pause are missing`(pauses: Bool) async throws {
+        let node = MeshNode()
+        try await node.write(
+            [Input.steady(1)]
+                + Input.buckets(["10", "+Inf"]) {
+                    pauses && (600...5400).contains($1) ? nil : 1e6 + $1
+                }
+        )
+        #expect(try await node.report().text(of: "warnings").contains("durations") == pauses)
+    }
+}
