@@ -140,10 +140,10 @@ package final class RingWatch: IngesterDirectory {
 
     /// Returns the tenants whose queries may skip an ingester, because their shards have not included it recently.
     ///
-    /// - Returns: nil if the ring has not been watched for long enough, or does not list the ingester.
+    /// - Returns: nil if the shard sizes or the ring's recent past are unknown, or the ring does not list the ingester.
     package func strayTenants(among tenants: [TenantID], on instance: String) -> [TenantID]? {
         let (ring, history) = work.withLock { ($0.observed.ring, $0.observed.history) }
-        guard let lookBack = history.lookBackOfWrites(on: ring, at: clock.uptime),
+        guard shards.areKnown, let lookBack = history.lookBackOfWrites(on: ring, at: clock.uptime),
             let index = ring.members.firstIndex(where: { $0.instance == instance })
         else { return nil }
         return tenants.filter {

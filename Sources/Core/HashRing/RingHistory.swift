@@ -7,6 +7,8 @@ public struct RingHistory: Sendable {
     private struct Sighting {
         /// The time since which the member has been eligible for shards without a break; nil if it is not eligible.
         var placedSince: Int64?
+        /// The time at which the member got its place in shards, according to the store; nil if that is not known.
+        var placedAt: Int64?
         /// All samples that the member accepted before this time are in blocks; nil if it never reported such a time.
         var storedThrough: Int64?
     }
@@ -31,7 +33,8 @@ public struct RingHistory: Sendable {
             var sighting = sightings[member.instance] ?? Sighting()
             // The member may have been ineligible between two reads by this process, and other processes may have
             // seen that.
-            let placedAt = member.placedAge.map { now - min(max(0, $0), Self.maximumAge) } ?? .min
+            sighting.placedAt = member.placedAge.map { now - min(max(0, $0), Self.maximumAge) }
+            let placedAt = sighting.placedAt ?? Int64.min
             sighting.placedSince =
                 member.holdsPlaceInShards ? max(sighting.placedSince ?? now, placedAt) : nil
             if let age = member.unstoredAge {
@@ -79,13 +82,21 @@ public struct RingHistory: Sendable {
     /// It spans three quarters of the lag. The last quarter leaves time to tell queriers of writes outside this
     /// look-back, before they stop asking a former member of a shard.
     ///
-    /// - Returns: nil if this process has not watched the ring for that long.
+    /// - Returns: nil if this process has not watched the ring for that long, and the store has not told it since when
+    ///   each member has held its place.
     package func lookBackOfWrites(on ring: HashRing, at now: Int64) -> LookBack? {
         let since = now - lag / 4 * 3
-        guard let began, began <= since else { return nil }
+        guard let began else { return nil }
+        let seen = ring.members.map { sightings[$0.instance] ?? Sighting() }
+        let hasWatched = began <= since
+        guard hasWatched || seen.allSatisfy({ $0.placedAt != nil }) else { return nil }
         return LookBack(
             isUnknown: ring.members.map { _ in false },
-            isSettled: ring.members.map { (sightings[$0.instance]?.placedSince ?? .max) <= since },
+            isSettled: seen.map { sighting -> Bool in
+                let placed: Int64? = hasWatched ? sighting.placedSince : sighting.placedAt
+                guard let placed, sighting.placedSince != nil else { return false }
+                return placed <= since
+            },
             since: since
         )
     }

@@ -197,6 +197,36 @@ import Testing
         #expect(shard.subtracting(watch.readers(of: .anonymous).instances) == displaced)
     }
 
+    @Test(arguments: [200_000, 230_000] as [Int64])
+    func `a restarted ingester recognizes stray writes at its first read`(age: Int64) async {
+        limits.replace(overrides: [.anonymous: Self.shard(of: 3)])
+        func place(_ numbers: Range<Int>, age: Int64) {
+            for number in numbers {
+                var member = Self.member(number)
+                member.placedAge = age
+                store.set(member)
+            }
+        }
+        func writers(_ watch: RingWatch) -> Set<String> {
+            let indexes: [Int] = watch.shards.writers(of: .anonymous, on: watch.ring) ?? []
+            return Set(indexes.map { watch.ring.members[$0].instance })
+        }
+        place(0..<6, age: 3_600_000)
+        let earlier = watch()
+        await earlier.run()
+        place(6..<16, age: age)
+        let restarted = watch()
+        await restarted.run()
+        let displaced = writers(earlier).subtracting(writers(restarted))
+        #expect(!displaced.isEmpty)
+        for instance in writers(earlier).union(writers(restarted)) {
+            // Distributors get 225 s to follow a change.
+            let isStray = age > 225_000 && displaced.contains(instance)
+            let expected: [TenantID] = isStray ? [.anonymous] : []
+            #expect(restarted.strayTenants(among: [.anonymous], on: instance) == expected)
+        }
+    }
+
     static func shard(of size: Int) -> TenantLimits {
         var limits = TenantLimits()
         limits.ingestionTenantShardSize = size
