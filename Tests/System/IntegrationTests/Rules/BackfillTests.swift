@@ -104,4 +104,18 @@ extension IntegrationTests.BackfillTests {
         #expect(none.text.contains("new.yml has no recording rules"), "\(none.text)")
         #expect(try engram.stop() == 0)
     }
+
+    @Test func `the password of an invalid write URL is masked`() throws {
+        let engram = try EngramProcess.single([])
+        let folder = try ScratchFolder("backfill")
+        try folder.write(Self.rules, to: "new.yml")
+        let address = "127.0.0.1:\(engram.port)"
+        let run = try CommandRun([
+            "rules", "backfill", folder.file("new.yml"), "--since", "1h", "--url",
+            "http://\(address)", "--write-url", "ftp://user:secret@\(address)",
+        ])
+        #expect(run.text.contains("--write-url: \"***@\(address)\" is not a URL"), "\(run.text)")
+        #expect(run.status == 64 && !run.text.contains("secret"), "\(run.text)")
+        #expect(try engram.stop() == 0)
+    }
 }
