@@ -14,8 +14,8 @@ struct FileRestore {
     private static let unfinished = EmbeddedStore.unfinishedRestoreEnding
 
     /// - Parameter replaces: Whether existing data may be renamed to make room for the backup.
-    /// - Returns: The new paths of the existing data, beginning with the SQLite file if there was one.
-    func run(replaces: Bool) throws -> [String] {
+    /// - Returns: The new paths of the existing data, and among them that of the SQLite file if there was one.
+    func run(replaces: Bool) throws -> (paths: [String], database: String?) {
         let directories = [folder, Self.parent(of: path), Self.parent(of: logDirectory)].map {
             URL(fileURLWithPath: $0).resolvingSymlinksInPath().path
         }
@@ -55,7 +55,7 @@ struct FileRestore {
             }
         }
         for file in [path, logDirectory] { try LocalDirectory.sync(Self.parent(of: file)) }
-        return moves.map(\.1)
+        return (moves.map(\.1), present.contains(path) ? path + mark : nil)
     }
 
     /// Verifies the size and checksum of each file of a backup, and copies the files for which `target` returns a path.

@@ -71,7 +71,7 @@ struct RestoreCommand: AsyncParsableCommand {
             path: path,
             logDirectory: log
         )
-        let replaced = try restore.run(replaces: force)
+        let (replaced, formerDatabase) = try restore.run(replaces: force)
         print("the state of \(time) is restored into \(settings.roles.directory)")
         if !replaced.isEmpty { print("the former data is in \(replaced.joined(separator: ", "))") }
         try await StoreAccess.open(flags.arguments, compacts: true) { access in
@@ -80,7 +80,7 @@ struct RestoreCommand: AsyncParsableCommand {
             let loss = DataLoss(arrivedIn: since, cause: .databaseWentBack)
             try await access.database.record(loss)
             print("\(loss.sentence); see engram losses")
-            try await repeatRevocations(of: replaced.first, access)
+            try await repeatRevocations(of: formerDatabase, access)
             try await recover(access, from: .none)
         }
     }
@@ -91,7 +91,7 @@ struct RestoreCommand: AsyncParsableCommand {
             !restored.tokens.isEmpty
         else { return }
         let advice = "revoke again the access tokens that were revoked after the backup"
-        guard let replaced else { return print(advice) }
+        guard let replaced else { return print("there is no former database; \(advice)") }
         let cluster = try await access.database.clusterID()
         let kept: [String]?
         do {

@@ -152,4 +152,17 @@ extension IntegrationTests.SingleBackupTests {
         let engram = try EngramProcess.single(scene.flags("sqlite:" + scene.folder.file("new.db")))
         #expect(try BackupScene.answer(of: engram).contains(#""warnings":["data loss"#))
     }
+
+    @Test func `a restore does not take the log for a database that was deleted`() throws {
+        let folder = try ScratchFolder("backup")
+        let (data, backup) = (folder.file("data"), folder.file("copy"))
+        #expect(try EngramProcess.single(dataDirectory: data).stop() == 0)
+        let create = ["tokens", "create", "--tenant", "a", "--scope", "read"]
+        #expect(try CommandRun(create + ["--data-directory", data]).status == 0)
+        #expect(try run("engram backup", backup: backup, data: data).status == 0)
+        try FileManager.default.removeItem(atPath: data + "/engram.db")
+        let restored = try run("engram restore", backup: backup, data: data)
+        #expect(restored.status == 0, "\(restored.text)")
+        #expect(restored.text.contains("there is no former database; revoke"), "\(restored.text)")
+    }
 }
