@@ -20,18 +20,15 @@ enum OTLPMessages {
 
     /// The number `rejected_spans` in the `partial_success` of a response; 0 if it has none.
     static func rejectedCount(in response: [UInt8]) -> Int {
-        var rest = response[...]
-        func varint() -> UInt64 {
-            var value: UInt64 = 0
-            for shift in stride(from: 0, to: 64, by: 7) {
-                guard let byte = rest.popFirst() else { return 0 }
-                value |= UInt64(byte & 0x7F) << UInt64(shift)
-                if byte < 0x80 { break }
+        response.withUnsafeBytes { bytes -> Int in
+            guard var reader = WireReader(bytes) else { return 0 }
+            func varint() -> UInt64 {
+                // A varint that is cut off counts as 0, and one that is too long as the highest number.
+                do { return try reader.varint() } catch { return reader.isAtEnd ? 0 : .max }
             }
-            return value
+            guard varint() == 0x0A, varint() > 0, varint() == 0x08 else { return 0 }
+            return Int(clamping: varint())
         }
-        guard varint() == 0x0A, varint() > 0, varint() == 0x08 else { return 0 }
-        return Int(clamping: varint())
     }
 
     private static func write(_ span: FinishedSpan, _ writer: inout MessageWriter) {

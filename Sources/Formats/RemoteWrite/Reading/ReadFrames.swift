@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Splits a streamed remote-read response into its messages, and verifies their checksums.
 package struct ReadFrames {
     private var bytes: [UInt8] = []
@@ -6,6 +8,8 @@ package struct ReadFrames {
 
     /// The maximum size in bytes of a message; Prometheus accepts 50 MB.
     package static let maximumSize = 64 << 20
+    /// The maximum number of bytes of the varint that begins a frame.
+    private static let maximumHeaderSize = 5
     /// The maximum number of bytes of an error text that are shown.
     private static let maximumTextSize = 1000
 
@@ -20,17 +24,17 @@ package struct ReadFrames {
 
     /// The next message; nil if it has not arrived whole.
     package mutating func next() throws(ReadAnswerError) -> [UInt8]? {
-        var size = 0
-        var start = position
-        for shift in stride(from: 0, through: 28, by: 7) {
-            guard start < bytes.count else { return nil }
-            size |= Int(bytes[start] & 0x7f) << shift
-            start += 1
-            if bytes[start - 1] < 0x80 { break }
+        let header = bytes[position...].prefix(Self.maximumHeaderSize)
+        let (declared, headerSize) = header.withUnsafeBytes { raw -> (UInt64?, Int) in
+            var reader = ByteReader<StoredBytesError>(raw)
+            let value = try? reader.varint()
+            return (value, reader.offset)
         }
-        guard size <= Self.maximumSize, bytes[start - 1] < 0x80 else {
+        if declared == nil, header.count < Self.maximumHeaderSize { return nil }
+        guard let length = declared, length <= UInt64(Self.maximumSize) else {
             throw text ?? .tooLarge(limit: Self.maximumSize)
         }
+        let (size, start) = (Int(length), position + headerSize)
         guard bytes.count - start >= 4 + size else { return nil }
         let sum = bytes[start..<start + 4].reduce(0) { $0 << 8 | UInt32($1) }
         let message = Array(bytes[start + 4..<start + 4 + size])

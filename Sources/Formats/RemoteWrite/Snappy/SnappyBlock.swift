@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The snappy block format, without frames.
 public enum SnappyBlock {
     /// The highest possible expansion: an element of three bytes can copy 64 bytes.
@@ -9,15 +11,13 @@ public enum SnappyBlock {
     public static func declaredSize(
         of compressed: UnsafeRawBufferPointer
     ) throws(SnappyError) -> Int {
-        var size: UInt64 = 0
-        for (index, byte) in compressed.prefix(5).enumerated() {
-            size |= UInt64(byte & 0x7f) << UInt64(7 * index)
-            guard byte >= 0x80 else {
-                guard size <= UInt64(UInt32.max) else { throw .missingSize }
-                return Int(size)
-            }
+        var reader = ByteReader<StoredBytesError>(
+            UnsafeRawBufferPointer(rebasing: compressed.prefix(5))
+        )
+        guard let size = try? reader.varint(), size <= UInt64(UInt32.max) else {
+            throw .missingSize
         }
-        throw .missingSize
+        return Int(size)
     }
 
     /// Decompresses a block after checking its declared size, so that a small body cannot make us allocate much memory.
