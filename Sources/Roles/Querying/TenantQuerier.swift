@@ -50,7 +50,7 @@ public struct TenantQuerier: ExpressionEvaluator {
             samplesRead: result.statistics.samplesRead
         )
         found.warning =
-            result.warnings.first { LossCopy.isAboutLoss($0) }
+            result.warnings.first { LossWarning.matches($0) }
             ?? result.warnings.first { $0.contains(QueryPlan.deltasAsTotals) }
         found.recordingWarning = result.warnings.first { $0 == Self.recordedDeltas }
         return found

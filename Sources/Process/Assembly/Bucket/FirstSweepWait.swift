@@ -44,16 +44,18 @@ final class FirstSweepWait: Sendable {
         do {
             while try await store.objectCatalog.state().awaitsFirstSweep {
                 guard clock.uptime - known.since < Self.patience else {
-                    return
-                        "data loss is possible: the database may be new or restored, and no sweep has compared it "
-                        + "with the bucket yet; run engram blocks sweep"
+                    return LossWarning.possible.text(
+                        "the database may be new or restored, and no sweep has compared it "
+                            + "with the bucket yet; run engram blocks sweep"
+                    )
                 }
                 try await clock.sleep(.milliseconds(100))
             }
             try await losses.refresh()
         } catch {
-            return
-                "data loss is possible: cannot read whether the catalog has all blocks of the bucket: \(error)"
+            return LossWarning.possible.text(
+                "cannot read whether the catalog has all blocks of the bucket: \(error)"
+            )
         }
         finding.withLock { if $0?.term == term { $0?.isSettled = true } }
         return nil

@@ -42,7 +42,7 @@ public final class LossCopy: Sendable {
         )
     }
 
-    /// - Parameter doubt: The warning if losses may have gone unnoticed; see `StoreFollower.warning`.
+    /// - Parameter doubt: The reason why losses may have gone unnoticed; see `StoreFollower.warning`.
     package init(
         store: any DataLossStore,
         maximumAge: Int64,
@@ -93,24 +93,15 @@ public final class LossCopy: Sendable {
                 // An outage needs no warning, because no loss can be recorded during it. A missing permission to read
                 // losses does.
                 let cause = known.readAt == nil ? (error as? StoreError)?.refusal : nil
-                failure = cause.map { ["cannot read whether samples are lost: \($0)"] } ?? []
+                failure = cause.map { [LossWarning.unreadable.text("\($0)")] } ?? []
             }
         }
-        if let doubt = doubt() { failure.append(doubt) }
+        if let doubt = doubt() { failure.append(LossWarning.unchecked.text(doubt)) }
         let found = losses.compactMap { $0.warning(for: tenants, in: ranges) }
         let rest = found.count - Self.maximumWarnings
-        return Array(found.prefix(Self.maximumWarnings))
-            + (rest > 0 ? ["data loss: \(rest) more losses touch this query"] : []) + failure
-    }
-
-    /// Whether a warning of a query reports a loss, or that a loss cannot be ruled out.
-    static func isAboutLoss(_ warning: String) -> Bool {
-        [
-            "data loss", "cannot read whether", "cannot check whether",
-            "recent samples may be missing",
-        ].contains {
-            warning.hasPrefix($0)
-        }
+        let more =
+            rest > 0 ? [LossWarning.recorded.text("\(rest) more losses touch this query")] : []
+        return Array(found.prefix(Self.maximumWarnings)) + more + failure
     }
 }
 
@@ -127,10 +118,12 @@ extension DataLoss {
     /// The warning for an answer that has read these time ranges; nil if it cannot lack samples.
     fileprivate func warning(for tenants: [TenantID], in ranges: [TimeRange]) -> String? {
         if ranges.contains(where: { affectsLateSamples(in: $0) }) {
-            return
-                "data loss \(number): \(sentence); older samples that arrived late in that time may be missing too"
+            return LossWarning.recorded.text(
+                "\(sentence); older samples that arrived late in that time may be missing too",
+                number: "\(number)"
+            )
         }
         let isAffected = tenants.contains { tenant in ranges.contains { affects(tenant, in: $0) } }
-        return isAffected ? "data loss \(number): \(sentence)" : nil
+        return isAffected ? LossWarning.recorded.text(sentence, number: "\(number)") : nil
     }
 }

@@ -18,7 +18,7 @@ struct TrafficRead: TrafficStorage {
     }
 
     func lossWarning(in range: TimeRange) async -> String? {
-        await read.warnings(in: [range]).first(where: LossCopy.isAboutLoss)
+        await read.warnings(in: [range]).first(where: LossWarning.matches)
     }
 
     func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals {

@@ -81,7 +81,11 @@ import Testing
             doubt: { "cannot check" },
             uptime: { 0 }
         )
-        #expect(await copy.warnings(for: [.anonymous], in: [.all]) == ["cannot check"])
+        #expect(
+            await copy.warnings(for: [.anonymous], in: [.all]) == [
+                "the result may be incomplete: cannot check"
+            ]
+        )
     }
 
     @Test func `only queries of the tenant and the range are warned`() async throws {

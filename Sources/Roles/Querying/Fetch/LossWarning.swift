@@ -1,0 +1,20 @@
+/// The kinds of warnings that report a loss, or that a loss cannot be ruled out.
+///
+/// A raw value is the beginning of the warning, by which rules recognise it.
+package enum LossWarning: String, CaseIterable {
+    case recorded = "data loss"
+    case possible = "data loss is possible"
+    case unreadable = "cannot read whether samples are lost"
+    case unchecked = "the result may be incomplete"
+
+    /// The warning with its details, and with the number of the loss if it has one.
+    package func text(_ details: String, number: String? = nil) -> String {
+        guard let number else { return "\(rawValue): \(details)" }
+        return "\(rawValue) \(number): \(details)"
+    }
+
+    /// Whether a warning of a query is of one of these kinds.
+    static func matches(_ warning: String) -> Bool {
+        allCases.contains { warning.hasPrefix($0.rawValue) }
+    }
+}
