@@ -186,7 +186,7 @@ let roles = layer("Roles") {
         "QueryingTests",
         [
             "BlockFormat", "ChunkCoding", "ClusterInterface", "MetricsModel", "PromQL",
-            "QueryFuzzing", "Querying", "Scheduling",
+            "QueryFuzzing", "Querying", "Scheduling", "Traffic",
         ]
     )
     tests(
