@@ -1,4 +1,5 @@
 import { currentTenant } from "../frame/tenant.js";
+import { quoted } from "../promql/tokens.js";
 import { ask, data } from "./client.js";
 
 /** @typedef {import("../promql/suggested.js").Metadata} Metadata */
@@ -36,6 +37,21 @@ function once(key, load) {
 /** @returns {Promise<string[]>} */
 export function metricNames() {
   return once("names", () => data("label/__name__/values", { limit: maximumNames }));
+}
+
+/**
+ * Metric names that include those which contain a text, even if `metricNames` is cut off before them.
+ * @param {string} text
+ * @param {AbortSignal} signal
+ */
+export async function metricNamesFor(text, signal) {
+  const names = await metricNames();
+  if (names.length < maximumNames || !text) return names;
+  const value = `(?i).*${text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}.*`;
+  const selector = `{__name__=~${quoted(value)}}`;
+  /** @type {string[]} */
+  const more = await data("label/__name__/values", { "match[]": selector, limit: maximumNames }, { signal });
+  return [...new Set([...names, ...more])];
 }
 
 /**

@@ -1,4 +1,4 @@
-import { functionNames, labelWords, metadata, metricNames } from "../data/catalog.js";
+import { functionNames, labelWords, metadata, metricNames, metricNamesFor } from "../data/catalog.js";
 import { aggregations, functionNotes } from "../promql/functions.js";
 import { labelName } from "../promql/selector.js";
 import { quoted } from "../promql/tokens.js";
@@ -30,7 +30,7 @@ export async function suggestions(context, range, signal) {
     case "duration":
       return best(durations, typed).map((text) => ({ name: text, text }));
     case "metric":
-      return words(typed);
+      return words(typed, signal);
     case "label": {
       if (!selector) return [];
       const names = await labelWords(undefined, selector, range, signal);
@@ -49,10 +49,16 @@ export async function suggestions(context, range, signal) {
 /**
  * Functions and metrics.
  * @param {string} typed
+ * @param {AbortSignal} signal
  * @returns {Promise<Suggestion[]>}
  */
-async function words(typed) {
-  const [names, help, functions] = await Promise.all([metricNames(), metadata().catch(() => ({})), functionNames()]);
+async function words(typed, signal) {
+  const [names, help, functions] = await Promise.all([
+    // The server may refuse a search that matches too many series.
+    metricNamesFor(typed, signal).catch((error) => signal.aborted ? Promise.reject(error) : metricNames()),
+    metadata().catch(() => ({})),
+    functionNames(),
+  ]);
   // Those with a note are the common ones, and come first.
   const common = Object.keys(functionNotes).filter((name) => functions.includes(name));
   const own = [...new Set([...Object.keys(aggregations), ...common, ...functions])]

@@ -1,4 +1,4 @@
-import { labelWords, metricNames } from "../data/catalog.js";
+import { labelWords, metricNamesFor } from "../data/catalog.js";
 import { data } from "../data/client.js";
 import { maximumSeries, queryRange } from "../data/query.js";
 import { tooShortWindow } from "../data/scrapes.js";
@@ -76,7 +76,7 @@ export function nothingFound(change) {
         );
       }
       if (name && !(await exists(selectorText(name), span, signal))) {
-        const names = await metricNames();
+        const names = await metricNamesFor(name, signal);
         const isKnown = names.includes(name);
         const message = isKnown ? `${name} has no samples in this time range.` : `There is no metric ${name}.`;
         return offer(
