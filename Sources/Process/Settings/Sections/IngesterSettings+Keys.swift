@@ -12,7 +12,7 @@ extension IngesterSettings {
             \.roles.ingestion.blockDuration,
             .milliseconds(.seconds(60)...Duration.seconds(86_400)),
             for: ingesters,
-            "Time range of a block. 24h must be a multiple of it. It must be the same in every ingester."
+            "Time range of a block. 24h must be a multiple of it. Use the same value in all ingesters, or replicas store duplicates."
         ),
         ConfigurationKey(
             "ingester.walSync",
@@ -22,7 +22,7 @@ extension IngesterSettings {
             """
             When the write-ahead log is synced to disk: `batch` before a write is acknowledged, \
             `interval` every `ingester.walSyncInterval`, `off` never. All but `batch` can lose \
-            acknowledged samples when the machine fails.
+            acknowledged samples without a warning when the machine fails.
             """
         ),
         ConfigurationKey(
