@@ -67,13 +67,7 @@ import Testing
         try Scenario.play(ingestersPerZone: 2) { scenario in
             scenario.database.setShardSize(3, of: scenario.client.tenant)
             scenario.wait(300)
-            for machine in scenario.ingesters {
-                let node = try #require(machine.node)
-                let server = try #require(machine.server)
-                let watch = StrayWriteWatch(of: node, server.assembly.roles)
-                let task = scenario.cluster.simulator.spawn { _ = try? await watch.run() }
-                server.process.atEnd { task.cancel() }
-            }
+            try watchStrayWrites(of: scenario.ingesters, in: scenario)
             let member = try #require(scenario.writtenIngesters().first)
             member.setReadOnly(true)
             scenario.wait(20)
@@ -85,6 +79,34 @@ import Testing
             #expect(scenario.write())
             #expect(scenario.logged("writes outside a tenant's shard") == (isCutOff ? 1 : 0))
             scenario.cluster.network.healAll()
+        }
+    }
+
+    @Test func `a restarted ingester announces the stray writes in its log`() throws {
+        try Scenario.play(ingestersPerZone: 2) { scenario in
+            scenario.database.setShardSize(3, of: scenario.client.tenant)
+            scenario.wait(300)
+            #expect(scenario.flush())
+            let member = try #require(scenario.writtenIngesters().first)
+            member.setReadOnly(true)
+            scenario.wait(20)
+            for distributor in scenario.cluster.distributors {
+                scenario.cluster.network.cut(from: distributor.name, to: "database", true)
+            }
+            member.setReadOnly(false)
+            scenario.wait(300)
+            let written = scenario.writtenIngesters()
+            scenario.cluster.network.healAll()
+            scenario.wait(10)
+            for ingester in written {
+                ingester.crash()
+                ingester.start()
+                try scenario.waitUntilReady()
+            }
+            try watchStrayWrites(of: written, in: scenario)
+            scenario.wait(20)
+            #expect(written.count == 3 && scenario.logged("samples outside a tenant's shard") == 1)
+            #expect(scenario.logged("writes outside a tenant's shard") == 0)
         }
     }
 
@@ -102,6 +124,16 @@ import Testing
                 scenario.wait(20)
             }
             #expect(scenario.query(as: scenario.cluster.clients[1]) == [false, false])
+        }
+    }
+
+    private func watchStrayWrites(of machines: [IngesterMachine], in scenario: Scenario) throws {
+        for machine in machines {
+            let node = try #require(machine.node)
+            let server = try #require(machine.server)
+            let watch = StrayWriteWatch(of: node, server.assembly.roles)
+            let task = scenario.cluster.simulator.spawn { _ = try? await watch.run() }
+            server.process.atEnd { task.cancel() }
         }
     }
 }

@@ -25,18 +25,28 @@ package struct StrayWriteWatch: Service {
     package func run() async throws {
         let clock = builder.clock
         var reminder = Reminder(every: Self.reminderInterval, on: clock)
-        var checkedThrough = clock.wallClock
+        // The log does not say when its samples arrived, so the first round after the replay checks all tenants.
+        var checkedThrough = Int64.min
         await PeriodicJob(every: leases.interval, on: clock).run {
+            guard node.ingester.life.takesReads else { return }
             let began = clock.wallClock
             // Other services report a store that does not answer, and the next round checks these writes again.
             guard let tenants = try? await announceStrays(since: checkedThrough) else { return }
+            let isAfterReplay = checkedThrough == .min
             // Rounds overlap, because a write reads the clock before it reaches the head.
             checkedThrough = began - leases.interval.milliseconds
-            guard let tenant = tenants.first, reminder.isDue(while: true) else { return }
-            builder.logger.warning(
-                "a process writes outside a tenant's shard, so queries ask all ingesters",
-                metadata: ["tenant": "\(tenant.name)"]
-            )
+            guard let tenant = tenants.first else { return }
+            if isAfterReplay {
+                builder.logger.info(
+                    "the log has samples outside a tenant's shard, so queries ask all ingesters",
+                    metadata: ["tenant": "\(tenant.name)"]
+                )
+            } else if reminder.isDue(while: true) {
+                builder.logger.warning(
+                    "a process writes outside a tenant's shard, so queries ask all ingesters",
+                    metadata: ["tenant": "\(tenant.name)"]
+                )
+            }
         }
     }
 
