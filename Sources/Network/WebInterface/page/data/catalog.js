@@ -1,5 +1,5 @@
 import { currentTenant } from "../frame/tenant.js";
-import { quoted } from "../promql/tokens.js";
+import { selectors, selectorText } from "../promql/selector.js";
 import { ask, data } from "./client.js";
 
 /** @typedef {import("../promql/suggested.js").Metadata} Metadata */
@@ -47,8 +47,7 @@ export function metricNames() {
 export async function metricNamesFor(text, signal) {
   const names = await metricNames();
   if (names.length < maximumNames || !text) return names;
-  const value = `(?i).*${text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}.*`;
-  const selector = `{__name__=~${quoted(value)}}`;
+  const selector = selectorText("", [containing("__name__", text)]);
   /** @type {string[]} */
   const more = await data("label/__name__/values", { "match[]": selector, limit: maximumNames }, { signal });
   return [...new Set([...names, ...more])];
@@ -70,6 +69,8 @@ export function metadata() {
   return once("metadata", () => data("metadata", { limit_per_metric: 1 }));
 }
 
+const maximumWords = 200;
+
 /**
  * Names of labels, or values of one, that the series of a selector have.
  * @param {string | undefined} label
@@ -80,7 +81,31 @@ export function metadata() {
  */
 export function labelWords(label, selector, { start, end }, signal) {
   const path = label === undefined ? "labels" : `label/${encodeURIComponent(label)}/values`;
-  return data(path, { "match[]": selector, start, end, limit: 200 }, { signal });
+  return data(path, { "match[]": selector, start, end, limit: maximumWords }, { signal });
+}
+
+/**
+ * Values of a label that include those which contain a text, even if `labelWords` is cut off before them.
+ * @param {string} text
+ * @param {string} label
+ * @param {string} selector
+ * @param {{start: number, end: number}} range
+ * @param {AbortSignal} signal
+ */
+export async function labelValuesFor(text, label, selector, range, signal) {
+  const values = await labelWords(label, selector, range, signal);
+  const [parsed] = selectors(selector);
+  if (values.length < maximumWords || !text || !parsed) return values;
+  return labelWords(label, selectorText(parsed.name, [...parsed.matchers, containing(label, text)]), range, signal);
+}
+
+/**
+ * A matcher for the values that contain a text, in any letter case.
+ * @param {string} name
+ * @param {string} text
+ */
+function containing(name, text) {
+  return { name, operator: "=~", value: `(?i).*${text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}.*` };
 }
 
 /**

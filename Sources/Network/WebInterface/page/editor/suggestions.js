@@ -1,4 +1,4 @@
-import { functionNames, labelWords, metadata, metricNames, metricNamesFor } from "../data/catalog.js";
+import { functionNames, labelValuesFor, labelWords, metadata, metricNames, metricNamesFor } from "../data/catalog.js";
 import { aggregations, functionNotes } from "../promql/functions.js";
 import { labelName } from "../promql/selector.js";
 import { quoted } from "../promql/tokens.js";
@@ -39,8 +39,8 @@ export async function suggestions(context, range, signal) {
     }
     case "value": {
       // Without a selector the answer would be the values of all metrics.
-      if (!selector) return [];
-      const values = await labelWords(label, selector, range, signal);
+      if (!selector || label === undefined) return [];
+      const values = await labelValuesFor(typed, label, selector, range, signal);
       return best(values, typed).map((name) => ({ name, text: quoted(name).slice(1, -1) }));
     }
   }
