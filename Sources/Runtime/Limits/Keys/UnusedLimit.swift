@@ -58,9 +58,9 @@ struct UnusedLimit: Sendable {
         """,
         "queriers know which ingesters have samples":
             "query_ingesters_within query_store_after shuffle_sharding_ingesters_lookback_period",
-        "a query asks for it with the parameter `partial_response=1`":
+        "a query can ask for partial results with the parameter `partial_response=1`":
             "query_partial_data rules_partial_data",
-        "queries mean what they mean in Prometheus 3":
+        "queries always behave as in Prometheus 3":
             "align_queries_with_step prom2_range_compat",
         "the size of regular expressions has a fixed limit":
             """
@@ -104,7 +104,7 @@ struct UnusedLimit: Sendable {
         ha_tracker_failover_timeout ha_tracker_sample_failover_timeout ha_tracker_update_timeout
         ha_tracker_update_timeout_jitter_max
         """,
-        "the first series of a request tells the HA replica of all":
+        "Engram takes the HA replica of a whole request from its first series":
             "accept_mixed_ha_samples ha_tracker_per_sample_dedupe merge_duplicate_timeseries",
         "`/prometheus/api/v1/cardinality/active_series` counts the series of a selector":
             """
@@ -142,7 +142,7 @@ struct UnusedLimit: Sendable {
         parquet_converter_enabled parquet_converter_tenant_shard_size parquet_converter_sort_columns
         compactor_in_memory_tenant_meta_cache_size
         """,
-        "ingesters work in another way":
+        "Engram's ingesters have no such mechanism":
             """
         early_head_compaction_owned_series_threshold
         early_head_compaction_min_estimated_series_reduction_percentage float_chunk_encoding
@@ -150,7 +150,7 @@ struct UnusedLimit: Sendable {
         ingestion_partitions_tenant_shard_size ingestion_partitions_tenant_write_shard_size
         min_chunk_length
         """,
-        "there is no Alertmanager; run that of Prometheus":
+        "there is no Alertmanager; run Prometheus Alertmanager beside Engram":
             """
         alertmanager_receivers_firewall_block_cidr_networks
         alertmanager_receivers_firewall_block_private_addresses alertmanager_notification_rate_limit
