@@ -14,6 +14,7 @@ struct Births {
         var end = Int64.min
         /// The times of the first samples whose values are new.
         var newAt: Set<Int64> = []
+        var hasJustStarted = false
     }
 
     /// A target that is not scraped for more than this many milliseconds, while others are, counts as a new target.
@@ -71,6 +72,19 @@ struct Births {
         }
     }
 
+    /// The ends of the gaps in which a series was reset long before its next scrape.
+    ///
+    /// The target was evidently running without being scraped, and its events before the reset are lost.
+    func unscrapedRestarts(of life: Lifetime, on target: Labels) -> [Int64] {
+        life.resets.filter { gap, value, rate in
+            value > rate * Self.startTime(interval: interval(of: target)) + Self.burst.young
+                && !isScraped(target, at: gap.lowerBound + gap.length / 2)
+        }.map(\.gap.upperBound)
+    }
+
+    /// Whether the rate of a target explains its first values, without any allowance for a burst.
+    func hasJustStarted(_ target: Labels) -> Bool { targets[target]?.hasJustStarted == true }
+
     /// Whether the first values of the target's series that begin at `time` are new events.
     ///
     /// Call ``finish()`` first.
@@ -81,7 +95,9 @@ struct Births {
     mutating func finish() {
         targets = targets.mapValues { target in
             var target = target
-            target.newAt = Set(firstScrapes(of: target) + laterScrapes(of: target))
+            let first = firstScrapes(of: target)
+            target.newAt = Set(first.times + laterScrapes(of: target))
+            target.hasJustStarted = first.excess <= 0
             return target
         }
     }
@@ -89,8 +105,8 @@ struct Births {
     /// Returns the times of the target's first scrapes if its process has just started; otherwise an empty array.
     ///
     /// A process has just started if its first values are at most what it then counts in two scrape intervals plus a
-    /// minute, plus the allowance in `burst`.
-    private func firstScrapes(of target: Target) -> [Int64] {
+    /// minute, plus the allowance in `burst`. `excess` is the number of events that need this allowance.
+    private func firstScrapes(of target: Target) -> (times: [Int64], excess: Double) {
         let (start, interval) = (
             target.beginnings.lazy.map(\.time).min() ?? 0, target.interval ?? Slots.minute
         )
@@ -98,9 +114,13 @@ struct Births {
         let first = target.beginnings.filter { $0.time - start <= interval * 9 / 10 }
         let isJob = target.end - start <= Self.jobTime && isWatched(at: target.end + 3 * interval)
         let burst = isWatched(at: start) ? isJob ? Self.burst.job : Self.burst.young : 0
-        return first.map(\.value).sum <= first.map(\.rate).sum * Double(2 * interval + Slots.minute)
-            + burst ? first.map(\.time) : []
+        let excess =
+            first.map(\.value).sum - first.map(\.rate).sum * Self.startTime(interval: interval)
+        return (excess <= burst ? first.map(\.time) : [], excess)
     }
+
+    /// The usual maximum of milliseconds between the start of a process and its first scrape.
+    private static func startTime(interval: Int64) -> Double { Double(2 * interval + Slots.minute) }
 
     /// Returns the times at which series with new events appear on a target that was already being scraped.
     ///

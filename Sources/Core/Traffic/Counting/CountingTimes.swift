@@ -8,10 +8,11 @@ struct CountingTimes: Sendable {
     /// The range to read: samples before the slots show which series are new, and later ones reveal other reporters.
     let samples: TimeRange
 
-    static let usualLookback = 2 * CounterReading.longestPause
+    /// A sample can affect the counts of at most this many milliseconds after it.
+    static let longestLookback = 32 * Slots.day
 
     /// - Parameter lookback: Milliseconds.
-    init(_ slots: Slots, lookback: Int64 = usualLookback) {
+    init(_ slots: Slots, lookback: Int64 = 2 * CounterReading.longestPause) {
         let range = slots.range
         // Long ranges are compared by the hour, for which blocks have summaries.
         let isCoarse =

@@ -28,7 +28,7 @@ struct Growth {
     var shares: (cells: Slots, values: [Double])?
     /// Later samples are ignored.
     var end = Int64.max
-    /// The times of the samples that include events which are not counted, because their age is unknown.
+    /// The times of the samples before which some events are not counted, because the target was not scraped.
     ///
     /// The first samples of a tenant are not listed, because nobody expects counts from before them.
     private(set) var omissions: [Int64] = []
@@ -39,6 +39,7 @@ struct Growth {
         isBorn = births.isNew(at: life.start, on: target)
         guard form == .counter else { return }
         if !isBorn, life.firstValue > 0, births.beginsLate(life) { omissions.append(life.start) }
+        omissions += births.unscrapedRestarts(of: life, on: target)
         for gap in births.uncountedGaps(of: life, on: target) {
             skip(gap)
             omissions.append(gap.upperBound)

@@ -2,8 +2,10 @@
 struct Lifetime {
     /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
-    /// The gaps of more than ``Births/longestGap`` during which the value has grown.
+    /// The gaps of more than ``Births/longestGap`` that end with a value above zero and show no reset.
     private(set) var longGaps: [ClosedRange<Int64>] = []
+    /// The gaps in which the counter was reset, each with the first value after it and the rate that followed.
+    private(set) var resets: [(gap: ClosedRange<Int64>, value: Double, rate: Double)] = []
     /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
     let interval: Int64?
     let firstValue: Double
@@ -19,7 +21,11 @@ struct Lifetime {
             let (before, after) = (points[index - 1], points[index])
             runs.append(start...before.time)
             start = after.time
-            if after.time - before.time > Births.longestGap, after.value > before.value {
+            if after.value < before.value {
+                resets.append(
+                    (before.time...after.time, after.value, Self.initialRate(of: points[index...]))
+                )
+            } else if after.time - before.time > Births.longestGap, after.value > 0 {
                 longGaps.append(before.time...after.time)
             }
         }
@@ -27,9 +33,7 @@ struct Lifetime {
         (interval, firstValue, lastValue) = (
             reading.interval, first.value, points[points.count - 1].value
         )
-        firstRate = points.prefix(10).reduce(0) {
-            max($0, ($1.value - first.value) / Double(max(1, $1.time - first.time)))
-        }
+        firstRate = Self.initialRate(of: points[...])
     }
 
     var start: Int64 { runs[0].lowerBound }
@@ -44,5 +48,12 @@ struct Lifetime {
             coverage.add(run.lowerBound - interval...run.upperBound + interval * 3 / 2)
         }
         return coverage
+    }
+
+    private static func initialRate(of points: ArraySlice<CounterReading.Point>) -> Double {
+        let first = points[points.startIndex]
+        return points.prefix(10).reduce(0) {
+            max($0, ($1.value - first.value) / Double(max(1, $1.time - first.time)))
+        }
     }
 }

@@ -5,10 +5,8 @@ internal import PromQL
 struct SeriesCounting {
     private typealias Entry = SeriesSurvey.Entry
 
-    static let unscrapedTraffic: ByteString =
-        "Some pods were scraped for the first time, or again after more than a day. Their traffic before that scrape is not counted."
-    static let unscrapedDurations: ByteString =
-        "Some pods were not scraped for a while, so the durations of their requests in that time may be missing or wrong."
+    private static let missingCallers: ByteString =
+        "The samples of some callers are missing or late, so the counts are approximate, and failures that were retried may count too."
 
     private let selection: TrafficSelection
     private let times: CountingTimes
@@ -26,6 +24,13 @@ struct SeriesCounting {
         reading = CounterReading(in: memory)
         row = Array(repeating: 0, count: slots.count)
         rowBelow = row
+    }
+
+    /// The warning about times in which pods were running without being scraped.
+    static func unscraped(_ measure: Measure) -> ByteString {
+        measure.hasBuckets
+            ? "Some pods were not scraped for a while, so the durations of their requests in that time may be missing or wrong."
+            : "Some pods were not scraped from their start, across a restart, or for more than a day. Their counts of that time may be missing or wrong."
     }
 
     mutating func run(
@@ -91,11 +96,11 @@ struct SeriesCounting {
         }
         if selection.measure == .requests, growth.shares != nil,
             entry.report.flow.outcome == .failure,
-            entry.report.flow.reporter == "destination", row.sum > 0
+            entry.report.flow.reporter == "destination"
         {
-            counts.doubts.insert(
-                "The samples of some callers are missing or late, so failures that were retried may count too."
-            )
+            for slot in row.indices where row[slot] > 0 {
+                counts.addDoubt(Self.missingCallers, at: times.slots[slot].upperBound)
+            }
         }
     }
 
@@ -109,20 +114,15 @@ struct SeriesCounting {
             !survey.hasOtherReporter(than: entry, at: time - CounterReading.longestPause)
         }
         for time in growth.omissions where range.contains(time) && isOnlyReporter(before: time) {
-            counts.addDoubt(
-                selection.measure.hasBuckets ? Self.unscrapedDurations : Self.unscrapedTraffic,
-                at: time
-            )
+            counts.addDoubt(Self.unscraped(selection.measure), at: time)
         }
         guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
             return
         }
-        if case let target = entry.instrument.target, !births.isScraped(target, at: life.start),
-            growth.isBorn || isOnlyReporter(before: life.start)
-        {
-            counts.newTargets[target] = life.start
+        if growth.isBorn || isOnlyReporter(before: life.start) {
+            counts.newTargets.add(life, on: entry.instrument.target, births)
         }
-        guard !growth.isBorn else { return }
+        guard !growth.isBorn, !selection.measure.hasBuckets else { return }
         counts.hasUnexplainedBirths = true
         if entry.report.flow.outcome == .failure, births.isWatched(at: life.start) {
             counts.addDoubt(

@@ -76,25 +76,27 @@ struct TrafficCounter: Sendable {
     ) async throws -> TrafficCounts {
         let matchers = try selection.storedMatchers()
         var counts = try await count(selection, from: matchers, CountingTimes(slots), memory)
-        let all = try TrafficSelection(kind: selection.kind, measure: selection.measure).sources()
+        let sources = try selection.sources()
         // The evidence that a pod was scraped before may be in its calls to other workloads, or precede an outage, so
         // count again with more series and a longer lookback. For buckets, that would take too long.
-        guard !selection.measure.hasBuckets else {
-            if await counts.hasResumedTarget(of: all, in: storage) {
-                for time in counts.newTargets.values {
-                    counts.addDoubt(SeriesCounting.unscrapedDurations, at: time)
-                }
-            }
-            return counts
+        if !selection.measure.hasBuckets, await counts.needsLongerLookback(of: sources, in: storage)
+        {
+            let all = try TrafficSelection(kind: selection.kind, measure: selection.measure)
+                .sources()
+            let lookback = try await storage.lookback(of: all, before: slots.range.lowerBound)
+            counts = try await count(
+                selection,
+                from: selection.measure == .attempts ? matchers : [[]],
+                CountingTimes(slots, lookback: lookback),
+                memory
+            )
         }
-        guard await counts.needsLongerLookback(of: all, in: storage) else { return counts }
-        let lookback = try await storage.lookback(of: all, before: slots.range.lowerBound)
-        return try await count(
-            selection,
-            from: selection.measure == .attempts ? matchers : [[]],
-            CountingTimes(slots, lookback: lookback),
-            memory
+        await counts.addDoubt(
+            SeriesCounting.unscraped(selection.measure),
+            forReturnsOf: sources,
+            in: storage
         )
+        return counts
     }
 
     private func count(

@@ -27,8 +27,7 @@ struct TrafficCounts: Sendable {
     private(set) var doubtedHours: [ByteString: Set<Int64>] = [:]
     /// Whether the first value of a series was left out, because it may be old.
     var hasUnexplainedBirths = false
-    /// When targets first appear with values above zero; a longer lookback may show that they had only paused.
-    var newTargets: [Labels: Int64] = [:]
+    var newTargets = NewTargets()
     private var indexes: [Labels: Int] = [:]
     private let memory: MemoryAccount
 

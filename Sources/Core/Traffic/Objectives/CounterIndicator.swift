@@ -34,15 +34,20 @@ struct CounterIndicator: Sendable {
             from: storage,
             sources: [total.matchers, part.matchers]
         ) { slots, memory in
-            let counts = try await count(CountingTimes(slots), storage, memory)
-            guard await counts.needsLongerLookback(of: [total.matchers], in: storage) else {
-                return counts
+            var counts = try await count(CountingTimes(slots), storage, memory)
+            if await counts.needsLongerLookback(of: [total.matchers], in: storage) {
+                let lookback = try await storage.lookback(
+                    of: [total.matchers],
+                    before: slots.range.lowerBound
+                )
+                counts = try await count(CountingTimes(slots, lookback: lookback), storage, memory)
             }
-            let lookback = try await storage.lookback(
-                of: [total.matchers],
-                before: slots.range.lowerBound
+            await counts.addDoubt(
+                EventCounting.unscraped,
+                forReturnsOf: [total.matchers],
+                in: storage
             )
-            return try await count(CountingTimes(slots, lookback: lookback), storage, memory)
+            return counts
         }
         return counts
     }

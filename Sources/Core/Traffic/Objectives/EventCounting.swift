@@ -24,8 +24,8 @@ struct EventCounting {
     /// The times at which the histogram buckets have samples; nil unless good events are counted from buckets.
     private var measured: Coverage?
 
-    private static let uncountedEvents: ByteString =
-        "Some targets had events before their first sample, or in a pause of more than a day. These may be old, so they are not counted."
+    static let unscraped: ByteString =
+        "Some targets were not scraped from their start, across a restart, or for more than a day. The events of their next sample may be old, so the counts may be wrong."
     /// The HA replica labels without `replica`, which applications use for other purposes.
     private static let replicaLabels = Instrument.replicaLabels.filter { $0 != "replica" }
 
@@ -208,19 +208,17 @@ struct EventCounting {
     private mutating func noteBirth(of entry: Entry, _ growth: Growth, _ budget: Labels) throws {
         let (life, range) = (entry.life, TimeRange(after: times.slots.range))
         for time in growth.omissions where range.contains(time) {
-            counts.addDoubt(Self.uncountedEvents, at: time)
+            counts.addDoubt(Self.unscraped, at: time)
         }
         guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
             return
         }
-        if !births.isScraped(entry.target, at: life.start) {
-            counts.newTargets[entry.target] = life.start
-        }
+        counts.newTargets.add(life, on: entry.target, births)
         guard !growth.isBorn else { return }
         counts.hasUnexplainedBirths = true
         let isWatched = births.isWatched(at: life.start)
         guard entry.kind == .bad || entry.kind == .tested && isWatched else { return }
-        counts.addDoubt(Self.uncountedEvents, at: life.start)
+        counts.addDoubt(Self.unscraped, at: life.start)
         guard entry.kind == .bad, isWatched else { return }
         let flow = try counts.flow(EventKind.uncertain.labels(of: budget), covering: Coverage())
         try counts.add([life.firstValue], to: flow, from: times.slots.slot(of: life.start))

@@ -34,8 +34,6 @@ package struct RecordingRound: Sendable {
     /// The usual age limit of samples in ingesters, in milliseconds; newer samples are rechecked
     /// only after their flush.
     private static let unflushedTime = 6 * Slots.hour
-    /// A sample can affect the counts of at most this many milliseconds after it.
-    private static let longestLookback = 32 * Slots.day
 
     /// - Parameter oldBlockAt: When the tenant's last block with samples of more than a day ago was stored.
     package init(_ recording: Recording, oldBlockAt: Int64, at now: Int64) {
@@ -103,7 +101,7 @@ package struct RecordingRound: Sendable {
         after time: Int64,
         _ storage: any TrafficStorage
     ) async throws -> ClosedRange<Int64>? {
-        let later = (time...time + Self.longestLookback).clamped(to: bounds)
+        let later = (time...time + CountingTimes.longestLookback).clamped(to: bounds)
         guard let start = try await storage.firstHour(of: recording.sources, in: later) else {
             return nil
         }
@@ -131,7 +129,7 @@ package struct RecordingRound: Sendable {
             (start, bounds) = (oldest, oldest...bounds.upperBound)
         }
         // Readers also look at the days before the first recorded hour, so these are marked as checked too.
-        if start == bounds.lowerBound { start -= Self.longestLookback }
+        if start == bounds.lowerBound { start -= CountingTimes.longestLookback }
         unchecked = try await UncheckedDays(
             in: start...bounds.upperBound,
             inMemoryUntil: now - Self.unflushedTime,

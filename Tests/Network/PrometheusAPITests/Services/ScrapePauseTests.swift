@@ -10,11 +10,18 @@ import Testing
 
     /// Two hours of a counter that has one request each second; the last sample is `age` hours old.
     private func part(of pod: String, age: Int, reporter: String = "source") -> Input.Series {
-        var (labels, samples) = Input.series(["pod": pod, "reporter": reporter], every: 300) {
+        let series = Input.series(["pod": pod, "reporter": reporter], every: 300) {
             $0 > -7200 ? 1e6 + $0 - 3600 * Double(age) : nil
         }
-        samples.timestamps = samples.timestamps.map { $0 - Int64(age) * MeshNode.hour }
-        return (labels, samples)
+        return aged(series, by: age)
+    }
+
+    private func aged(_ series: Input.Series, by hours: Int) -> Input.Series {
+        var series = series
+        series.samples.timestamps = series.samples.timestamps.map {
+            $0 - Int64(hours) * MeshNode.hour
+        }
+        return series
     }
 
     @Test(arguments: Effort.seeds(0..<60 as Range<UInt64>))
@@ -109,5 +116,42 @@ import Testing
                 }
         )
         #expect(try await node.report().text(of: "warnings").contains("durations") == pauses)
+    }
+
+    @Test(arguments: [false, true])
+    func `a restart in a gap has a warning only if the pod was running unscraped`(
+        wasRunning: Bool
+    ) async throws {
+        let (node, restart) = (MeshNode(), wasRunning ? -4000.0 : -1830)
+        func value(at second: Double) -> Double? {
+            second < -6000 ? 1e6 + second : second < -1800 ? nil : second - restart
+        }
+        try await node.write(
+            [Input.series([:], value)] + Input.buckets(["10", "+Inf"]) { value(at: $1 - 7200) }
+        )
+        for hours: Int64 in [1, 2] {
+            let warnings = try await node.report(hours: hours).text(of: "warnings")
+            #expect(warnings.contains("across a restart") == wasRunning)
+            #expect(warnings.isEmpty != wasRunning)
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `a quiet pod has a warning only if it was scraped days ago`(isKnown: Bool) async throws {
+        let node = MeshNode()
+        let quiet = Input.series(["pod": "web-2", "response_code": "503"]) { $0 < -1800 ? nil : 3 }
+        if isKnown { try await node.write([aged(quiet, by: 60)]) }
+        try await node.write([Input.steady(1), quiet])
+        #expect(try await node.report().text(of: "warnings").contains("more than a day") == isKnown)
+    }
+
+    @Test func `missing durations have a warning after all pods have paused for days`() async throws
+    {
+        let node = MeshNode()
+        try await node.write(Input.buckets(["10", "+Inf"]) { 1e5 + $1 }.map { aged($0, by: 60) })
+        try await node.write(
+            [Input.steady(1)] + Input.buckets(["10", "+Inf"]) { $1 < 5400 ? nil : 1e6 + $1 }
+        )
+        #expect(try await node.report().text(of: "warnings").contains("durations"))
     }
 }

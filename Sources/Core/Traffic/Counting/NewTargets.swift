@@ -1,0 +1,91 @@
+internal import MetricsModel
+
+/// The targets that first appear in a range with values above zero; the index shows whether they had only paused.
+struct NewTargets: Sendable {
+    /// The time of each target's first sample.
+    private var starts: [Labels: Int64] = [:]
+    /// The targets whose first values are higher than a process that has just started would have.
+    private var doubtful: Set<Labels> = []
+
+    /// Above this number of targets, one lookup of all names comes first, which rules out most targets.
+    private static let fewTargets = 4
+    /// The maximum number of targets that are looked up one by one; with more, all are assumed to have paused.
+    private static let maximumLookups = 100
+
+    /// Adds the target of a series, unless the target was already being scraped when the series began.
+    mutating func add(_ life: Lifetime, on target: Labels, _ births: Births) {
+        guard !births.isScraped(target, at: life.start) else { return }
+        starts[target] = life.start
+        if !births.hasJustStarted(target) { doubtful.insert(target) }
+    }
+
+    /// Whether any target has samples in the day before a time.
+    func hasRecentSamples(
+        of sources: [[LabelMatcher]],
+        before time: Int64,
+        in storage: any TrafficStorage
+    ) async -> Bool {
+        await !Self.known(Set(starts.keys), sources, in: time - Births.longestGap...time, storage)
+            .isEmpty
+    }
+
+    /// The times at which targets return that have samples in the month before a time, and have not just restarted.
+    func returns(
+        of sources: [[LabelMatcher]],
+        before time: Int64,
+        in storage: any TrafficStorage
+    ) async -> [Int64] {
+        await Self.known(
+            doubtful,
+            sources,
+            in: time - CountingTimes.longestLookback...time,
+            storage
+        ).compactMap { starts[$0] }
+    }
+
+    /// The targets that have samples in a span.
+    ///
+    /// A failed read finds nothing, so that alerts keep working from memory while the store is unavailable.
+    private static func known(
+        _ targets: Set<Labels>,
+        _ sources: [[LabelMatcher]],
+        in span: ClosedRange<Int64>,
+        _ storage: any TrafficStorage
+    ) async -> [Labels] {
+        var known: [Labels] = []
+        for source in sources where !targets.isEmpty {
+            guard let found = try? await lookUp(targets.sorted(), source, in: span, storage) else {
+                break
+            }
+            known += found
+        }
+        return known
+    }
+
+    private static func lookUp(
+        _ targets: [Labels],
+        _ source: [LabelMatcher],
+        in span: ClosedRange<Int64>,
+        _ storage: any TrafficStorage
+    ) async throws -> [Labels] {
+        var candidates = targets
+        for label in ["pod", "instance"] where candidates.count > fewTargets {
+            let values = try await storage.values(
+                of: label,
+                matching: source,
+                in: TimeRange(after: span)
+            )
+            let names = Set(values.map { ByteString($0) })
+            candidates.removeAll {
+                $0.value(of: label).map { !names.contains(ByteString($0)) } ?? false
+            }
+        }
+        guard candidates.count <= maximumLookups else { return candidates }
+        var found: [Labels] = []
+        for target in candidates {
+            let matchers = target.pairs.map { LabelMatcher(name: $0.name, equals: $0.value) }
+            if try await storage.hasSamples([source + matchers], in: span) { found.append(target) }
+        }
+        return found
+    }
+}
