@@ -22,17 +22,17 @@ package final class BlockUploader: Sendable {
     }
 
     package let bucket: ManagedBucket
-    private let waitsForRight: Bool
+    private let isRecovery: Bool
     private let state = Mutex(State())
 
     /// How long work that does not need the bucket avoids it after a failure, in milliseconds.
     private static let pause: Int64 = 60_000
 
-    /// - Parameter waitsForRight: Whether work on blocks in the bucket fails while the database waits to become the
-    ///   owner, instead of storing its results in the database.
-    package init(_ bucket: ManagedBucket, waitsForRight: Bool = true) {
+    /// - Parameter isRecovery: While the database waits to become the owner of the bucket, a recovery stores its results
+    ///   in the database; other work on blocks in the bucket fails.
+    package init(_ bucket: ManagedBucket, isRecovery: Bool = false) {
         self.bucket = bucket
-        self.waitsForRight = waitsForRight
+        self.isRecovery = isRecovery
     }
 
     /// Writes, reads, lists and deletes a small object, unless that has worked since the last failure.
@@ -76,13 +76,19 @@ package final class BlockUploader: Sendable {
     /// - Returns: The block with the key of its object, or unchanged if it is to be stored in the database.
     /// - Throws: `StoreError`; unless the source is the database, also the errors of the bucket and ``NotOwner``.
     package func place(_ block: NewBlock, from source: Source) async throws -> NewBlock {
+        // A restored catalog may have a block with the same bytes, whose object was retired or removed after the backup.
+        // The new block must not depend on that object, so its bytes go into the database.
+        if isRecovery, let same = try await bucket.catalog.currentRecords(of: [block.record]).first
+        {
+            _ = try await bucket.catalog.moveBack(same, body: block.body)
+        }
         let now = bucket.now()
         guard bucket.settings.movesBlocks, block.record.range.end <= bucket.settings.dueEnd(at: now)
         else {
             return block
         }
         guard source == .database else {
-            return try await upload(block, waits: source == .bucket && waitsForRight)
+            return try await upload(block, waits: source == .bucket && !isRecovery)
         }
         guard block.record.level >= CompactionPlan.dayLevel,
             state.withLock(\.failedAt) < now - Self.pause

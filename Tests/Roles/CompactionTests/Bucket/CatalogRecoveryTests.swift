@@ -158,6 +158,39 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true], [false, true])
+    func `a deletion may turn a successor back into the block that it replaced`(
+        isWrittenAgain: Bool,
+        isRemoved: Bool
+    ) async throws {
+        try await BucketScene.with { scene async throws in
+            try await scene.write([0, 1, 3])
+            try await scene.settle()
+            let (backup, replaced) = (
+                try scene.backUp(), try await scene.blocks.compactMap(\.objectKey)
+            )
+            if isWrittenAgain { try await scene.delete(1) }
+            try await scene.write(0...2)
+            try await scene.settle()
+            try #require(try await scene.blocks.map(\.seriesCount) == [4])
+            try await scene.delete(2)
+            try await BucketDescriber(scene.managed).describeDeletions()
+            if isRemoved { try await scene.bucket.delete(replaced) }
+            try await scene.withSuccessor(backup) { second async throws in
+                for _ in 0..<2 {
+                    #expect(try await second.recover().failures == [])
+                    #expect(try await second.faults == [])
+                }
+                _ = try await BucketOwner(second.managed).takeOver()
+                try await second.settle()
+                try await second.withSuccessor(nil) { third async throws in
+                    try await third.recover()
+                    #expect(try await third.faults == [])
+                }
+            }
+        }
+    }
+
     @Test func `a replaced object steps in for a successor that is lost`() async throws {
         try await BucketScene.with { scene async throws in
             try await scene.write(0...3)

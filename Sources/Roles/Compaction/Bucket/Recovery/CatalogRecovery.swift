@@ -30,7 +30,7 @@ package struct CatalogRecovery: Sendable {
         var settings = settings
         // Do not wait for ownership: an operator needs the samples, and a restored database is seldom the owner at
         // once.
-        settings.uploader = BlockUploader(bucket, waitsForRight: false)
+        settings.uploader = BlockUploader(bucket, isRecovery: true)
         self.settings = settings
         parse = deletions.parse
         self.options = options
