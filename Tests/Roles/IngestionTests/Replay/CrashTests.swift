@@ -61,8 +61,8 @@ import WriteAheadLog
             if run.pick(below: 3) == 0 { try await run.go(on: second, steps: 3) }
             try second.replay(old[...count], from: max(start, old.positions[count]))
         }
-        // More batches than are read while writes wait.
-        try await run.go(on: second, steps: 200)
+        // About a third of the steps write, and a second round needs more than 64 batches.
+        try await run.go(on: second, steps: 280)
         var next = firstSegment
         var rounds = 0
         while true {
