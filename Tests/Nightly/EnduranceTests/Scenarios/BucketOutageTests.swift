@@ -93,15 +93,14 @@ extension EnduranceTests.BucketOutageTests {
         )
         try cluster.awaitConnections(tenant: "probe")
         let start = Self.today - 10 * Self.day
-        // The second sample falls into the window of the moved block.
+        // The second sample falls into the window of the moved block, and waits in the database for more late samples.
         for number in 1...2 {
             var body = WriteRequestEncoder()
             body.add(["__name__": "moved"], timestamp: start + Int64(number) * 1000, value: 1)
             try #require(try cluster.send(HTTPRequest.push(body).tenant("a")).status == 204)
             for ingester in cluster.ingesters { try ingester.flush() }
-            try eventually(within: 60, "move \(number)", every: 0.2) {
-                cluster.queriers.map(\.wholeLog).joined().matches(of: /moved block into/).count
-                    >= number
+            try eventually(within: 60, "move", every: 0.2) {
+                cluster.queriers.contains { $0.wholeLog.contains("moved block into") }
             }
         }
         for querier in cluster.queriers {
@@ -120,11 +119,14 @@ extension EnduranceTests.BucketOutageTests {
         let engram = try EngramProcess.single(bucket + ["--compactor-interval=1s"])
         let store = ["--data-directory", engram.folder.file("data")] + bucket
         try write(daysAgo: 10, to: engram)
-        try eventually(within: 60, "the move: \(engram.log)", every: 0.3) {
-            engram.wholeLog.contains("moved block into")
+        try eventually(within: 60, "move: \(engram.log)", every: 0.3) {
+            try CommandRun(["blocks", "list"] + store).text.contains("bucket\n")
         }
         try #require(try engram.stop() == 0)
-        let key = try #require(try server.keys(in: name).first { !$0.hasSuffix("/sweep") })
+        let objects = try server.keys(in: name).filter {
+            $0.contains(#/anonymous/\d+/[0-9a-f]{32}-[0-9a-f]{16}$/#)
+        }
+        let key = try #require(objects.first)
         let drop = ["blocks", "drop", "--block", String(key.suffix(49).prefix(32))] + store
         let refused = try CommandRun(drop)
         #expect(refused.status == 1 && refused.text.contains("is not damaged"), "\(refused)")
