@@ -1,3 +1,4 @@
+import Foundation
 import ProcessSupport
 import TestSupport
 import Testing
@@ -55,6 +56,8 @@ extension EnduranceTests.KillTests {
                 sleepSeconds(Double.random(in: 0...0.3, using: &random))
                 engram.killNow()
             }
+            // Two deaths during a flush would postpone it, unless this file is removed as the manual describes.
+            try? FileManager.default.removeItem(atPath: engram.folder.file("data/running-flushes"))
             try engram.start()
             for (writer, first) in zip(writers, before) {
                 let faults = try writer.faults(since: first, in: engram.queries())
