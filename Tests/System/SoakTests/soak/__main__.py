@@ -10,7 +10,7 @@ import sys
 
 from commands import Failure, expect, say
 
-from . import activity, cluster, peers, pods, report
+from . import activity, cluster, past, peers, pods, report
 from .layout import WORK
 from .load import Load
 
@@ -44,6 +44,7 @@ def main() -> int:
 
 
 def soak(minutes: int) -> None:
+    past.write()
     load = Load()
     with peers.prometheus():
         for minute in range(minutes):

@@ -42,9 +42,9 @@ def prometheus() -> contextlib.AbstractContextManager[None]:
         {"job_name": f"engram-{role}", "static_configs": [{"targets": addresses(role)}]}
         for role in ("distributor", "ingester", "querier")
     ]
-    mesh = {"job_name": "pods", "http_sd_configs": [{"url": pods.DISCOVERY_URL, "refresh_interval": "5s"}]}
+    mesh = {"job_name": pods.JOB, "http_sd_configs": [{"url": pods.DISCOVERY_URL, "refresh_interval": "5s"}]}
     configuration = {
-        "global": {"scrape_interval": "10s"},
+        "global": {"scrape_interval": f"{pods.SCRAPE_SECONDS}s"},
         "scrape_configs": [*roles, mesh],
         "remote_write": [{"url": f"http://{PROCESSES['distributor-1']}/api/v1/push"}],
     }

@@ -14,6 +14,8 @@ from .layout import PODS_PORT
 
 DISCOVERY_URL = f"http://127.0.0.1:{PODS_PORT}/targets"
 WORKLOADS = ["cart", "catalog", "checkout", "payment"]
+JOB = "pods"
+SCRAPE_SECONDS = 10
 POD_COUNT = 24
 REPLACEMENT_SECONDS = 5
 REQUESTS_PER_SECOND = {200: 40, 404: 2, 503: 1}
@@ -49,12 +51,16 @@ def workload(pod: int) -> str:
     return WORKLOADS[pod % len(WORKLOADS)]
 
 
+def target_labels(pod: int) -> dict[str, str]:
+    name = f"{workload(pod)}-{pod}"
+    return {"namespace": "shop", "pod": name, "instance": name}
+
+
 def targets(now: float) -> Iterator[object]:
     """A pod's number is its start time divided by REPLACEMENT_SECONDS."""
     newest = int(now / REPLACEMENT_SECONDS)
     for pod in range(newest, newest - POD_COUNT, -1):
-        name = f"{workload(pod)}-{pod}"
-        labels = {"__metrics_path__": f"/{pod}", "namespace": "shop", "pod": name, "instance": name}
+        labels = {"__metrics_path__": f"/{pod}"} | target_labels(pod)
         yield {"targets": [f"127.0.0.1:{PODS_PORT}"], "labels": labels}
 
 
