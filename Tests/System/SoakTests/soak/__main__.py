@@ -54,6 +54,7 @@ def soak(minutes: int) -> None:
         say("reading every sample back")
         load.read_back(minutes)
         problems += [f"{count} {name}" for name, count in activity.errors().items() if count]
+        problems += [f"a loss is recorded: {cause}" for cause in cluster.sql("select cause from data_losses")]
     expect(not problems, "; ".join(problems))
 
 
