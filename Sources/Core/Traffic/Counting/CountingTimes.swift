@@ -8,8 +8,12 @@ struct CountingTimes: Sendable {
     /// The range to read: samples before the slots show which series are new, and later ones reveal other reporters.
     let samples: TimeRange
 
-    /// A sample can affect the counts of at most this many milliseconds after it.
+    /// A count looks for earlier samples at most this many milliseconds before its range.
     static let longestLookback = 32 * Slots.day
+    /// A sample can affect the recorded counts of this many milliseconds after it.
+    ///
+    /// It exceeds the lookback, because targets may return from a common outage up to a day apart.
+    static let longestEffect = longestLookback + Births.longestGap + 2 * Slots.hour
 
     /// - Parameter lookback: Milliseconds.
     init(_ slots: Slots, lookback: Int64 = 2 * CounterReading.longestPause) {

@@ -9,15 +9,14 @@ struct RecordingCheck {
     /// After this many samples, the check assumes a change instead of comparing a further day, except for the first two.
     private static let maximumSamples = 5e7
 
-    /// Whether the sources may have changed in, between or just before some recorded spans.
+    /// Whether the sources may have changed in or between some recorded spans, or in the month before them.
     ///
     /// Unrecorded times matter because the hour after a gap has recorded the events of the gap.
     func mayBeOutdated(_ recorded: [ClosedRange<Int64>]) async throws -> Bool {
         guard let first = recorded.first?.lowerBound, let last = recorded.last?.upperBound,
             first < last
         else { return false }
-        let earlier =
-            first - (try await reader.storage.lookback(of: reader.recording.sources, before: first))
+        let earlier = first - CountingTimes.longestEffect
         let start = min(
             last,
             max(earlier, try await reader.earliestTime(inStepsOf: Slots.hour, near: earlier...last))

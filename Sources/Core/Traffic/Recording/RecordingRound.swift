@@ -73,10 +73,9 @@ package struct RecordingRound: Sendable {
         let span = stepSpan(of: start...rest.upperBound)
         let hours = try await changedHours(in: span, followsChange: false, reader)
         if hours.contains(where: { $0.hasGrown && !$0.isProtected }),
-            let later = try await recordedDay(after: span.upperBound, storage),
-            later.upperBound > followers.upperBound
+            let later = try await affectedHours(after: span.upperBound, storage)
         {
-            followers = max(later.lowerBound, followers.upperBound)...later.upperBound
+            followers = later
             return
         }
         recordedUntil = try await recorder.record(hours)
@@ -94,20 +93,16 @@ package struct RecordingRound: Sendable {
             )
     }
 
-    /// The hours in which a counted gap can end that includes `time`; nil if none of them is recorded.
-    ///
-    /// They reach a day beyond the next sample, with a margin because its time is known only to the hour.
-    private func recordedDay(
+    /// The recorded hours that a change before `time` can affect; nil if this round has counted them all again.
+    private func affectedHours(
         after time: Int64,
         _ storage: any TrafficStorage
     ) async throws -> ClosedRange<Int64>? {
-        let later = (time...time + CountingTimes.longestLookback).clamped(to: bounds)
-        guard let start = try await storage.firstHour(of: recording.sources, in: later) else {
-            return nil
-        }
-        let day = (start...start + Births.longestGap + 2 * Slots.hour).clamped(to: bounds)
-        return try await storage.hasSamples([recording.selector(Recording.hoursName)], in: day)
-            ? day : nil
+        let later = (time...time + CountingTimes.longestEffect).clamped(
+            to: followers.upperBound...Int64.max
+        ).clamped(to: bounds)
+        return try await storage.firstHour(of: [recording.selector(Recording.hoursName)], in: later)
+            .map { $0...later.upperBound }
     }
 
     private mutating func begin(_ reader: RecordingReader) async throws {
@@ -129,7 +124,7 @@ package struct RecordingRound: Sendable {
             (start, bounds) = (oldest, oldest...bounds.upperBound)
         }
         // Readers also look at the days before the first recorded hour, so these are marked as checked too.
-        if start == bounds.lowerBound { start -= CountingTimes.longestLookback }
+        if start == bounds.lowerBound { start -= CountingTimes.longestEffect }
         unchecked = try await UncheckedDays(
             in: start...bounds.upperBound,
             inMemoryUntil: now - Self.unflushedTime,

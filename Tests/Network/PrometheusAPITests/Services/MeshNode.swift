@@ -25,7 +25,7 @@ struct MeshNode {
 
     init(limits: TenantLimits = TenantLimits()) {
         var limits = limits
-        limits.lateWindowMilliseconds = 100 * Self.hour
+        limits.lateWindowMilliseconds = 1000 * Self.hour
         node = TestNode(limits: LimitsTable(defaults: limits))
         parts = node.parts {
             $0.retention = Retention(
@@ -73,12 +73,21 @@ struct MeshNode {
         )
     }
 
+    /// The counts and the joined warnings of an objective's first budget.
+    func budget(of objective: Objective) async throws -> JSON {
+        let row = try await read {
+            try await ObjectiveReport(at: Self.end).rows(of: [("", objective)], from: $0)
+        }.elements[0]
+        return [
+            "events": row["events"], "bad": row["bad"],
+            "warnings": row["warnings"]?.elements.compactMap(\.string).joined(),
+        ]
+    }
+
     /// All events of an objective, and the bad ones.
     func events(of objective: Objective) async throws -> [Double?] {
-        let rows = try await read {
-            try await ObjectiveReport(at: Self.end).rows(of: [("", objective)], from: $0)
-        }
-        return ["events", "bad"].map { rows.elements[0][$0]?.number }
+        let budget = try await budget(of: objective)
+        return ["events", "bad"].map { budget[$0]?.number }
     }
 
     func value(of query: String) async throws -> Double? {

@@ -55,14 +55,12 @@ import Testing
         let longGaps: [Double] = distances.filter { $0 >= 26 }.map { Double($0) * 3600 - 6900 }
         for target in [node, plain] {
             let report = try await target.report(hours: 80)
-            let budget = try await target.read {
-                try await ObjectiveReport(at: MeshNode.end).rows(of: [("", objective)], from: $0)
-            }.elements[0]
+            let budget = try await target.budget(of: objective)
             for (count, warnings) in [
                 (report.row("cart")?.counts[0], report.text(of: "warnings")),
                 (
                     budget["events"]?.number,
-                    budget["warnings"]?.elements.compactMap(\.string).joined() ?? ""
+                    budget.text(of: "warnings")
                 ),
             ] {
                 let missing = truth - (try #require(count)).rounded()
@@ -153,5 +151,61 @@ import Testing
             [Input.steady(1)] + Input.buckets(["10", "+Inf"]) { $1 < 5400 ? nil : 1e6 + $1 }
         )
         #expect(try await node.report().text(of: "warnings").contains("durations"))
+    }
+
+    /// A quiet pod has three old failures, and is scraped twice, up to a month apart.
+    @Test(arguments: Effort.seeds(0..<24 as Range<UInt64>))
+    func `old failures never count without a warning, in any order of imports and rounds`(
+        seed: UInt64
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        let (node, age) = (
+            MeshNode(), Int.random(in: seed.isMultiple(of: 4) ? 3...20 : 30...760, using: &random)
+        )
+        let objective = try MeshNode.objective(
+            #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}', period: 2h"#
+        )
+        let quiet = Input.series(["pod": "web-2", "response_code": "503"], every: 300) {
+            $0 < -1800 ? nil : 3
+        }
+        let recorded = MeshNode()
+        func record() async throws {
+            try await node.record(
+                [Recording.ofMesh[0], objective.indicator.recording],
+                alsoIn: recorded
+            )
+        }
+        let busy = [0, 2, age / 4 * 2 + 4, age / 2 * 2 + 6].map { part(of: "web-1", age: $0) }
+        for series in [busy, [quiet], [aged(quiet, by: age)]].shuffled(using: &random) {
+            try await node.write(series)
+            try await record()
+        }
+        for target in [node, recorded] {
+            let (report, budget) = (
+                try await target.report(), try await target.budget(of: objective)
+            )
+            #expect(
+                [report.row("cart")?.counts[1], budget["bad"]?.number]
+                    == (age < 24 ? [0, 0] : [3, 3]),
+                "\(age)"
+            )
+            for answer in [report, budget] {
+                #expect(
+                    answer.text(of: "warnings").contains("more than a day") == (age > 24),
+                    "\(age)"
+                )
+            }
+        }
+    }
+
+    @Test func `a report warns between an import of weeks ago and the next round`() async throws {
+        let node = MeshNode()
+        try await node.write([60, 70].map { part(of: "web-1", age: $0) })
+        try await node.record(alsoIn: MeshNode())
+        #expect(try await node.report(hours: 64).text(of: "warnings") == "")
+        try await node.write([part(of: "web-2", age: 500)])
+        #expect(
+            try await node.report(hours: 64).text(of: "warnings").contains("until the recordings")
+        )
     }
 }
