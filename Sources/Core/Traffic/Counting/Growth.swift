@@ -40,15 +40,13 @@ struct Growth {
         guard form == .counter else { return }
         if !isBorn, life.firstValue > 0, births.beginsLate(life) { omissions.append(life.start) }
         omissions += births.unscrapedRestarts(of: life, on: target)
-        for gap in births.uncountedGaps(of: life, on: target) {
-            skip(gap)
-            omissions.append(gap.upperBound)
-        }
+        for gap in births.uncountedGaps(of: life, on: target) { skip(gap) }
     }
 
     /// Leaves out the events between two consecutive samples.
     mutating func skip(_ gap: ClosedRange<Int64>) {
         skippedGaps.add(gap.lowerBound...gap.upperBound - 1)
+        omissions.append(gap.upperBound)
     }
 
     /// Calls `body` for each sample that may have events.

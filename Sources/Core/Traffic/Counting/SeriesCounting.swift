@@ -6,7 +6,7 @@ struct SeriesCounting {
     private typealias Entry = SeriesSurvey.Entry
 
     private static let missingCallers: ByteString =
-        "The samples of some callers are missing or late, so the counts are approximate, and failures that were retried may count too."
+        "The samples of some proxies are missing or late, so the reports of other proxies replace them. The counts are approximate, and failures that were retried may count too."
 
     private let selection: TrafficSelection
     private let times: CountingTimes
@@ -50,10 +50,12 @@ struct SeriesCounting {
             try check()
             try count(entry, growth, survey, check: check)
         }
-        if selection.measure == .requests, let flow = survey.undercounted.first {
+        if [.requests, .durations, .connections].contains(selection.measure),
+            let flow = survey.undercounted.first
+        {
             counts.doubts.insert(
                 ByteString(
-                    "\(flow.callee.name) reports more requests than its caller \(flow.caller.name), and some of them are not counted. Check that all pods of the caller are scraped."
+                    "\(flow.callee.name) reports more \(selection.measure == .connections ? "connections" : "requests") than its caller \(flow.caller.name), and some of them are not counted. Check that all pods of the caller are scraped."
                 )
             )
         }
@@ -94,14 +96,6 @@ struct SeriesCounting {
         } else {
             try counts.add(row, to: flow)
         }
-        if selection.measure == .requests, growth.shares != nil,
-            entry.report.flow.outcome == .failure,
-            entry.report.flow.reporter == "destination"
-        {
-            for slot in row.indices where row[slot] > 0 {
-                counts.addDoubt(Self.missingCallers, at: times.slots[slot].upperBound)
-            }
-        }
     }
 
     private mutating func note(_ entry: Entry, _ growth: Growth, _ survey: SeriesSurvey) {
@@ -113,8 +107,12 @@ struct SeriesCounting {
         func isOnlyReporter(before time: Int64) -> Bool {
             !survey.hasOtherReporter(than: entry, at: time - CounterReading.longestPause)
         }
-        for time in growth.omissions where range.contains(time) && isOnlyReporter(before: time) {
-            counts.addDoubt(Self.unscraped(selection.measure), at: time)
+        for time in growth.omissions where range.contains(time) {
+            counts.addDoubt(
+                isOnlyReporter(before: time)
+                    ? Self.unscraped(selection.measure) : Self.missingCallers,
+                at: time
+            )
         }
         guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
             return
@@ -142,6 +140,11 @@ struct SeriesCounting {
             row[$0] += entry.amount(of: $1, histograms, isSum: isSum)
         }
         self.row = row
+        if growth.shares != nil {
+            for slot in row.indices where row[slot] > 0 {
+                counts.addDoubt(Self.missingCallers, at: times.slots[slot].upperBound)
+            }
+        }
         guard isErratic else { return }
         let doubt =
             growth.form == .sumOfCounters

@@ -73,7 +73,7 @@ import Testing
         }
     }
 
-    @Test func `a long pause needs no warning if the other side has reported its requests`()
+    @Test func `the other side fills a long pause, and a warning says so`()
         async throws
     {
         let node = MeshNode()
@@ -86,7 +86,9 @@ import Testing
         // The first interval after a change of the reporter looks like a difference in scrape times.
         let (truth, oneScrape) = (150_900.0, 300.0)
         #expect(report.row("cart")?.counts[0]?.rounded() == truth - oneScrape)
-        #expect(report.text(of: "warnings") == "")
+        #expect(
+            report.text(of: "warnings").hasPrefix("The samples of some proxies are missing or late")
+        )
     }
 
     @Test(arguments: [(value: 5.0, end: 0.0), (value: 5000, end: -1500)])
@@ -207,5 +209,38 @@ import Testing
         #expect(
             try await node.report(hours: 64).text(of: "warnings").contains("until the recordings")
         )
+    }
+
+    /// With 50 pods, the destination's excess during the pause of one is too small to be counted.
+    @Test(arguments: [1, 50], [false, true])
+    func `both kinds of objective warn if a caller pauses while the destination reports`(
+        pods: Int,
+        pauses: Bool
+    ) async throws {
+        let node = MeshNode()
+        func proxy(
+            _ pod: String,
+            _ reporter: String,
+            _ value: (Double) -> Double?
+        ) -> [Input.Series] {
+            ([Input.series([:], value)] + Input.buckets(["10", "+Inf"]) { value($1 - 7200) }).map {
+                ($0.labels.setting("pod", to: pod).setting("reporter", to: reporter), $0.samples)
+            }
+        }
+        try await node.write(proxy("cart-1", "destination") { Double(pods) * (1e6 + $0) })
+        for pod in 0..<pods {
+            try await node.write(
+                proxy("web-\(pod)", "source") {
+                    pauses && pod == 0 && (-3000...(-1000)).contains($0) ? nil : 1e6 + $0
+                }
+            )
+        }
+        for more in ["", ", latency: 10ms"] {
+            let budget = try await node.budget(
+                of: MeshNode.objective("workload: shop/cart, period: 1h\(more)")
+            )
+            #expect(budget.text(of: "warnings").contains("missing or late") == pauses)
+            if !pauses { #expect(budget["events"]?.number == 3600 * Double(pods)) }
+        }
     }
 }

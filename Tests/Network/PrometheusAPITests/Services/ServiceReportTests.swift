@@ -353,7 +353,7 @@ import Traffic
         ])
         let failures = code == "503" ? lag : 0
         #expect(report.row("cart")?.counts == [3600 + lag, failures])
-        #expect(report.text(of: "warnings").contains("missing or late") == (failures > 0))
+        #expect(report.text(of: "warnings").contains("missing or late") == (lag > 0))
     }
 
     @Test(arguments: [(10.0, 10.0), (10.6, 10), (11, 10), (12, 12)])
