@@ -15,7 +15,7 @@ struct NewTargets: Sendable {
     /// Adds the target of a series, unless the target was already being scraped when the series began.
     mutating func add(_ life: Lifetime, on target: Labels, _ births: Births) {
         guard !births.isScraped(target, at: life.start) else { return }
-        starts[target] = life.start
+        starts[target] = min(life.start, starts[target] ?? .max)
         if !births.hasJustStarted(target) { doubtful.insert(target) }
     }
 
@@ -24,9 +24,14 @@ struct NewTargets: Sendable {
         of sources: [[LabelMatcher]],
         before time: Int64,
         in storage: any TrafficStorage
-    ) async -> Bool {
-        await !Self.known(Set(starts.keys), sources, in: time - Births.longestGap...time, storage)
-            .isEmpty
+    ) async throws -> Bool {
+        try await !Self.known(
+            Set(starts.keys),
+            sources,
+            in: time - Births.longestGap...time,
+            storage
+        )
+        .isEmpty
     }
 
     /// The times at which targets return that have samples in the month before a time, and have not just restarted.
@@ -34,8 +39,8 @@ struct NewTargets: Sendable {
         of sources: [[LabelMatcher]],
         before time: Int64,
         in storage: any TrafficStorage
-    ) async -> [Int64] {
-        await Self.known(
+    ) async throws -> [Int64] {
+        try await Self.known(
             doubtful,
             sources,
             in: time - CountingTimes.longestLookback...time,
@@ -44,20 +49,15 @@ struct NewTargets: Sendable {
     }
 
     /// The targets that have samples in a span.
-    ///
-    /// A failed read finds nothing, so that alerts keep working from memory while the store is unavailable.
     private static func known(
         _ targets: Set<Labels>,
         _ sources: [[LabelMatcher]],
         in span: ClosedRange<Int64>,
         _ storage: any TrafficStorage
-    ) async -> [Labels] {
+    ) async throws -> [Labels] {
         var known: [Labels] = []
         for source in sources where !targets.isEmpty {
-            guard let found = try? await lookUp(targets.sorted(), source, in: span, storage) else {
-                break
-            }
-            known += found
+            known += try await lookUp(targets.sorted(), source, in: span, storage)
         }
         return known
     }

@@ -47,11 +47,10 @@ struct TrafficCounter: Sendable {
         var sent: TrafficCounts?
         if range.length <= Self.shortRange { sent = try await countSent(selection, in: slots) }
         let reader = RecordingReader(recording: recording, storage: storage)
-        // Errors are ignored so that alerts keep working from the series in memory while the store is unavailable.
-        if let sent, sent.sampled.contains(range.lowerBound),
-            (try? await reader.removals(around: range))?.concern(range) != true
-        {
-            return sent
+        if var sent, sent.sampled.contains(range.lowerBound) {
+            let removals = try? await reader.removals(around: range)
+            if removals == nil { sent.doubts.insert(TrafficCounts.unreadPast) }
+            if removals?.concern(range) != true { return sent }
         }
         let recorded = try await reader.times(within: range)
         if let sent, recorded.isEmpty { return sent }
@@ -75,28 +74,26 @@ struct TrafficCounter: Sendable {
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
         let matchers = try selection.storedMatchers()
-        var counts = try await count(selection, from: matchers, CountingTimes(slots), memory)
-        let sources = try selection.sources()
         // The evidence that a pod was scraped before may be in its calls to other workloads, or precede an outage, so
-        // count again with more series and a longer lookback. For buckets, that would take too long.
-        if !selection.measure.hasBuckets, await counts.needsLongerLookback(of: sources, in: storage)
-        {
+        // the second count has more series and a longer lookback. For buckets, that would take too long.
+        func recount() async throws -> TrafficCounts {
             let all = try TrafficSelection(kind: selection.kind, measure: selection.measure)
                 .sources()
             let lookback = try await storage.lookback(of: all, before: slots.range.lowerBound)
-            counts = try await count(
+            return try await count(
                 selection,
                 from: selection.measure == .attempts ? matchers : [[]],
                 CountingTimes(slots, lookback: lookback),
                 memory
             )
         }
-        await counts.addDoubt(
-            SeriesCounting.unscraped(selection.measure),
-            forReturnsOf: sources,
-            in: storage
-        )
-        return counts
+        return try await count(selection, from: matchers, CountingTimes(slots), memory)
+            .checkingBirths(
+                of: selection.sources(),
+                in: storage,
+                unscraped: SeriesCounting.unscraped(selection.measure),
+                recount: selection.measure.hasBuckets ? nil : { try await recount() }
+            )
     }
 
     private func count(

@@ -36,32 +36,4 @@ extension TrafficCounts {
             }
         }
     }
-
-    /// Whether a series that seems to be new may only have paused.
-    func needsLongerLookback(
-        of sources: [[LabelMatcher]],
-        in storage: any TrafficStorage
-    ) async -> Bool {
-        if hasUnexplainedBirths { return true }
-        return await newTargets.hasRecentSamples(
-            of: sources,
-            before: slots.range.lowerBound,
-            in: storage
-        )
-    }
-
-    /// Adds a doubt for each target that was counted as new, although it has samples before the lookback.
-    mutating func addDoubt(
-        _ text: ByteString,
-        forReturnsOf sources: [[LabelMatcher]],
-        in storage: any TrafficStorage
-    ) async {
-        for time in await newTargets.returns(
-            of: sources,
-            before: slots.range.lowerBound,
-            in: storage
-        ) {
-            addDoubt(text, at: time)
-        }
-    }
 }

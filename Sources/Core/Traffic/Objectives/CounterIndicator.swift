@@ -34,20 +34,17 @@ struct CounterIndicator: Sendable {
             from: storage,
             sources: [total.matchers, part.matchers]
         ) { slots, memory in
-            var counts = try await count(CountingTimes(slots), storage, memory)
-            if await counts.needsLongerLookback(of: [total.matchers], in: storage) {
+            try await count(CountingTimes(slots), storage, memory).checkingBirths(
+                of: [total.matchers] + (partFilter == nil ? [part.exactMatchers] : []),
+                in: storage,
+                unscraped: EventCounting.unscraped
+            ) {
                 let lookback = try await storage.lookback(
                     of: [total.matchers],
                     before: slots.range.lowerBound
                 )
-                counts = try await count(CountingTimes(slots, lookback: lookback), storage, memory)
+                return try await count(CountingTimes(slots, lookback: lookback), storage, memory)
             }
-            await counts.addDoubt(
-                EventCounting.unscraped,
-                forReturnsOf: [total.matchers],
-                in: storage
-            )
-            return counts
         }
         return counts
     }

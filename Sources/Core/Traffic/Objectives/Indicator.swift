@@ -154,14 +154,15 @@ package struct Indicator: Sendable {
     /// Counts a short, recent range from the raw series; uses the recording if raw samples may have been removed.
     func countRecent(in slots: Slots, from storage: any TrafficStorage) async throws -> EventCounts
     {
-        // Errors are ignored so that alerts keep working from the series in memory while the store is unavailable.
         let removals = try? await RecordingReader(recording: recording, storage: storage).removals(
             around: slots.range
         )
         guard removals?.concern(slots.range) != true else {
             return try await count(in: slots, from: storage)
         }
-        return try EventCounts(try await recording.countSent(slots, storage), in: storage.memory)
+        var counts = try await recording.countSent(slots, storage)
+        if removals == nil { counts.doubts.insert(TrafficCounts.unreadPast) }
+        return try EventCounts(counts, in: storage.memory)
     }
 
     /// Each flow has the labels of its budget, and its ``EventKind``.

@@ -1,0 +1,124 @@
+import MetricsModel
+import PromQL
+import Synchronization
+import Testing
+
+@testable import Traffic
+
+@Suite struct FailingReadTests {
+    /// Fails one read, and passes all others on.
+    private final class FailingStorage: TrafficStorage {
+        struct Failure: Error {}
+
+        let base: any TrafficStorage
+        let readsBeforeFailure: Atomic<Int>
+
+        init(_ base: any TrafficStorage, failing read: Int) {
+            self.base = base
+            readsBeforeFailure = Atomic(read)
+        }
+
+        var memory: MemoryAccount { base.memory }
+        var isWholeTenant: Bool { true }
+        var hasFailed: Bool { readsBeforeFailure.load(ordering: .relaxed) < 0 }
+
+        private func next() throws -> any TrafficStorage {
+            if readsBeforeFailure.subtract(1, ordering: .relaxed).oldValue == 0 { throw Failure() }
+            return base
+        }
+
+        func mayLackSamples(in range: TimeRange) -> Bool { false }
+        func lossWarning(in range: TimeRange) -> String? { nil }
+        func exemplars(_ matchers: [LabelMatcher], in range: TimeRange) -> [(Labels, [Exemplar])] {
+            []
+        }
+        func giveWay() throws { try base.giveWay() }
+
+        func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals
+        {
+            try await next().removals(of: selectors, in: range)
+        }
+
+        func blocks(
+            with selectors: [[LabelMatcher]],
+            in range: TimeRange
+        ) async throws -> [(range: TimeRange, sampleCount: Int)] {
+            try await next().blocks(with: selectors, in: range)
+        }
+
+        func hasUnflushedSamples(
+            of selectors: [[LabelMatcher]],
+            in range: TimeRange
+        ) async throws -> Bool {
+            try await next().hasUnflushedSamples(of: selectors, in: range)
+        }
+
+        func series(
+            _ matchers: [LabelMatcher],
+            in range: TimeRange,
+            use: SummaryUse?,
+            memory: MemoryAccount
+        ) async throws -> any SeriesSource {
+            try await next().series(matchers, in: range, use: use, memory: memory)
+        }
+
+        func values(
+            of label: String,
+            matching matchers: [LabelMatcher],
+            in range: TimeRange
+        ) async throws -> [String] {
+            try await next().values(of: label, matching: matchers, in: range)
+        }
+
+        func compute<Value: Sendable>(
+            _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
+        ) async throws -> Value {
+            try await base.compute(work)
+        }
+    }
+
+    /// - Parameter fields: Those of an objective; nil counts as the report of services does.
+    @Test(arguments: [
+        nil, "workload: shop/cart",
+        #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}'"#,
+    ])
+    func `no failed read goes unmentioned, and a failed lookup of the past does not stop the count`(
+        fields: String?
+    ) async throws {
+        let node = MeshNode()
+        try await node.write(
+            [ServiceReportTests.steady(1)]
+                + [("web-1", 280.0), ("web-2", 3)].map { pod, failures in
+                    ServiceReportTests.series(["pod": pod, "response_code": "503"]) {
+                        $0 < -1800 ? nil : failures
+                    }
+                }
+        )
+        let indicator = try fields.map(MeshNode.objective)?.indicator
+        let slots = Slots(edges: [MeshNode.end - MeshNode.hour, MeshNode.end])
+        var warnedCount = 0
+        for read in 0... {
+            let (doubts, hasFailed) = try await node.read { base -> (Set<ByteString>?, Bool) in
+                let storage = FailingStorage(base, failing: read)
+                let doubts =
+                    if let indicator {
+                        try? await indicator.countRecent(in: slots, from: storage).doubts
+                    } else {
+                        try? await TrafficCounter(storage: storage).count(
+                            TrafficSelection(kind: .istio, measure: .requests),
+                            in: slots
+                        ).doubts
+                    }
+                return (doubts, storage.hasFailed)
+            }
+            guard hasFailed else {
+                #expect(doubts == [])
+                break
+            }
+            guard let doubts else { continue }
+            #expect(doubts == [TrafficCounts.unreadPast], "\(read)")
+            warnedCount += 1
+        }
+        #expect(warnedCount >= 3)
+    }
+}
