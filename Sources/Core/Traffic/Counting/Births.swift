@@ -9,8 +9,11 @@ struct Births {
         /// The times from the second to the last sample of each uninterrupted run of the target's series.
         var watched = Coverage()
         var interval: Int64?
-        /// The first sample of each series, and how fast the series grew after it.
-        var beginnings: [(time: Int64, value: Double, rate: Double)] = []
+        var series: [Lifetime] = []
+        /// The times at which all series that have samples were reset; only computed if a series has a pause.
+        var restarts: [Int64] = []
+        /// The highest value with which new series can plausibly appear while the target is being scraped.
+        var highestBirth = 0.0
         var end = Int64.min
         /// The times of the first samples whose values are new.
         var newAt: Set<Int64> = []
@@ -27,6 +30,8 @@ struct Births {
     private static let burst = (young: 10.0, watched: 10_000.0, job: 100_000.0)
     /// A target that is scraped for longer than this many milliseconds is not a short job.
     private static let jobTime = 10 * Slots.minute
+    /// The maximum number of resets per target that are compared with all its series.
+    private static let maximumRestarts = 32
 
     private var targets: [Labels: Target] = [:]
     /// The times at which any target had been scraped before.
@@ -43,7 +48,7 @@ struct Births {
             watched.add(run.lowerBound + interval...run.upperBound + interval)
         }
         target.interval = life.interval ?? target.interval
-        target.beginnings.append((life.start, life.firstValue, life.firstRate))
+        target.series.append(life)
         target.end = max(target.end, life.runs[life.runs.count - 1].upperBound)
         targets[labels] = target
     }
@@ -63,7 +68,7 @@ struct Births {
 
     /// The gaps of a series whose events are not counted; see ``longestGap``.
     func uncountedGaps(of life: Lifetime, on target: Labels) -> [ClosedRange<Int64>] {
-        life.longGaps.filter { gap in
+        life.pauses.map(\.gap).filter { gap in
             let (first, last) = (
                 gap.lowerBound + CounterReading.longestPause, gap.upperBound - Self.longestGap
             )
@@ -77,9 +82,28 @@ struct Births {
     /// The target was evidently running without being scraped, and its events before the reset are lost.
     func unscrapedRestarts(of life: Lifetime, on target: Labels) -> [Int64] {
         life.resets.filter { gap, value, rate in
-            value > rate * Self.startTime(interval: interval(of: target)) + Self.burst.young
+            isBurst(value, followedBy: rate, on: target)
                 && !isScraped(target, at: gap.lowerBound + gap.length / 2)
         }.map(\.gap.upperBound)
+    }
+
+    /// Whether a first value is clearly higher than the rate after it explains.
+    func isBurst(_ value: Double, followedBy rate: Double, on target: Labels) -> Bool {
+        value > rate * Self.startTime(interval: interval(of: target)) + Self.burst.young
+    }
+
+    /// The gaps that may hide a reset, because the series was absent from scrapes and returns with a low value.
+    ///
+    /// The reset is certain if the target has restarted. Otherwise the series may have expired or only been dropped.
+    func hiddenResets(
+        of life: Lifetime,
+        on labels: Labels
+    ) -> [(gap: ClosedRange<Int64>, isCertain: Bool)] {
+        guard !life.pauses.isEmpty, let target = targets[labels] else { return [] }
+        return life.pauses.filter { gap, before, after in
+            before > 0 && after <= target.highestBirth
+                && target.watched.contains(gap.lowerBound + gap.length / 2)
+        }.map { ($0.gap, target.restarts.contains(where: TimeRange(after: $0.gap).contains)) }
     }
 
     /// Whether the rate of a target explains its first values, without any allowance for a burst.
@@ -95,6 +119,16 @@ struct Births {
     mutating func finish() {
         targets = targets.mapValues { target in
             var target = target
+            target.highestBirth =
+                10 * target.series.map(\.firstRate).sum * Double(target.interval ?? Slots.minute)
+                + Self.burst.watched
+            if target.series.contains(where: { !$0.pauses.isEmpty }) {
+                target.restarts = Set(target.series.flatMap(\.resetTimes)).sorted().prefix(
+                    Self.maximumRestarts
+                ).filter { time in
+                    !target.series.contains { $0.continues(through: time) }
+                }
+            }
             let first = firstScrapes(of: target)
             target.newAt = Set(first.times + laterScrapes(of: target))
             target.hasJustStarted = first.excess <= 0
@@ -108,15 +142,16 @@ struct Births {
     /// minute, plus the allowance in `burst`. `excess` is the number of events that need this allowance.
     private func firstScrapes(of target: Target) -> (times: [Int64], excess: Double) {
         let (start, interval) = (
-            target.beginnings.lazy.map(\.time).min() ?? 0, target.interval ?? Slots.minute
+            target.series.lazy.map(\.start).min() ?? 0, target.interval ?? Slots.minute
         )
         // Each replica of a Prometheus has its first scrape within one interval.
-        let first = target.beginnings.filter { $0.time - start <= interval * 9 / 10 }
+        let first = target.series.filter { $0.start - start <= interval * 9 / 10 }
         let isJob = target.end - start <= Self.jobTime && isWatched(at: target.end + 3 * interval)
         let burst = isWatched(at: start) ? isJob ? Self.burst.job : Self.burst.young : 0
         let excess =
-            first.map(\.value).sum - first.map(\.rate).sum * Self.startTime(interval: interval)
-        return (excess <= burst ? first.map(\.time) : [], excess)
+            first.map(\.firstValue).sum - first.map(\.firstRate).sum
+            * Self.startTime(interval: interval)
+        return (excess <= burst ? first.map(\.start) : [], excess)
     }
 
     /// The usual maximum of milliseconds between the start of a process and its first scrape.
@@ -127,11 +162,8 @@ struct Births {
     /// Old counters also appear if a relabeling rule no longer drops them. They are recognized, and excluded, because
     /// their values far exceed the events of one scrape interval.
     private func laterScrapes(of target: Target) -> [Int64] {
-        let most =
-            10 * target.beginnings.map(\.rate).sum * Double(target.interval ?? Slots.minute)
-            + Self.burst.watched
-        return Dictionary(grouping: target.beginnings, by: \.time).filter {
-            target.watched.contains($0) && $1.map(\.value).sum <= most
+        Dictionary(grouping: target.series, by: \.start).filter {
+            target.watched.contains($0) && $1.map(\.firstValue).sum <= target.highestBirth
         }.map(\.key)
     }
 }

@@ -24,6 +24,10 @@ struct Growth {
     let isBorn: Bool
     /// The gaps in which the counter's target was not scraped, and whose events it does not count.
     private var skippedGaps = Coverage()
+    /// The gaps in which the counter was reset, although its next value is not lower.
+    private var resetGaps = Coverage()
+    /// The ends of the gaps in which the counter may have been reset; it is assumed that it was not.
+    private(set) var possibleResets: [Int64] = []
     /// The fraction of the counter's events that counts in each cell; nil if all events count.
     var shares: (cells: Slots, values: [Double])?
     /// Later samples are ignored.
@@ -41,6 +45,13 @@ struct Growth {
         if !isBorn, life.firstValue > 0, births.beginsLate(life) { omissions.append(life.start) }
         omissions += births.unscrapedRestarts(of: life, on: target)
         for gap in births.uncountedGaps(of: life, on: target) { skip(gap) }
+        for (gap, isCertain) in births.hiddenResets(of: life, on: target) {
+            if isCertain {
+                resetGaps.add(gap.lowerBound...gap.upperBound - 1)
+            } else {
+                possibleResets.append(gap.upperBound)
+            }
+        }
     }
 
     /// Leaves out the events between two consecutive samples.
@@ -66,6 +77,7 @@ struct Growth {
             case (_, nil): guard isBorn else { continue }
             case (_, let previous?):
                 if !skippedGaps.isEmpty, skippedGaps.contains(point.time - 1) { continue }
+                if !resetGaps.isEmpty, resetGaps.contains(point.time - 1) { break }
                 if previous.value <= point.value {
                     step.base = previous
                 } else if form == .sumOfCounters || point.value > max(10_000, 0.9 * previous.value)

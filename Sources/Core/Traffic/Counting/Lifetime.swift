@@ -2,8 +2,10 @@
 struct Lifetime {
     /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
-    /// The gaps of more than ``Births/longestGap`` that end with a value above zero and show no reset.
-    private(set) var longGaps: [ClosedRange<Int64>] = []
+    /// The gaps that show no reset, each with the values before and after it; the latter is above zero.
+    private(set) var pauses: [(gap: ClosedRange<Int64>, before: Double, after: Double)] = []
+    /// The times of the first 16 samples that are lower than their predecessors.
+    private(set) var resetTimes: [Int64] = []
     /// The gaps in which the counter was reset, each with the first value after it and the rate that followed.
     private(set) var resets: [(gap: ClosedRange<Int64>, value: Double, rate: Double)] = []
     /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
@@ -17,16 +19,18 @@ struct Lifetime {
         let points = reading.points
         guard let first = points.first else { return nil }
         var start = first.time
-        for index in points.indices.dropFirst() where reading.beginsRun(index) {
+        for index in points.indices.dropFirst() {
             let (before, after) = (points[index - 1], points[index])
+            if after.value < before.value, resetTimes.count < 16 { resetTimes.append(after.time) }
+            guard reading.beginsRun(index) else { continue }
             runs.append(start...before.time)
             start = after.time
             if after.value < before.value {
                 resets.append(
                     (before.time...after.time, after.value, Self.initialRate(of: points[index...]))
                 )
-            } else if after.time - before.time > Births.longestGap, after.value > 0 {
-                longGaps.append(before.time...after.time)
+            } else if after.value > 0 {
+                pauses.append((before.time...after.time, before.value, after.value))
             }
         }
         runs.append(start...points[points.count - 1].time)
@@ -37,6 +41,12 @@ struct Lifetime {
     }
 
     var start: Int64 { runs[0].lowerBound }
+
+    /// Whether the counter has samples around a time, and shows no reset there.
+    func continues(through time: Int64) -> Bool {
+        lastValue > 0 && runs.contains { $0.lowerBound < time && time <= $0.upperBound }
+            && !resetTimes.contains(time)
+    }
 
     /// The time spans whose events are included in the samples, or will be included in the next scrape.
     ///

@@ -114,11 +114,22 @@ struct SeriesCounting {
                 at: time
             )
         }
+        for time in growth.possibleResets where range.contains(time) {
+            counts.addDoubt(NewSeries.warning, at: time)
+        }
         guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
             return
         }
         if growth.isBorn || isOnlyReporter(before: life.start) {
             counts.newTargets.add(life, on: entry.instrument.target, births)
+        }
+        if growth.isBorn {
+            counts.newSeries.add(
+                life,
+                part: entry.instrument.parts.count - 1,
+                of: entry.instrument,
+                births
+            )
         }
         guard !growth.isBorn, !selection.measure.hasBuckets else { return }
         counts.hasUnexplainedBirths = true

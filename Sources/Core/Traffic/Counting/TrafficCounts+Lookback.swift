@@ -30,6 +30,11 @@ extension TrafficCounts {
             {
                 counts.addDoubt(unscraped, at: time)
             }
+            var returns = try await counts.newSeries.returns(inMonthBefore: start, storage)
+            if recount == nil {
+                returns += try await newSeries.returns(inDayBefore: start, storage)
+            }
+            for time in returns { counts.addDoubt(NewSeries.warning, at: time) }
         } catch {
             counts.doubts.insert(Self.unreadPast)
         }
@@ -42,6 +47,7 @@ extension TrafficCounts {
     ) async throws -> Bool {
         let start = slots.range.lowerBound
         if hasUnexplainedBirths { return true }
+        if try await !newSeries.returns(inDayBefore: start, storage).isEmpty { return true }
         return try await newTargets.hasRecentSamples(of: sources, before: start, in: storage)
     }
 }

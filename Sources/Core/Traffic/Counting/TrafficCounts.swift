@@ -28,6 +28,7 @@ struct TrafficCounts: Sendable {
     /// Whether the first value of a series was left out, because it may be old.
     var hasUnexplainedBirths = false
     var newTargets = NewTargets()
+    var newSeries = NewSeries()
     private var indexes: [Labels: Int] = [:]
     private let memory: MemoryAccount
 

@@ -210,11 +210,16 @@ struct EventCounting {
         for time in growth.omissions where range.contains(time) {
             counts.addDoubt(Self.unscraped, at: time)
         }
+        for time in growth.possibleResets where range.contains(time) {
+            counts.addDoubt(NewSeries.warning, at: time)
+        }
         guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
             return
         }
         counts.newTargets.add(life, on: entry.target, births)
-        guard !growth.isBorn else { return }
+        guard !growth.isBorn else {
+            return counts.newSeries.add(life, part: entry.part, of: entry.instrument, births)
+        }
         counts.hasUnexplainedBirths = true
         let isWatched = births.isWatched(at: life.start)
         guard entry.kind == .bad || entry.kind == .tested && isWatched else { return }

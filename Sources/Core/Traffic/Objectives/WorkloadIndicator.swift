@@ -63,9 +63,7 @@ struct WorkloadIndicator: Sendable {
     /// Istio reports these without a workload, so a total outage would otherwise cost no budget.
     private func unrouted(to hosts: [String]) throws -> TrafficSelection? {
         guard kind.isOfIstio, latency == nil, !isCaller else { return nil }
-        func literal(_ text: String) -> String {
-            #"\Q"# + text.replacing(#"\E"#, with: #"\E\\E\Q"#) + #"\E"#
-        }
+        let literal = LabelMatcher.literalPattern
         let own =
             literal(party.name + (party.namespace.isEmpty ? "" : "." + party.namespace))
             + #"(\..*)?"#

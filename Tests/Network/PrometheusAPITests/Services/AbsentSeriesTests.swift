@@ -1,0 +1,107 @@
+import Ingestion
+import JSONCoding
+import MetricsModel
+import TestSupport
+import Testing
+
+@testable import NetworkFixtures
+@testable import Traffic
+
+/// The failures of two pods are absent for a while, and return in the last hour; their successes are always scraped.
+@Suite struct AbsentSeriesTests {
+    enum Cause: CaseIterable { case restart, expiry, dropped }
+
+    /// Four days of a counter; `value` gets the minutes relative to the end.
+    private func series(_ labels: Labels, _ value: (Int64) -> Double?) -> ServiceReportTests.Series
+    {
+        var series = ServiceReportTests.series(labels) { _ in nil }
+        for minute in stride(from: Int64(-96 * 60), through: 0, by: 5) {
+            guard let value = value(minute) else { continue }
+            series.samples.append(
+                timestamp: MeshNode.end + minute * MeshNode.minute,
+                value: value,
+                start: 0
+            )
+        }
+        return series
+    }
+
+    @Test(arguments: Cause.allCases, Effort.seeds(0..<8 as Range<UInt64>))
+    func
+        `a series that returns has its true count, unless a warning says that a reset may be hidden`(
+            cause: Cause,
+            seed: UInt64
+        ) async throws
+    {
+        var random = SeededGenerator(seed: seed)
+        let (node, recorded) = (MeshNode(), MeshNode())
+        let start =
+            -5 * Int64.random(in: seed.isMultiple(of: 4) ? 10...16 : 20...280, using: &random)
+        let (old, new) = (
+            Double(Int.random(in: 1...30, using: &random)),
+            Double(Int.random(in: 1...60, using: &random))
+        )
+        for pod in ["web-1", "web.(2"] {
+            try await node.write([
+                series(["pod": pod]) {
+                    cause == .restart && $0 > start ? Double($0 - start) : 1e6 + Double($0)
+                },
+                series(["pod": pod, "response_code": "503"]) {
+                    $0 <= start ? old : $0 < -25 ? nil : cause == .dropped ? old + new : new
+                },
+            ])
+        }
+        if Bool.random(using: &random) { _ = await node.node.ingester.flushAll() }
+        let objective = try MeshNode.objective(
+            #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}', period: 1h"#
+        )
+        try await node.record(
+            [Recording.ofMesh[0], objective.indicator.recording],
+            alsoIn: recorded
+        )
+        // This expiry leaves the same samples as a dropped series with fewer new failures.
+        let isHidden = cause == .expiry && new >= old
+        let expected = 2 * (isHidden ? new - old : new)
+        for target in [node, recorded] {
+            let (report, budget) = (
+                try await target.report(), try await target.budget(of: objective)
+            )
+            #expect(
+                [report.row("cart")?.counts[1], budget["bad"]?.number] == [expected, expected]
+            )
+            for answer in [report, budget] {
+                #expect(
+                    answer.text(of: "warnings")
+                        == (isHidden || cause == .dropped ? NewSeries.warning.string : "")
+                )
+            }
+        }
+    }
+
+    @Test(
+        arguments: [
+            (metric: "istio_requests_total", hours: Int64(70), value: 280.0),
+            (metric: "istio_request_duration_milliseconds_bucket", hours: 5, value: 2),
+        ],
+        [false, true]
+    )
+    func `a series from before the lookback has a warning`(
+        absent: (metric: String, hours: Int64, value: Double),
+        isOld: Bool
+    ) async throws {
+        let node = MeshNode()
+        try await node.write([ServiceReportTests.steady(1, ["pod": "web-2"])])
+        for le in absent.metric.hasSuffix("bucket") ? ["10", "+Inf"] : [""] {
+            let labels: Labels = ["__name__": absent.metric, "le": le]
+            try await node.write([
+                series(labels) { 1e6 + Double($0) },
+                series(labels.setting("response_code", to: "503")) {
+                    $0 > -25 || isOld && $0 < -60 * absent.hours ? absent.value : nil
+                },
+            ])
+        }
+        #expect(
+            try await node.report().text(of: "warnings") == (isOld ? NewSeries.warning.string : "")
+        )
+    }
+}
