@@ -9,7 +9,7 @@ package struct ObjectiveSample: Sendable {
     package private(set) var burnRates: [(labels: Labels, byWindow: [Int64: Double])] = []
     /// Whether any series of total events is still being scraped at the evaluation time.
     package let isScraped: Bool
-    /// Says why the recent numbers may be wrong.
+    /// Says why the numbers may be wrong.
     package let warning: String?
     package let past: ObjectivePast
 
@@ -46,7 +46,7 @@ package struct ObjectiveSample: Sendable {
         }
         warning =
             await storage.lossWarning(in: TimeRange(after: start...time))
-            ?? recent.doubts.min()?.string
+            ?? (recent.doubts.min() ?? past.counts.doubts.min())?.string
         isScraped = recent.budgets.values.contains { $0.coverage.contains(time) }
         let own = Objective.ownLabels
         for budget in Set(recent.budgets.keys).union(past.counts.budgets.keys).sorted() {

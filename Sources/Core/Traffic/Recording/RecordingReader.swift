@@ -12,6 +12,8 @@ struct RecordingReader: Sendable {
     private static let provisionalTime = 26 * Slots.hour
     /// Distributors refuse earlier samples, although an import can bring some.
     private static let year2000: Int64 = 946_684_800_000
+    /// The maximum number of recorded warnings that one read returns.
+    private static let maximumDoubts = 20
 
     /// Counts the `recorded` spans from the recording, and the rest of the slots with `countRest`.
     ///
@@ -207,23 +209,29 @@ struct RecordingReader: Sendable {
         let (ends, (name, label)) = (
             range.lowerBound...range.upperBound + Slots.hour - 1, Recording.doubts
         )
-        let texts = try await storage.values(
-            of: label,
-            matching: recording.selector(name),
-            in: TimeRange(after: ends)
+        let (times, memory) = (TimeRange(after: ends), storage.memory.part())
+        defer { withExtendedLifetime(memory) {} }
+        let source = try await storage.series(
+            recording.selector(name),
+            in: times,
+            use: nil,
+            memory: memory
         )
-        guard !texts.isEmpty else { return [] }
+        guard source.count > 0 else { return [] }
         let hours = try await samples(of: Recording.hoursName, in: ends)
-        var doubts: Set<ByteString> = []
-        for text in texts.prefix(20) {
-            let own = try await samples(
-                of: name,
-                matching: [LabelMatcher(name: label, equals: text)],
-                in: ends
-            )
-            if own.contains(where: { $1 >= hours[$0] ?? 0 }) { doubts.insert(ByteString(text)) }
+        return try await storage.compute { check in
+            var (doubts, columns) = (Set<ByteString>(), SampleColumns())
+            for series in 0..<source.count where doubts.count < Self.maximumDoubts {
+                try check()
+                try source.read(series, into: &columns)
+                if zip(columns.timestamps, columns.values).contains(where: {
+                    times.contains($0) && $1 >= hours[$0] ?? 0
+                }) {
+                    doubts.insert(ByteString(source.labels(at: series).first(of: label)))
+                }
+            }
+            return doubts
         }
-        return doubts
     }
 
     private static func bucket(_ labels: Labels) -> Bucket? {

@@ -243,4 +243,17 @@ import Testing
             if !pauses { #expect(budget["events"]?.number == 3600 * Double(pods)) }
         }
     }
+
+    @Test func `the rule of an objective warns about a gap that only its cached counts include`()
+        async throws
+    {
+        let (node, objective) = (MeshNode(), try MeshNode.objective("workload: shop/cart"))
+        try await node.write([
+            part(of: "web-1", age: 70), part(of: "web-2", age: 60), part(of: "web-1", age: 10),
+        ])
+        let sample = try await node.read {
+            try await ObjectiveSample(of: objective, in: "", at: MeshNode.end, after: nil, from: $0)
+        }
+        #expect(sample.warning?.contains("more than a day") == true)
+    }
 }
