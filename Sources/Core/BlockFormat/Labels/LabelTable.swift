@@ -13,7 +13,7 @@ final class LabelTable: Sendable {
     let timestampColumns: [Int]
     /// First value column of each row.
     let valueColumns: [Int]
-    /// The samples that each row has besides plain floats; empty in version 1.
+    /// The samples that each row has besides plain floats; empty if no row has any.
     let others: [OtherSampleSummary]
     /// The label columns, ordered by ascending name.
     let columns: [LabelColumn]
@@ -27,6 +27,11 @@ final class LabelTable: Sendable {
     private let fingerprints = Mutex<[Fingerprint?]>([])
 
     var rowCount: Int { floatCounts.count }
+
+    /// The approximate bytes in memory besides those of the page, including the fingerprints that may be computed later.
+    let size: Int
+    /// The bytes in memory for each row: three numbers and a fingerprint.
+    static let rowSize = 3 * 8 + MemoryLayout<Fingerprint?>.stride
 
     /// Reads a table, including its label columns.
     ///
@@ -91,6 +96,9 @@ final class LabelTable: Sendable {
         columnsBehindName =
             columns.firstIndex { Self.metricLabel.lexicographicallyPrecedes(names[$0.name]) }
             ?? columns.count
+        let rowsSize =
+            rowCount * Self.rowSize + others.count * MemoryLayout<OtherSampleSummary>.stride
+        size = columns.reduce(320 + rowsSize) { $0 + 80 + 16 * $1.valueCount }
     }
 
     private static func columns(

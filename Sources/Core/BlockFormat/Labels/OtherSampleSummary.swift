@@ -9,6 +9,7 @@ struct OtherSampleSummary: Sendable {
     /// Reads each row's start timestamp flag, histogram count and histogram chunk count.
     ///
     /// - Parameter place: The table's first start column and histogram chunk; advanced to the next table.
+    /// - Returns: An empty array if all rows have only plain floats, which saves memory.
     static func read(
         _ fields: inout PageReader,
         floatCounts: [Int],
@@ -34,6 +35,6 @@ struct OtherSampleSummary: Sendable {
             place.histogramChunk += try fields.number(.chunkCount, in: min(count, 1)...count)
             others[row].histogramChunks = first..<place.histogramChunk
         }
-        return others
+        return others.allSatisfy { $0.startColumns.isEmpty && $0.histogramCount == 0 } ? [] : others
     }
 }

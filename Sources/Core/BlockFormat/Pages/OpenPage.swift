@@ -23,10 +23,13 @@ public struct OpenPage: Sendable {
         if case .labels = content { true } else { false }
     }
 
-    /// Approximate number of bytes in memory.
-    public var size: Int {
+    /// Approximate number of bytes in memory, including a cache entry, which can be larger than a small page.
+    public var size: Int { 384 + contentSize }
+
+    private var contentSize: Int {
         switch content {
-        case .labels, .metadata: page.size * 2
+        case .labels(let tables): tables.reduce(page.size) { $0 + $1.size }
+        case .metadata: page.size * 2
         case .exemplarIndex: page.size * 8
         case .exemplars: page.size + 96 * page.items.count
         case .columns: page.size + 8 * page.items.count
@@ -45,6 +48,11 @@ public struct NeededPage: Sendable, Hashable {
 
     /// The number of its bytes after decompression.
     public var size: Int { page.size }
+
+    /// An estimate of ``OpenPage/size``, which is known only after the page is opened.
+    package var expectedOpenSize: Int {
+        page.size + (page.section == .labels ? LabelTable.rowSize * page.items.count : 0)
+    }
 
     /// Verifies and opens the stored bytes.
     ///

@@ -130,7 +130,7 @@ extension BlockReader {
             // Charge an estimate before reading the pages; their exact size is known only afterwards.
             let expected = missing.reduce(0) {
                 let page = demands[$1.demand].pages[$1.page]
-                return $0 + page.range.count + page.size
+                return $0 + page.range.count + page.expectedOpenSize
             }
             try memory.charge(expected)
             defer { memory.release(expected) }

@@ -76,7 +76,7 @@ extension BlockReader {
                     (step, start, stored, open) = ([], number, 0, 0)
                 }
                 stored += page.range.count
-                open += 2 * page.size
+                open += page.size + page.expectedOpenSize
             }
             step.append((index, start..<demand.pages.count))
         }

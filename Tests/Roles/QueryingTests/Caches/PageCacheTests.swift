@@ -10,15 +10,18 @@ import Testing
 @Suite struct PageCacheTests {
     private let page: OpenPage
 
-    init() throws {
+    init() throws { page = try Self.labelPage(of: [["__name__": "up"]]) }
+
+    private static func labelPage(of series: [Labels]) throws -> OpenPage {
         var builder = BlockBuilder(range: .all)
-        let labels: Labels = ["__name__": "up"]
-        builder.add(
-            labels: labels,
-            fingerprint: Fingerprint(seed: TenantSeed(.anonymous), labels: labels),
-            timestamps: [1, 2, 3],
-            values: [1, 2, 3]
-        )
+        for labels in series {
+            builder.add(
+                labels: labels,
+                fingerprint: Fingerprint(seed: TenantSeed(.anonymous), labels: labels),
+                timestamps: [1, 2, 3],
+                values: [1, 2, 3]
+            )
+        }
         let block = try builder.finish()
         let directory = try BlockDirectory(decoding: Array(block.body[block.directory]))
         let selection = BlockSelection(
@@ -27,8 +30,7 @@ import Testing
             seed: TenantSeed(.anonymous)
         )
         let needed = try #require(selection.neededPages.first)
-        page = try needed.open(Array(block.body[needed.range]), directory: directory)
-        try #require(page.size > 0)
+        return try needed.open(Array(block.body[needed.range]), directory: directory)
     }
 
     @Test(arguments: [1, 3, 16, 100], [1, 16])
@@ -161,5 +163,13 @@ import Testing
 
     private static func key(_ number: Int) -> PageCache.Key {
         PageCache.Key(tenant: .anonymous, block: BlockID(high: 0, low: 1), offset: number)
+    }
+
+    @Test func `a page with many small tables is charged for each of them`() throws {
+        let page = try Self.labelPage(
+            of: (0..<100).map { ["__name__": "metric_\($0)", "job": "a", "pod": "b"] }
+        )
+        // Each table is an object with six arrays, and an array has a header of 32 bytes.
+        #expect(page.size > 100 * 7 * 32)
     }
 }
