@@ -3,4 +3,5 @@ objectives:
   - name: cart-availability
     workload: shop/cart
     target: 99.9
-    period: 30d
+    # With a longer period than the written past, each report would read more pods than the one before.
+    period: 1h

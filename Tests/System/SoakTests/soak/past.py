@@ -1,4 +1,4 @@
-"""Writes the hour before the run for the simulated pods.
+"""Writes the 90 minutes before the run for the simulated pods.
 
 The counting of requests reads half an hour before its range, and an objective at least an hour. Without this past,
 these queries would read more pods in each minute of the run, and their memory would look like a leak.
@@ -15,7 +15,7 @@ from commands import expect
 from . import pods
 from .layout import PROCESSES
 
-SECONDS = 3600
+SECONDS = 5400
 
 
 def write() -> None:
