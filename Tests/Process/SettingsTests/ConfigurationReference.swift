@@ -23,10 +23,12 @@ enum ConfigurationReference {
     private static let introduction = """
         # Configuration
 
-        This page is generated from the table of keys: change the key, then run `make docs`.
+        This page is generated from the source code. To change it, edit the description of the key there and run `make
+        docs`.
 
-        Every key `section.someKey` can be set in three places. If it is set in several, the first of
-        this table counts.
+        You can set each key with a flag, with an environment variable or in the configuration file. A flag overrides
+        an environment variable, which overrides the file. The table shows the three spellings of a key named
+        `section.someKey`.
 
         | Place | Spelling |
         | --- | --- |
@@ -39,16 +41,18 @@ enum ConfigurationReference {
         `GB`. Lists are separated by commas; the file may also have a YAML list. Words such as `true`
         and `info` may be in upper case.
 
-        Files may be in UTF-8 or UTF-16, with or without a byte-order mark. [YAML](yaml.md) says how
-        they are read: anchors, `yes`, `1_500_000`, `null`, and the limits.
+        Configuration files may be in UTF-8 or UTF-16, with or without a byte-order mark. The [YAML](yaml.md) page
+        lists the limits of the parser, and explains how it reads anchors and values such as `yes`, `1_500_000` and
+        `null`.
 
         All values are checked at start. If a key, variable or flag does not exist, a value is out of
         range, or values contradict each other, the process ends at once with a message that names the
         key. The exit code is 64 for wrong flags, and 78 otherwise.
 
-        One file can serve every process of a cluster: in the file and the environment, keys of other
-        executables are checked and then ignored. As flags they are refused. Variables that Kubernetes
-        sets for services with the name `engram…` are ignored.
+        All processes of a cluster can share one configuration file. If the file or the environment sets a key that
+        only other executables use, a process validates the value and then ignores it. Passing such a key as a flag is
+        an error. Engram also ignores the variables that Kubernetes sets for its Services, such as
+        `ENGRAM_SERVICE_HOST`.
 
         `--check-config` checks the configuration and prints it; a running process shows the same at
         `/config`. Both mask passwords. `--help` lists the keys of one executable.
@@ -80,7 +84,7 @@ enum ConfigurationReference {
         }
         let names = limit.definition.names.map { "`\($0)`" }.joined(separator: ", ")
         return
-            "- Names in files, also for single tenants ([limits](../operation/limits.md)): \(names)\n"
+            "- Names in the configuration file and in [per-tenant overrides](../operation/limits.md): \(names)\n"
     }
 
     /// The default, or one for each group of executables that have the same.

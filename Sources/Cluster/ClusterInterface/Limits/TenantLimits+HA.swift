@@ -6,24 +6,24 @@ extension TenantLimits {
             .boolean(\.acceptHASamples),
             usedBy: [.distributor],
             """
-            Whether HA deduplication is on: of the HA replicas of a cluster, only the samples of the elected one \
-            are stored. It applies to requests whose first series has the cluster and the replica label; see \
-            docs/guides/ha.md.
+            Whether HA deduplication is on. Engram then elects one replica of each Prometheus HA cluster, and stores \
+            only its samples. A request is deduplicated if its first series has both `limits.haClusterLabel` and \
+            `limits.haReplicaLabel`; see docs/guides/ha.md.
             """
         ),
         LimitDefinition(
             "haClusterLabel",
             .labelName(\.haClusterLabel),
             usedBy: [.distributor],
-            "The label that has the same value for all HA replicas of a cluster. It is kept."
+            "The label that has the same value for all HA replicas of a cluster. Stored series keep this label."
         ),
         LimitDefinition(
             "haReplicaLabel",
             .labelName(\.haReplicaLabel),
             usedBy: [.distributor],
             """
-            The label that has a different value for each HA replica. It is removed. If it is the same label as \
-            `limits.haClusterLabel`, there is no deduplication.
+            The label that has a different value for each HA replica. It is removed before series are stored. If it is \
+            the same label as `limits.haClusterLabel`, there is no deduplication.
             """
         ),
         LimitDefinition(
@@ -32,8 +32,8 @@ extension TenantLimits {
             usedBy: [.distributor],
             isUnlimitedAtZero: true,
             """
-            Maximum number of HA clusters per tenant; 0 is no limit. Requests of further clusters are \
-            refused. A distributor remembers at most 100000 clusters of all tenants.
+            Maximum number of HA clusters per tenant; 0 is no limit. Requests of further clusters are refused. A \
+            distributor tracks at most 100000 clusters across all tenants.
             """
         ),
     ]

@@ -30,8 +30,9 @@ extension TenantLimits {
             usedBy: [.distributor],
             takesOneWord: true,
             """
-            Whether OTLP names get underscores for dots and other special characters, and suffixes for unit and type. \
-            If it is empty, they get underscores, and `limits.otelMetricSuffixesEnabled` decides about suffixes.
+            How OTLP names are translated to Prometheus names: whether special characters such as dots become \
+            underscores, and whether unit and type suffixes are added. If this is empty, special characters become \
+            underscores, and `limits.otelMetricSuffixesEnabled` controls the suffixes.
             """
         ),
         otlpSwitch(
@@ -59,12 +60,18 @@ extension TenantLimits {
             "otelIgnoreResourceAttributes",
             .words(\.otlp.ignoredResourceAttributes, of: []),
             usedBy: [.distributor],
-            "Resource attributes of OTLP that are never promoted."
+            """
+            OTLP resource attributes that are never promoted to series labels, even with \
+            `limits.otelPromoteAllResourceAttributes`.
+            """
         ),
         otlpSwitch(
             "otelKeepIdentifyingResourceAttributes",
             \.otlp.keepsIdentifyingResourceAttributes,
-            "Whether `target_info` keeps the attributes that `job` and `instance` are made of."
+            """
+            Whether `target_info` keeps the OTLP resource attributes from which the labels `job` and `instance` are \
+            derived.
+            """
         ),
         otlpSwitch(
             "otelPromoteScopeMetadata",
@@ -79,12 +86,18 @@ extension TenantLimits {
         otlpSwitch(
             "otelLabelNameUnderscoreSanitization",
             \.otlp.sanitizesLeadingUnderscores,
-            "Whether the OTLP attribute `_a` becomes `key_a`."
+            """
+            Whether OTLP attribute names that begin with a single underscore get the prefix `key`, so that `_a` \
+            becomes the label `key_a`.
+            """
         ),
         otlpSwitch(
             "otelLabelNamePreserveMultipleUnderscores",
             \.otlp.preservesMultipleUnderscores,
-            "Whether the OTLP attribute `a..b` becomes `a__b`, and not `a_b`."
+            """
+            Whether consecutive underscores are kept in label names translated from OTLP, so that the attribute `a..b` \
+            becomes `a__b` instead of `a_b`.
+            """
         ),
         LimitDefinition(
             "otelTypeAndUnitLabels",
@@ -105,8 +118,8 @@ extension TenantLimits {
             "otelNativeDeltaIngestion",
             \.otlp.leavesDeltasUnmarked,
             """
-            Whether deltas of OTLP are stored without the label `__temporality__`, as in Prometheus and Mimir. \
-            Queries then need `sum_over_time` in place of `increase`.
+            Whether OTLP metrics with delta temporality are stored without the label `__temporality__`, as in \
+            Prometheus and Mimir. Queries then need `sum_over_time` in place of `increase`.
             """
         ),
     ]

@@ -13,9 +13,8 @@ extension TenantLimits {
             ),
             usedBy: [.querier],
             """
-            Feature flags of Prometheus that are on for queries. Without them the language is that \
-            of Prometheus 3.14 with its defaults. A query over several tenants has the flags that all \
-            of them have.
+            Prometheus feature flags that are enabled for queries. With no flags, PromQL behaves as in a default \
+            Prometheus 3.14. A query over several tenants uses only the flags that are enabled for all of them.
             """
         ),
         LimitDefinition(
@@ -40,8 +39,8 @@ extension TenantLimits {
             .duration(\.retentionChangeDelayMilliseconds, .zero ... .days(30)),
             usedBy: [.querier],
             """
-            How long a change of `retention` or `retentionRules` only hides samples, and can be taken back, before \
-            compaction removes them.
+            How long you have to undo a change of `retention` or `retentionRules`. A shorter retention hides samples \
+            from queries at once, but compaction deletes them only after this delay.
             """
         ),
         LimitDefinition(
@@ -59,8 +58,9 @@ extension TenantLimits {
             otherNames: ["max_total_query_length"],
             isUnlimitedAtZero: true,
             """
-            Longest time from the first to the last step of a range query; longer ones fail with status 422. Requests \
-            for series and labels search only the last part of a longer range, with a warning. 0 is no limit.
+            Longest time from the first to the last step of a range query; longer queries fail with status 422. For \
+            series and label requests, Engram instead shortens the range to its most recent part, and returns a \
+            warning. 0 is no limit.
             """
         ),
         LimitDefinition(
@@ -78,7 +78,7 @@ extension TenantLimits {
             isUnlimitedAtZero: true,
             """
             Maximum number of samples that one query may read, counting whole chunks; beyond it, the query fails with \
-            status 422. 0 is no limit but that of the process, `querier.maxSamples`.
+            status 422. 0 is no limit, but `querier.maxSamples` still applies.
             """
         ),
         LimitDefinition(
@@ -100,8 +100,8 @@ extension TenantLimits {
             usedBy: [.querier],
             isUnlimitedAtZero: true,
             """
-            Maximum number of the tenant's concurrent queries per querier; further ones wait. 0 is no limit but \
-            that of the process, `querier.maxConcurrent`.
+            Maximum number of the tenant's concurrent queries per querier; further ones wait. 0 is no limit, but \
+            `querier.maxConcurrent` still applies.
             """
         ),
         LimitDefinition(
@@ -116,23 +116,25 @@ extension TenantLimits {
             .queryRejection(\.queryRejection),
             usedBy: [.querier],
             """
-            Queries that fail with status 422, or are slowed down, by their text, time range, step, client, \
-            dashboard or panel; see [docs/operation/limits.md](../operation/limits.md#refuse-or-slow-down-queries).
+            Rules that refuse queries with status 422, or slow them down. A rule matches queries by their text, time \
+            range, step, client, dashboard or panel; see \
+            [docs/operation/limits.md](../operation/limits.md#refuse-or-slow-down-queries).
             """
         ),
         LimitDefinition(
             "blockReads",
             .boolean(\.blockReads),
             usedBy: [.querier],
-            "Whether all queries of the tenant fail with status 422, those of its rules too."
+            "Whether all queries of the tenant fail with status 422, including the queries of its rules."
         ),
         LimitDefinition(
             "recordServices",
             .boolean(\.recordServices),
             usedBy: [.querier],
             """
-            Whether Engram [records the traffic](../guides/mesh.md#recordings-and-alerts) of the tenant's Istio mesh, including its \
-            past, and alerts on failing and slow workloads.
+            Whether Engram [records the traffic](../guides/mesh.md#recordings-and-alerts) of the tenant's Istio mesh, \
+            and alerts on failing and slow workloads. The recordings aggregate Istio's metrics, starting with the \
+            oldest stored samples.
             """
         ),
         LimitDefinition(
@@ -140,8 +142,8 @@ extension TenantLimits {
             .number(\.tenantWeight, 1...1000),
             usedBy: [.distributor, .ingester, .querier],
             """
-            The tenant's share of cores, memory and requests while tenants compete for them, compared with the \
-            others: with 3 it gets three times as much as a tenant with 1.
+            The tenant's weight when tenants compete for CPU, memory and concurrent requests. A tenant with weight 3 \
+            gets three times as much as a tenant with weight 1.
             """
         ),
     ]

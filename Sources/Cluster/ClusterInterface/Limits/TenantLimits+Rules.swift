@@ -26,8 +26,8 @@ extension TenantLimits {
             usedBy: [.querier],
             externalName: "ruler_external_labels",
             """
-            Labels that the tenant's alerts get unless they have them. They are added to those of \
-            `rules.externalLabels`, and replace those with the same names.
+            Labels that are added to the tenant's alerts, together with `rules.externalLabels`. If names conflict, an \
+            alert's own label overrides this setting, which overrides `rules.externalLabels`.
             """
         ),
         LimitDefinition(

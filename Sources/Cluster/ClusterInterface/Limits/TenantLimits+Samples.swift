@@ -71,8 +71,9 @@ extension TenantLimits {
                 instead: nil
             ),
             """
-            Maximum number of exemplars that each ingester keeps in memory for a tenant. A new one replaces the \
-            oldest, which queries then read from blocks. 0 keeps none, unless `limits.maxGlobalExemplars` is set.
+            Maximum number of exemplars that each ingester keeps in memory for a tenant. At the limit, the oldest \
+            exemplars leave memory, and queries read them from blocks. 0 keeps none, unless \
+            `limits.maxGlobalExemplars` is set.
             """
         ),
         LimitDefinition(
@@ -82,8 +83,8 @@ extension TenantLimits {
             externalName: "max_global_exemplars_per_user",
             """
             Maximum number of exemplars that all ingesters together keep in memory for a tenant, replicas counted \
-            once. Each ingester keeps its share, and at most `limits.maxExemplars` unless that is 0. With 0 here, only \
-            `limits.maxExemplars` counts.
+            once. The limit is divided among the ingesters. If `limits.maxExemplars` is above 0 too, each ingester \
+            applies the stricter limit. 0 turns the global limit off.
             """
         ),
         LimitDefinition(
@@ -95,8 +96,9 @@ extension TenantLimits {
             isForEachIngester: true,
             refusals: ["per_user_metadata_limit"],
             """
-            Maximum number of metrics whose metadata (type, help, unit) each ingester keeps; 0 is no limit, but no \
-            ingester keeps that of more than 1000000. Further metadata is dropped; samples are accepted all the same.
+            Maximum number of metrics whose metadata (type, help, unit) each ingester keeps; 0 is no limit other than \
+            the built-in maximum of 1000000. The metadata of further metrics is dropped, but their samples are \
+            accepted.
             """
         ),
         LimitDefinition(
@@ -108,7 +110,7 @@ extension TenantLimits {
             refusals: ["per_user_metadata_limit"],
             """
             Maximum number of metrics whose metadata all ingesters together keep, replicas counted once; 0 is no \
-            limit. Each ingester applies its share.
+            limit. The limit is divided among the ingesters.
             """
         ),
         LimitDefinition(
@@ -119,9 +121,9 @@ extension TenantLimits {
             isForEachIngester: true,
             refusals: ["per_metric_metadata_limit"],
             """
-            Maximum number of distinct metadata entries that each ingester keeps for one metric, if its senders \
-            disagree; 0 is no limit, but no ingester keeps more than 1000. An entry that no sender has repeated for 15 \
-            minutes makes room for a new one.
+            Maximum number of distinct metadata entries that each ingester keeps for one metric, such as different \
+            help texts; 0 is no limit other than the built-in maximum of 1000. An entry that no sender has repeated \
+            for 15 minutes makes room for a new one.
             """
         ),
         LimitDefinition(
@@ -131,8 +133,8 @@ extension TenantLimits {
             isUnlimitedAtZero: true,
             refusals: ["per_metric_metadata_limit"],
             """
-            Another name for `limits.maxMetadataPerMetric`, as a metric's metadata is always on the same \
-            ingesters. If both are set, the smaller one counts; 0 is no limit.
+            This limit has the same effect as `limits.maxMetadataPerMetric`, because all metadata of a metric goes to \
+            the same ingesters. If both are set, the smaller one applies; 0 is no limit.
             """
         ),
         LimitDefinition(
@@ -170,8 +172,9 @@ extension TenantLimits {
                 instead: "blockWrites"
             ),
             """
-            Number of samples that a distributor accepts at once after a pause; 0 is two seconds' worth of the rate. A \
-            larger single request is accepted after a pause too, and makes the next ones wait longer.
+            Size in samples of the token bucket with which a distributor enforces `limits.ingestionRate`; 0 is two \
+            seconds' worth of the rate. A request with more samples is still accepted if the bucket is full, but later \
+            requests are then refused until the bucket has refilled enough.
             """
         ),
         LimitDefinition(
@@ -180,8 +183,8 @@ extension TenantLimits {
             usedBy: [.distributor],
             cortexDefault: "local",
             """
-            Whether `limits.ingestionRate` is for each distributor (`local`) or for all together \
-            (`global`), which then accept equal shares of it.
+            With `local`, each distributor accepts the full `limits.ingestionRate`. With `global`, the rate is divided \
+            equally among the distributors.
             """
         ),
         LimitDefinition(
@@ -191,7 +194,7 @@ extension TenantLimits {
             refusals: ["writes_blocked"],
             """
             Whether all write requests are refused, with status 403. Senders such as Prometheus then drop the samples. \
-            Samples of rules and of the server itself are refused too.
+            Samples from rules and from Engram's self-monitoring are refused too.
             """
         ),
     ]

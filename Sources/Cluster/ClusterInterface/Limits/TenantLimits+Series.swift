@@ -23,8 +23,8 @@ extension TenantLimits {
             isUnlimitedAtZero: true,
             refusals: ["per_user_series_limit"],
             """
-            Maximum number of in-memory series across all ingesters, replicas counted once; 0 is no limit. Each \
-            ingester applies its share.
+            Maximum number of in-memory series across all ingesters, replicas counted once; 0 is no limit. The limit \
+            is divided among the ingesters.
             """
         ),
         LimitDefinition(
@@ -50,9 +50,10 @@ extension TenantLimits {
             .number(\.ingestionTenantShardSize, 0...100_000),
             usedBy: [.distributor, .ingester, .querier],
             """
-            Number of ingesters in the tenant's shard, which store its series and answer its queries; 0 is all. \
-            Rounded up to the same number in each zone, and to `ring.replicationFactor`. It must be the same in all \
-            processes of a cluster: change it in the overrides file, see docs/operation/limits.md.
+            Number of ingesters that store the tenant's series (shuffle sharding); 0 uses all ingesters. The number is \
+            rounded up so that it divides evenly among the zones and is at least `ring.replicationFactor`. All \
+            processes of a cluster must use the same value, so change it in the overrides file; see \
+            docs/operation/limits.md.
             """
         ),
         LimitDefinition(
@@ -61,8 +62,9 @@ extension TenantLimits {
             usedBy: [.distributor, .ingester],
             refusals: ["per_labelset_series_limit"],
             """
-            Maximum number of in-memory series with given labels, across all ingesters. A series counts for each \
-            entry whose labels it has; if there is none, for the entry without labels.
+            Maximum number of in-memory series with given labels, across all ingesters. A series counts towards every \
+            entry whose `label_set` it matches. An entry with an empty `label_set` limits the series that match no \
+            other entry.
             """
         ),
         LimitDefinition(
@@ -77,8 +79,8 @@ extension TenantLimits {
             usedBy: [.distributor],
             refusals: ["relabel_configuration"],
             """
-            Rules in the form of Prometheus' `relabel_config` that change the labels of series, or drop \
-            series, before they are checked. Dropped samples are counted, and are no error.
+            Rules in the form of Prometheus' `relabel_config` that change the labels of series, or drop series, before \
+            they are validated. Dropped samples are counted as discarded, but the sender gets no error.
             """
         ),
     ]

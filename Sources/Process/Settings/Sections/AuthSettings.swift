@@ -33,9 +33,10 @@ package struct AuthSettings: Sendable, Equatable {
                 \.auth.mode,
                 .choice,
                 """
-                Who may send requests. `none`: everyone, and there is only the tenant `anonymous`. `header`: \
-                everyone, and the header `X-Scope-OrgID` names the tenant; a trusted proxy should set it. `token`: \
-                clients with an access token, which `engram tokens create` makes; see docs/operation/access.md.
+                How requests are authenticated. With `none`, there is no authentication, and the only tenant is \
+                `anonymous`. With `header`, Engram trusts the tenant in the header `X-Scope-OrgID`, which a trusted \
+                proxy should set. With `token`, clients need an access token, such as one from `engram tokens create`; \
+                see docs/operation/access.md.
                 """
             )
         ] + jwtKeys + meshKeys
@@ -47,9 +48,9 @@ package struct AuthSettings: Sendable, Equatable {
             .fileOrURL,
             holdsSecret: true,
             """
-            The public keys of an identity provider (JWK set). If it is set, JSON Web Tokens that are signed with \
-            one of them are access tokens too; see docs/operation/access.md. A changed file is loaded within seconds. A URL is \
-            read every 5 minutes, and when a token names an unknown key.
+            File or URL with the public keys of an identity provider (JWK set). Engram accepts JSON Web Tokens signed \
+            with these keys as access tokens; see docs/operation/access.md. A changed file is loaded within seconds. A \
+            URL is read every 5 minutes, and when a token names an unknown key.
             """
         ),
         ConfigurationKey(
@@ -57,8 +58,8 @@ package struct AuthSettings: Sendable, Equatable {
             \.auth.jwtKeySetTrustRootsFile,
             .optionalPath,
             """
-            PEM file with authorities that are trusted for the URL of the key set, besides those of the system. It is \
-            read again for each request.
+            PEM file with certificate authorities to trust, in addition to the system's, when Engram fetches \
+            `auth.jwtKeySet` from a URL. The file is read again for each fetch.
             """
         ),
         ConfigurationKey(
@@ -66,8 +67,8 @@ package struct AuthSettings: Sendable, Equatable {
             \.auth.jwtKeySetTokenFile,
             .optionalPath,
             """
-            File with a bearer token for the URL of the key set, as the API server of Kubernetes needs it. It is read \
-            again for each request.
+            File with a bearer token that Engram sends when it fetches `auth.jwtKeySet` from a URL. The Kubernetes API \
+            server requires such a token. The file is read again for each fetch.
             """
         ),
         ConfigurationKey(
@@ -75,8 +76,8 @@ package struct AuthSettings: Sendable, Equatable {
             \.auth.jwt.issuer,
             .text,
             """
-            The `iss` that a JSON Web Token must have; `*` accepts every issuer. While it is empty, these tokens are \
-            refused.
+            The issuer (`iss` claim) that a JSON Web Token must have; `*` accepts every issuer. If this is empty, all \
+            JSON Web Tokens are refused.
             """
         ),
         ConfigurationKey(
@@ -84,30 +85,36 @@ package struct AuthSettings: Sendable, Equatable {
             \.auth.jwt.audiences,
             .texts,
             """
-            `aud` of a JSON Web Token must have one of these; `*` also accepts tokens for other services. While it is \
-            empty, these tokens are refused.
+            Accepted audiences: the `aud` claim of a JSON Web Token must contain one of them. `*` also accepts tokens \
+            that were issued for other services. If the list is empty, all JSON Web Tokens are refused.
             """
         ),
         ConfigurationKey(
             "auth.jwtTenantClaim",
             \.auth.jwt.tenantClaim,
             .claim(orEmpty: false),
-            "The claim with the tenant or a list of tenants; `*` is every tenant."
+            """
+            The claim of a JSON Web Token that names the tenant or tenants that the client may access. The value `*` \
+            in the claim means every tenant.
+            """
         ),
         ConfigurationKey(
             "auth.jwtScopeClaim",
             \.auth.jwt.scopeClaims,
             .claims,
             """
-            The claims with the scopes, each as a list or separated by spaces. A token has the scopes of all of them; \
-            other words in them are ignored.
+            The claims of a JSON Web Token that hold its scopes (permissions such as `read`). Each claim may be a list \
+            or a space-separated string. Engram combines the scopes of all these claims, and ignores unknown scopes.
             """
         ),
         ConfigurationKey(
             "auth.jwtScopePrefix",
             \.auth.jwt.scopePrefix,
             .text,
-            "The prefix of each scope in a JSON Web Token: with `engram.`, `engram.admin` counts and `admin` does not."
+            """
+            The prefix that scopes in a JSON Web Token must have. With the prefix `engram.`, the value `engram.admin` \
+            grants the scope `admin`, and a plain `admin` is ignored.
+            """
         ),
         ConfigurationKey(
             "auth.jwtScopeSuffix",
@@ -126,8 +133,8 @@ package struct AuthSettings: Sendable, Equatable {
             \.auth.jwt.selectorClaim,
             .claim(orEmpty: true),
             """
-            The claim with a selector such as `{team="a"}`: reads return only series that match. Tokens without the \
-            claim can read all series of their tenants.
+            The claim of a JSON Web Token that holds a selector such as `{team="a"}`. The client can read only series \
+            that match the selector. Tokens without the claim can read all series of their tenants.
             """
         ),
     ]
@@ -138,9 +145,9 @@ package struct AuthSettings: Sendable, Equatable {
             \.auth.mesh.proxies,
             .networks,
             """
-            The addresses from which the header `x-forwarded-client-cert` is trusted: the proxies of a service mesh. \
-            The header applies to requests without an access token. If the HTTP server has TLS, the header is not \
-            trusted from loopback.
+            The addresses of trusted service mesh proxies. If a request from such an address has no access token, the \
+            header `x-forwarded-client-cert` identifies the client. If the HTTP server uses TLS, Engram ignores this \
+            header on loopback connections.
             """
         ),
         ConfigurationKey(
@@ -148,9 +155,10 @@ package struct AuthSettings: Sendable, Equatable {
             \.auth.mesh.rules,
             .meshRules,
             """
-            What the workloads of a service mesh may do. A rule has a SPIFFE ID, the tenants with `|` between them \
-            (`*` is every tenant), and scopes. The ID may end with `/*`. A part of it may be `{tenant}`, which \
-            then is the tenant too. The first matching rule applies.
+            Rules that grant access to the workloads of a service mesh; the first matching rule applies. A rule \
+            consists of a SPIFFE ID, the tenants (`a|b`, or `*` for all), and scopes such as `read`. An ID that ends \
+            with `/*` matches by prefix. To take the tenant from the ID, write `{tenant}` both as a segment of the ID \
+            and as the rule's tenant.
             """
         ),
     ]

@@ -28,8 +28,8 @@ extension CompactionSettings {
             .duration(.seconds(1)...Duration.seconds(7 * 86_400)),
             for: compactors,
             """
-            How long the bytes of merged and expired blocks stay for queries that have already begun. It must be \
-            longer than `querier.timeout` of every querier.
+            How long a block is kept after it has expired or been replaced by a merge, so that running queries can \
+            still read it. It must be longer than `querier.timeout` of every querier.
             """
         ),
     ]

@@ -24,8 +24,8 @@ extension DistributorSettings {
             .labelsOfTenants,
             for: writers,
             """
-            With `mesh=namespace`, each series that is sent to the tenant `mesh` goes to the tenant that its label \
-            `namespace` names. Give all distributors the same value.
+            Routes series to tenants by a label. With `mesh=namespace`, a series that is sent to the tenant `mesh` \
+            with the label `namespace="shop"` is stored in the tenant `shop`. Give all distributors the same value.
             """
         ),
         ConfigurationKey(
@@ -34,8 +34,9 @@ extension DistributorSettings {
             .integer(1...100_000),
             for: writers,
             """
-            Maximum number of tenants that the label of one sender may name in a distributor within 24 hours; series \
-            of further ones are refused. Tenants that its token lists do not count.
+            Maximum number of tenants to which one entry of `distributor.tenantFromLabel` may route series within 24 \
+            hours, per distributor. Series for further tenants are refused. Tenants that are listed in the sender's \
+            access token do not count.
             """
         ),
         ConfigurationKey(
@@ -51,8 +52,11 @@ extension DistributorSettings {
             \.roles.writeTimeout,
             .duration(.milliseconds(100)...Duration.seconds(300)),
             for: writers + [.ingester],
-            "How long a write waits for a quorum of ingesters before it is answered with status 503. An ingester "
-                + "waits as long for writes that are under way before it flushes them, and when it starts with a new disk."
+            """
+            How long a write waits for a quorum of ingesters before it is answered with status 503. Ingesters also use \
+            this timeout to let in-flight writes finish: they wait before flushing new samples, and after starting \
+            with a new disk.
+            """
         ),
         ConfigurationKey(
             "distributor.maxInflightRequests",

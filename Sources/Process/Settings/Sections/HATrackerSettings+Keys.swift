@@ -13,9 +13,9 @@ extension HATrackerSettings {
             .milliseconds(.milliseconds(100)...Duration.seconds(3600)),
             for: writers,
             """
-            How long the elected replica of a cluster must have sent nothing before another one is elected. \
-            It must be longer than the interval of the senders' requests, and longer than \
-            `haTracker.updateTimeout`, `haTracker.updateJitter` and `haTracker.pollInterval` together.
+            How long the elected HA replica must have sent nothing before Engram fails over to another replica. It \
+            must be longer than the time between a replica's write requests, and longer than the sum of \
+            `haTracker.updateTimeout`, `haTracker.updateJitter` and `haTracker.pollInterval`.
             """
         ),
         ConfigurationKey(
@@ -24,8 +24,9 @@ extension HATrackerSettings {
             .milliseconds(.zero...Duration.seconds(3600)),
             for: writers,
             """
-            How much newer than the last sample of the elected replica the samples of another one must also be \
-            before it is elected. With 0 a replica that lags behind may be elected.
+            Prevents a failover to an HA replica that lags behind. A replica can take over only if its newest sample \
+            is more than this far ahead of the elected replica's last sample; 0 turns the check off. \
+            `haTracker.failoverTimeout` must have passed too.
             """
         ),
         ConfigurationKey(
@@ -50,7 +51,7 @@ extension HATrackerSettings {
             \.roles.haTracker.pollMilliseconds,
             .milliseconds(.milliseconds(100)...Duration.seconds(60)),
             for: writers,
-            "How often a distributor reads the elections of the others from the store."
+            "How often a distributor reads from the store which HA replicas the other distributors have elected."
         ),
         ConfigurationKey(
             "haTracker.maxKeptSize",
@@ -58,9 +59,9 @@ extension HATrackerSettings {
             .byteCount(ByteCount(bytes: 0)...ByteCount.mebibytes(65_536)),
             for: writers,
             """
-            Size of the failover buffer, which keeps requests of replicas that are not elected. When one is \
-            elected, its samples after the last one of the former replica are replayed. With 0 a failover \
-            leaves a gap as long as its timeout.
+            Size of the failover buffer, which holds recent requests of the HA replicas that are not elected. After a \
+            failover, Engram replays the new replica's buffered samples to fill the gap. With 0, each failover leaves \
+            a gap as long as the failover timeout.
             """
         ),
     ]

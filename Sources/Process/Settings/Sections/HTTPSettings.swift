@@ -38,10 +38,10 @@ package struct HTTPSettings: Sendable, Equatable {
             \.http.hostNames,
             .hostNames,
             """
-            The names of this server. Requests whose `Host` has another name are answered 421, except those for IP \
-            addresses and `localhost`; `*` allows every name. Without this list, a loopback-only server refuses a \
-            `Host` that has both a dot and the server's port, because a web page of another site could use such a name \
-            to read from it.
+            Host names that the server accepts in the `Host` header; `*` allows every name. Requests for other names \
+            get status 421, but IP addresses and `localhost` are always allowed. If the list is empty and the server \
+            listens only on loopback, it guards against DNS rebinding: it refuses any name with a dot and the server's \
+            port, except the machine's own name.
             """
         ),
         ConfigurationKey(
@@ -49,8 +49,8 @@ package struct HTTPSettings: Sendable, Equatable {
             \.http.corsOrigins,
             .origins,
             """
-            Origins whose web pages may read responses in a browser (CORS); `*` is every page. Pages of other \
-            sites can never change anything.
+            Origins whose web pages may read responses in a browser (CORS); `*` allows every origin. This setting \
+            never lets pages of other sites change data.
             """
         ),
         ConfigurationKey(
@@ -68,8 +68,8 @@ package struct HTTPSettings: Sendable, Equatable {
             .duration(.zero...Duration.seconds(300)),
             for: [.engram, .distributor, .querier],
             """
-            How long the process serves requests after SIGTERM, while `/ready` answers 503. It should be longer than \
-            a load balancer takes to notice.
+            How long the process serves requests after SIGTERM, while `/ready` answers 503. It should be longer than a \
+            load balancer takes to stop sending requests to the process.
             """
         ),
         ConfigurationKey(

@@ -20,9 +20,9 @@ extension IngesterSettings {
             .choice,
             for: ingesters,
             """
-            When the write-ahead log is synced to disk: `batch` before a write is acknowledged, \
-            `interval` every `ingester.walSyncInterval`, `off` never. All but `batch` can lose \
-            acknowledged samples without a warning when the machine fails.
+            When the write-ahead log is synced to disk: `batch` before a write is acknowledged, `interval` every \
+            `ingester.walSyncInterval`, `off` never. With `interval` or `off`, a machine failure can silently lose \
+            acknowledged samples.
             """
         ),
         ConfigurationKey(
@@ -38,8 +38,9 @@ extension IngesterSettings {
             .milliseconds(.zero...Duration.seconds(3600)),
             for: ingesters,
             """
-            How long after its end a window is flushed, so that delayed samples are still included. The flushes \
-            of tenants are spread over a 24th of `ingester.blockDuration`, at most 5 min.
+            How long an ingester waits for delayed samples after a block's time range has ended, before it flushes the \
+            block to the store. To spread the load, each tenant gets an extra delay of up to 5 minutes or 1/24 of \
+            `ingester.blockDuration`, whichever is less.
             """
         ),
         ConfigurationKey(
@@ -48,8 +49,8 @@ extension IngesterSettings {
             .milliseconds(.zero...Duration.seconds(86_400)),
             for: ingesters,
             """
-            How long flushed blocks stay on the local disk, so that they can be stored again if PostgreSQL \
-            loses them in a failover. It should be longer than standbys lag; 0 keeps none.
+            How long flushed blocks stay on the local disk, so that they can be stored again if PostgreSQL loses them \
+            in a failover. It should be longer than the replication lag of the PostgreSQL standbys; 0 keeps no blocks.
             """
         ),
         ConfigurationKey(
@@ -65,9 +66,9 @@ extension IngesterSettings {
             .bytes(0...17_592_186_044_416),
             for: ingesters,
             """
-            Bytes of memory that recent samples and their series may use; 0 is about half of \
-            `process.memory`. At 80% of the limit, the oldest samples of the largest tenants are flushed \
-            early; near the limit, writes of tenants with more than their share are answered with status 503.
+            Bytes of memory that recent samples and their series may use; 0 is about half of `process.memory`. At 80% \
+            of the limit, the oldest samples of the largest tenants are flushed early. Near the limit, tenants that \
+            use more than their share of this memory get status 503 for writes.
             """
         ),
     ]

@@ -27,7 +27,7 @@ package struct ObjectSettings: Sendable, Equatable {
             for: readers,
             masking: maskingUser,
             """
-            The S3 bucket and prefix for the bytes of old blocks; without it, they stay in the database.
+            The S3 bucket and prefix to which old blocks are moved. If this is empty, all blocks stay in the database.
             """
         ),
         ConfigurationKey(
@@ -35,7 +35,7 @@ package struct ObjectSettings: Sendable, Equatable {
             \.objects.moveAfter,
             .duration(.zero...tenYears),
             for: readers,
-            "The age at which merged blocks move to the bucket."
+            "A merged block moves from the database to the bucket once its last sample is this old."
         ),
         ConfigurationKey(
             "objects.removeAfter",
@@ -43,8 +43,8 @@ package struct ObjectSettings: Sendable, Equatable {
             .duration(.seconds(1)...tenYears),
             for: readers,
             """
-            How long an object stays once the catalog has released it. A backup of the database is usable for this \
-            long.
+            How long an object stays in the bucket after its block was replaced or deleted. Older database backups \
+            still refer to such objects, so a backup is usable only for this long.
             """
         ),
         ConfigurationKey(
@@ -53,7 +53,8 @@ package struct ObjectSettings: Sendable, Equatable {
             .duration(.zero...tenYears),
             for: readers,
             """
-            How often compactors read each object to find damage; 0 is never. A service may charge for these bytes.
+            How often compactors read each object to find damage; 0 is never. Your S3 provider may charge for these \
+            reads.
             """
         ),
         ConfigurationKey(
@@ -68,7 +69,10 @@ package struct ObjectSettings: Sendable, Equatable {
             \.objects.removesObjects,
             .boolean,
             for: readers,
-            "Whether objects are removed. With `objects.move` false too, the bucket is only read, as by a copy of the database."
+            """
+            Whether Engram deletes objects that it no longer needs from the bucket. Set both this and `objects.move` \
+            to false for read-only access, for example when you test with a copy of the production database.
+            """
         ),
     ]
 
@@ -80,8 +84,8 @@ package struct ObjectSettings: Sendable, Equatable {
             for: readers,
             masking: maskingUser,
             """
-            URL of the S3 service. If it is empty, Engram uses `AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL` or AWS. The bucket is named in the \
-            path, unless the host begins with `{bucket}.`.
+            URL of the S3 service. If it is empty, Engram uses `AWS_ENDPOINT_URL_S3`, `AWS_ENDPOINT_URL` or Amazon S3. \
+            Requests are path-style; for virtual-hosted style, begin the host name with `{bucket}.`.
             """
         ),
         ConfigurationKey(
@@ -89,7 +93,7 @@ package struct ObjectSettings: Sendable, Equatable {
             \.objects.bucket.region,
             .name(orEmpty: true),
             for: readers,
-            "The region of the bucket; without it, `AWS_REGION`, `AWS_DEFAULT_REGION` or `us-east-1`."
+            "The region of the bucket. If it is empty, Engram uses `AWS_REGION`, `AWS_DEFAULT_REGION` or `us-east-1`."
         ),
         ConfigurationKey(
             "objects.tlsTrustRootsFile",
@@ -97,8 +101,8 @@ package struct ObjectSettings: Sendable, Equatable {
             .optionalPath,
             for: readers,
             """
-            PEM file with certificate authorities that are trusted for S3 and STS beside those of the system; without \
-            it, `AWS_CA_BUNDLE`. It is read again when it changes.
+            PEM file with certificate authorities that are trusted for S3 and STS, in addition to the system's. If \
+            this is empty, Engram uses `AWS_CA_BUNDLE`. The file is read again when it changes.
             """
         ),
         ConfigurationKey(
@@ -106,14 +110,17 @@ package struct ObjectSettings: Sendable, Equatable {
             \.objects.bucket.storageClass,
             .storageClass,
             for: readers,
-            "The storage class of new objects, such as `STANDARD_IA`; without it, that of the bucket."
+            "The storage class of new objects, such as `STANDARD_IA`. If it is empty, the bucket's default applies."
         ),
         ConfigurationKey(
             "objects.encryption",
             \.objects.bucket.encryption,
             .encryption,
             for: readers,
-            "The server-side encryption of new objects, if a policy demands that requests name it."
+            """
+            The server-side encryption that Engram requests for new objects. Set it if the bucket policy requires an \
+            encryption header on uploads.
+            """
         ),
         ConfigurationKey(
             "objects.concurrency",
@@ -121,8 +128,8 @@ package struct ObjectSettings: Sendable, Equatable {
             .integer(1...1024),
             for: readers,
             """
-            Maximum number of concurrent requests to the bucket per process. Tenants take turns, and background work \
-            gets at most a quarter.
+            Maximum number of concurrent requests to the bucket per process. Tenants share this limit fairly, and \
+            background work may use at most a quarter of it.
             """
         ),
     ]
@@ -133,7 +140,10 @@ package struct ObjectSettings: Sendable, Equatable {
             \.objects.bucket.accessKeyID,
             .optionalText("ID"),
             for: readers,
-            "The ID of an access key. Without keys or a file in this section, the `AWS_…` variables give the credentials."
+            """
+            The ID of the S3 access key. If the `objects` section sets neither an access key nor a credentials file, \
+            Engram takes the credentials from the `AWS_…` environment variables.
+            """
         ),
         ConfigurationKey(
             "objects.accessKeyIdFile",
@@ -169,7 +179,7 @@ package struct ObjectSettings: Sendable, Equatable {
             \.objects.bucket.profile,
             .optionalText("NAME"),
             for: readers,
-            "The profile in the credentials file; without it, `AWS_PROFILE` or `default`."
+            "The profile in the credentials file. If it is empty, Engram uses `AWS_PROFILE` or `default`."
         ),
         ConfigurationKey(
             "objects.stsEndpoint",
@@ -178,8 +188,8 @@ package struct ObjectSettings: Sendable, Equatable {
             for: readers,
             masking: maskingUser,
             """
-            The service that exchanges a web identity for credentials; without it, `AWS_ENDPOINT_URL_STS`, \
-            `AWS_ENDPOINT_URL` or that of AWS in the region.
+            URL of the Security Token Service (STS), which exchanges a web identity token for S3 credentials. If it is \
+            empty, Engram uses `AWS_ENDPOINT_URL_STS`, `AWS_ENDPOINT_URL` or the regional endpoint of AWS.
             """
         ),
     ]

@@ -8,9 +8,9 @@ extension OverridesSettings {
             \.overrides.file,
             .optionalPath,
             """
-            YAML file with limits of single tenants, `overrides: {tenant: {limit: value}}`. With a mistake in \
-            it, the process does not start. If a reload finds a mistake, the tenant keeps its previous limits, \
-            and `engram_overrides_reload_failed` is 1.
+            YAML file with per-tenant limits, in the form `overrides: {tenant: {limit: value}}`. If the file has an \
+            error, the process does not start. If a reload finds an error, the affected tenant keeps its previous \
+            limits, and `engram_overrides_reload_failed` is 1.
             """
         ),
         ConfigurationKey(

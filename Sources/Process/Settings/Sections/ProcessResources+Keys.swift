@@ -19,8 +19,8 @@ extension ProcessResources {
             .byteCount(ByteCount.mebibytes(64)...ByteCount.mebibytes(1 << 26)),
             default: "the memory of the machine, or the limit of the control group",
             """
-            Memory that the process may use. The default memory budgets are fractions of this limit, and near it large \
-            requests are refused; see docs/operation/limits.md#memory-of-a-process.
+            Memory that the process may use. The default memory budgets are fractions of this limit. A process that is \
+            near the limit refuses large requests; see docs/operation/limits.md#memory-of-a-process.
             """
         ),
     ]

@@ -61,9 +61,9 @@ extension QuerierSettings {
             .bytes(0...1_099_511_627_776),
             for: queriers,
             """
-            Size of the in-memory cache of decompressed block pages. The directories of \
-            blocks take up to a quarter as much in addition, and so do the cached results of range queries. Filters \
-            that tell which pages have a label value take up to an eighth. The default is lower if `process.memory` is small.
+            Size of the in-memory cache of decompressed block data. The querier's other caches, such as the results \
+            cache, are sized in proportion to it, and together can take about as much memory again. The default is \
+            lower if `process.memory` is small.
             """
         ),
         ConfigurationKey(
@@ -72,8 +72,9 @@ extension QuerierSettings {
             .bytes(0...17_592_186_044_416),
             for: queriers,
             """
-            Size of the disk cache of blocks in `data.directory`/block-cache, which survives restarts; 0 disables it, \
-            and any other size is at least 16777216. Data of deleted tenants leaves it by age.
+            Size of the on-disk cache of blocks: at least 16 MiB, or 0 to disable it. The cache is in `block-cache` \
+            under `data.directory`, and survives restarts. Data of deleted tenants stays in the cache until newer data \
+            evicts it.
             """
         ),
         ConfigurationKey(
@@ -82,8 +83,8 @@ extension QuerierSettings {
             .integer(1...10_000),
             for: queriers,
             """
-            Maximum number of concurrent queries per process; further ones wait. A tenant without a running query \
-            does not wait for those of others.
+            Maximum number of concurrent queries per process; further ones wait. A tenant with no running query may \
+            start one even at the limit, so that busy tenants do not block it.
             """
         ),
         ConfigurationKey(
@@ -93,8 +94,8 @@ extension QuerierSettings {
             for: [.querier],
             """
             A query that reads more samples than this is divided among the queriers; each series counts as 100 extra \
-            samples. With 0, this querier neither hands out parts nor takes any, and does not listen on \
-            `querier.rpcListen`.
+            samples. With 0, this querier neither divides its own queries nor helps other queriers, and does not \
+            listen on `querier.rpcListen`.
             """
         ),
         ConfigurationKey(
@@ -105,8 +106,8 @@ extension QuerierSettings {
             default:
                 "a free port of the host of `http.listen`; of loopback without TLS files or `rpc.plaintext`",
             """
-            Address and port on which this querier takes parts of large queries from others. They find it in the \
-            store, with a secret that each call needs.
+            Address and port on which this querier accepts parts of large queries from other queriers. It publishes \
+            the address in the database, together with a secret that callers must present.
             """
         ),
         ConfigurationKey(
@@ -124,7 +125,10 @@ extension QuerierSettings {
             \.roles.querier.slowQuery,
             .duration(.zero...Duration.seconds(3600)),
             for: queriers,
-            "Queries that take at least this long get a line in the log, with what took the time; 0 logs none."
+            """
+            Queries that take at least this long are logged, with a breakdown of where the time was spent; 0 turns \
+            this log off.
+            """
         ),
     ]
 }

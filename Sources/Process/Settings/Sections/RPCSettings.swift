@@ -77,8 +77,9 @@ package struct RPCSettings: Sendable, Equatable {
             .name(orEmpty: true),
             for: [.distributor, .querier],
             """
-            The name that the certificates of ingesters and queriers must have; useful if their addresses change. \
-            Without it, a certificate must have the host or the IP address of `ring.advertise`.
+            The name that this process expects in the certificates of ingesters and queriers. Set it if their \
+            addresses change. If it is empty, each certificate must name the host or IP address that its server \
+            advertises (`ring.advertise` for an ingester).
             """
         ),
         ConfigurationKey(
@@ -87,9 +88,9 @@ package struct RPCSettings: Sendable, Equatable {
             .boolean,
             for: Executable.cluster,
             """
-            Whether calls without TLS may leave this machine. If it is false and there are no TLS files, \
-            ingesters can only be reached on loopback. If it is true and there are TLS files, an ingester \
-            accepts calls with and without TLS, so that a running cluster can change to TLS.
+            Whether Engram's processes may call each other across machines without TLS. With neither this setting nor \
+            the `rpc.tls…` files, ingesters can be reached only on loopback. With both, an ingester accepts calls with \
+            and without TLS, so that a running cluster can switch to TLS.
             """
         ),
     ]

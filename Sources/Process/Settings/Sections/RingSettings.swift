@@ -36,8 +36,8 @@ package struct RingSettings: Sendable, Equatable {
             .name(orEmpty: true),
             for: [.ingester, .querier],
             """
-            Failure domain of this ingester; copies of a series go to different zones. A querier fetches samples from \
-            the ingesters of its zone, and only digests from the others.
+            The availability zone of this process. The replicas of a series go to ingesters in different zones. A \
+            querier fetches samples from the ingesters of its own zone, and only checksums from those of other zones.
             """
         ),
         ConfigurationKey(
@@ -79,8 +79,8 @@ package struct RingSettings: Sendable, Equatable {
             for: [.ingester],
             default: "`5m` in a pod of Kubernetes, else `0`",
             """
-            The longest time that an ingester waits after SIGTERM until the ring can spare it; see \
-            docs/operation/operations.md#scale-down. With 0 it leaves at once.
+            After SIGTERM, an ingester keeps serving until writes can reach a quorum without it, but at most for this \
+            long; see docs/operation/operations.md#scale-down. With 0 it leaves at once.
             """
         ),
     ]

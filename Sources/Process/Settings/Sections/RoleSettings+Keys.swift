@@ -9,9 +9,11 @@ extension RoleSettings {
             \.roles.directory,
             .path,
             for: [.engram, .distributor, .ingester, .querier],
-            "Directory of the write-ahead log, of the querier's cache on disk, of long responses while clients "
-                + "read them, of what a process needs to restart while the database is unavailable and, for "
-                + "`engram`, of the embedded store."
+            """
+            Directory for local data: the write-ahead log, the querier's disk cache, and large responses that clients \
+            are still reading. It also holds the state that a process needs to restart during a database outage. \
+            `engram` keeps its SQLite database here by default.
+            """
         )
     ]
 }

@@ -12,8 +12,8 @@ extension RulesSettings {
             .labels,
             for: rulers,
             """
-            Labels that alerts get before they are sent, unless they have them; templates see them as \
-            `$externalLabels`. `limits.externalLabels` adds labels for single tenants.
+            Labels that are added to outgoing alerts, unless an alert already has a label of the same name. Templates \
+            see them as `$externalLabels`. `limits.externalLabels` adds labels for single tenants.
             """
         ),
         ConfigurationKey(
@@ -23,7 +23,8 @@ extension RulesSettings {
             for: rulers,
             """
             The label that identifies the tenant in every alert that is sent; rules cannot override it. If this is \
-            empty, alerts get the label `engram_tenant` once more than one tenant has had rules.
+            empty, alerts have no such label until a second tenant gets rules. From then on, new alerts get the label \
+            `engram_tenant`.
             """
         ),
         ConfigurationKey(
@@ -33,10 +34,10 @@ extension RulesSettings {
             for: rulers,
             masking: { AlertReceiverURL.masked(list: $0) },
             """
-            URLs of Alertmanagers, such as `http://alertmanager:9093`, perhaps with a path, a user and a password. \
-            All alerts go to every address that each host name resolves to. `dns+HOST:PORT` is the same; \
-            `dnssrv+_web._tcp.alertmanager` finds hosts and ports in SRV records. Names are looked up again every 15 \
-            seconds. Alerts wait while an Alertmanager does not answer.
+            URLs of Alertmanagers, such as `http://alertmanager:9093`, optionally with a path, a user and a password. \
+            Engram sends all alerts to every address that a host name resolves to, with or without the prefix `dns+`. \
+            An entry such as `dnssrv+_web._tcp.alertmanager` finds hosts and ports in SRV records. Names are looked up \
+            again every 15 seconds. Alerts are queued while an Alertmanager does not respond.
             """
         ),
         ConfigurationKey(
@@ -46,8 +47,8 @@ extension RulesSettings {
             for: rulers,
             masking: { AlertReceiverURL.masked(list: $0) },
             """
-            Alertmanagers that get the alerts of one tenant instead of `rules.alertmanagers`, with URLs as there. A \
-            tenant may have several entries.
+            Per-tenant Alertmanagers, which replace `rules.alertmanagers` for the named tenant. Both settings accept \
+            the same forms of URL. A tenant may have several entries.
             """
         ),
         ConfigurationKey(
@@ -64,8 +65,8 @@ extension RulesSettings {
             for: rulers,
             holdsSecret: true,
             """
-            URLs that get alerts without an Alertmanager, in the JSON of its webhooks. Each is told when an alert \
-            begins to fire or is resolved.
+            URLs that Engram notifies directly when an alert starts firing or is resolved, so that no Alertmanager is \
+            needed. The requests use Alertmanager's webhook JSON format.
             """
         ),
         ConfigurationKey(
@@ -84,8 +85,8 @@ extension RulesSettings {
             .optionalPath,
             for: rulers,
             """
-            PEM file with the certificate for Alertmanagers and webhooks that ask for one, and with any intermediate \
-            certificates.
+            PEM file with the client certificate and any intermediate certificates, for Alertmanagers and webhooks \
+            that require mutual TLS.
             """
         ),
         ConfigurationKey(

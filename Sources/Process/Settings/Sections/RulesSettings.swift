@@ -19,10 +19,10 @@ package struct RulesSettings: Sendable, Equatable {
                 .optionalPath,
                 for: rulers,
                 """
-                Folder with rule files, `*.yml` and `*.yaml`; all queriers need the same one. Files in a subfolder \
-                belong to the tenant with its name, the others to the tenant of requests without one. Hidden entries \
-                are ignored. Changes take effect within some seconds. If a file has a mistake, its previous rules \
-                stay in force and `engram_rules_refused_files` is above 0.
+                Folder with rule files (`*.yml` and `*.yaml`); all queriers need the same files. Put each tenant's \
+                files in a subfolder named after the tenant. Files at the top level belong to the tenant `anonymous`. \
+                Hidden files and folders are ignored. Changes take effect within seconds. If a file has an error, its \
+                previous rules stay in force and `engram_rules_refused_files` is above 0.
                 """
             ),
             ConfigurationKey(
@@ -38,8 +38,8 @@ package struct RulesSettings: Sendable, Equatable {
                 .milliseconds(.zero...Duration.seconds(86_400)),
                 for: rulers,
                 """
-                How old the data is that rules see, for groups without a `query_offset`. It gives delayed samples time \
-                to arrive.
+                How far into the past rule queries are shifted, to give delayed samples time to arrive. The \
+                `query_offset` of a rule group overrides this value.
                 """
             ),
             ConfigurationKey(
@@ -49,8 +49,8 @@ package struct RulesSettings: Sendable, Equatable {
                 for: rulers,
                 default: "the address of `http.listen`, if the web interface is on",
                 """
-                URL under which users reach the web interface, or another page for queries; alerts have links to \
-                `/graph` below it.
+                URL under which users reach the web interface, or another page for queries. Alerts link to the path \
+                `/graph` under this URL.
                 """
             ),
         ] + alertKeys

@@ -17,7 +17,7 @@ package struct StoreSettings: Sendable, Equatable {
             default: "`sqlite:<data.directory>/engram.db` for `engram`, required for the others",
             holdsSecret: true,
             """
-            The store: `sqlite:PATH` for `engram` only, or \
+            The database in which Engram stores its data: `sqlite:PATH` for `engram` only, or \
             `postgres://user:password@host:port/database?…` (a libpq URI).
             """
         ),
@@ -25,7 +25,10 @@ package struct StoreSettings: Sendable, Equatable {
             "store.urlFile",
             \.store.urlFile,
             .optionalPath,
-            "File with the URL, in place of `store.url`. Its user and password are read again for each new connection."
+            """
+            File with the database URL, in place of `store.url`. Its user and password are read again for each new \
+            connection.
+            """
         ),
         ConfigurationKey(
             "store.passwordFile",

@@ -29,7 +29,8 @@ package struct TelemetrySettings: Sendable, Equatable {
             .duration(.zero...Duration.seconds(3600)),
             for: [.engram],
             """
-            How often `engram` stores its own metrics, so that a first query finds data; 0 turns this off.
+            How often `engram` stores its own metrics, so that even a new installation has data to query; 0 turns this \
+            off.
             """
         ),
         ConfigurationKey(

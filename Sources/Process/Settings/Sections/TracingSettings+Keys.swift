@@ -10,8 +10,8 @@ extension TracingSettings {
             .traceEndpoint,
             masking: TraceEndpoint.masked,
             """
-            Where the process sends its own [traces](../operation/tracing.md); without it there are none. A URL without a path gets \
-            `/v1/traces`, or `/api/v2/spans` for Zipkin.
+            Where the process sends its own [traces](../operation/tracing.md). If this is empty, tracing is off. If \
+            the URL has no path, Engram appends `/v1/traces`, or `/api/v2/spans` for Zipkin.
             """
         ),
         ConfigurationKey(
@@ -25,13 +25,13 @@ extension TracingSettings {
             \.tracing.headers,
             .namedTexts(areHeaders: true),
             masking: NamedText.masked,
-            "Headers of the requests to the receiver, such as `authorization=Bearer%20TOKEN`."
+            "HTTP headers that are sent to `tracing.endpoint`, such as `authorization=Bearer%20TOKEN`."
         ),
         ConfigurationKey(
             "tracing.timeout",
             \.tracing.timeout,
             .duration(Duration.milliseconds(1)...Duration.seconds(300)),
-            "How long the receiver may take for a request."
+            "Timeout of each request that sends spans to `tracing.endpoint`."
         ),
         ConfigurationKey(
             "tracing.serviceName",
@@ -50,13 +50,16 @@ extension TracingSettings {
             "tracing.sampleRatio",
             \.tracing.sampling.ratio,
             .ratio,
-            "The share of requests and rule evaluations that are traced. Above 0, all flushes and merges are."
+            """
+            The fraction of requests and rule evaluations that are traced. Block flushes and merges are always traced, \
+            unless the value is 0.
+            """
         ),
         ConfigurationKey(
             "tracing.followClients",
             \.tracing.sampling.followsClients,
             .boolean,
-            "Whether `traceparent` or B3 headers decide if their request is traced, instead of `tracing.sampleRatio`."
+            "Whether the sampling decision in a request's `traceparent` or B3 headers overrides `tracing.sampleRatio`."
         ),
         ConfigurationKey(
             "tracing.maxRate",

@@ -50,8 +50,8 @@ package struct UISettings: Sendable, Equatable {
             .traceService,
             for: [.engram, .querier],
             """
-            The name of a workload's service in Jaeger, for searches for traces. `{app}`, `{workload}` and \
-            `{namespace}` stand for those of the workload.
+            Template for the service name under which Engram searches Jaeger for the traces of a service mesh \
+            workload. `{app}`, `{workload}` and `{namespace}` are replaced by the workload's app, name and namespace.
             """
         ),
         ConfigurationKey(
@@ -59,7 +59,10 @@ package struct UISettings: Sendable, Equatable {
             \.ui.traceSearch,
             .link(with: "{service}"),
             for: [.engram, .querier],
-            "The [template of a search](../guides/mesh.md#traces) for traces. Jaeger needs none, because it follows from `ui.traceLink`."
+            """
+            [URL template](../guides/mesh.md#traces) for links to a trace search. For Jaeger you can leave it empty, \
+            because Engram derives these links from `ui.traceLink`.
+            """
         ),
         ConfigurationKey(
             "ui.jaegerURLs",
@@ -67,7 +70,10 @@ package struct UISettings: Sendable, Equatable {
             .jaegersOfTenants,
             for: [.engram, .querier],
             masking: { AlertReceiverURL.masked(list: $0) },
-            "The Jaeger of each tenant, in which Engram [finds the traces](../guides/mesh.md#traces) of a workload."
+            """
+            The URL of each tenant's Jaeger server, in which Engram [finds the traces](../guides/mesh.md#traces) of a \
+            workload.
+            """
         ),
         ConfigurationKey(
             "ui.notice",
