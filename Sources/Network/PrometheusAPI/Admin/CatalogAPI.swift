@@ -39,7 +39,7 @@ package struct CatalogAPI: Sendable {
                 [.get, .post],
                 QueryAPI.paths("cardinality/days"),
                 for: .tenants,
-                "Counts the series of each metric by UTC day, from the catalog of blocks alone.",
+                "Counts the series of each metric by UTC day, using only the database's list of blocks.",
                 parameters: [
                     .init(
                         "start",
@@ -49,7 +49,7 @@ package struct CatalogAPI: Sendable {
                     .init("metric_names[]", "only this metric; repeat it for several"),
                     .init(
                         "limit",
-                        "the largest metrics of each day, up to 1,000,000; 20 without it"
+                        "how many of the largest metrics to list for each day, up to 1,000,000; 20 without it"
                     ),
                 ],
                 answers: [
@@ -72,7 +72,8 @@ package struct CatalogAPI: Sendable {
                     .init("limit", "names per page; 10,000 is the default and the maximum"),
                 ],
                 answers: [
-                    200: "`data` lists the names; fewer than `limit` mean that no more follow"
+                    200:
+                        "`data` lists the names; a page with fewer than `limit` entries is the last"
                 ]
             ) { .json(try await tenants(try await QueryParameterReader($0, $1, now: now()))) }
         ]

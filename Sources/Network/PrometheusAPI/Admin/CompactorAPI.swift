@@ -16,7 +16,7 @@ package struct CompactorAPI: Sendable {
                 [.get],
                 ["/compactor/status"],
                 for: .operators,
-                "Shows which merges of blocks run, how many days wait, and the last error.",
+                "Shows the running merges of blocks, the number of days that wait to be merged, and the last error.",
                 answers: [200: "JSON; times are seconds since 1970, or null"]
             ) { _, _ in .json(Self.json(status())) }
         ]

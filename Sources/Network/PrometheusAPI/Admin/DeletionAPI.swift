@@ -60,14 +60,14 @@ package struct DeletionAPI: Sendable {
                 [.post],
                 // The paths that Cortex and Mimir use.
                 ["/purger/delete_tenant", "/compactor/delete_tenant"],
-                "Deletes all samples that the tenant has now, and ends its rules.",
+                "Deletes all samples that the tenant has now, and stops evaluating its rules.",
                 answers: [200: "the request is stored; queries no longer see the samples"],
                 deleteTenant
             ),
             route(
                 [.get],
                 ["/purger/delete_tenant_status", "/compactor/delete_tenant_status"],
-                "Shows what the store still has of the tenant.",
+                "Shows how much of the tenant's data remains in the database.",
                 answers: [200: "`blocks_deleted`, and the number of `rows` by table"],
                 tenantStatus
             ),

@@ -42,10 +42,11 @@ package struct IngesterAPI: Sendable {
             ["/ingester/flush", "/flush"],
             for: .operators,
             changesState: true,
-            "Stores everything that the ingester has in memory.",
+            "Flushes all samples in the ingester's memory to blocks.",
             answers: [
                 204: "everything is stored",
-                503: "the body says what is not stored; it stays in memory and is tried again",
+                503:
+                    "the body says what was not flushed; the ingester keeps that data in memory and retries",
             ]
         ) { _, _ in await flush() }
         let statistics = Route(
@@ -81,12 +82,13 @@ package struct IngesterAPI: Sendable {
                 ["/ingester/shutdown", "/shutdown"],
                 for: .operators,
                 changesState: true,
-                "Stores everything and leaves the ring; the process goes on, but is not ready.",
+                "Flushes all samples and leaves the ring; the process keeps running, but reports that it is not ready.",
                 answers: [
                     204: "the ingester has left the ring",
                     403:
-                        "a browser sent GET, or a client sent HEAD; only POST is accepted from these",
-                    503: "the process ended first; what is not stored is in its log",
+                        "a browser sent GET, or a client sent HEAD; use POST instead",
+                    503:
+                        "the process stopped before the flush finished; the unflushed samples are in its write-ahead log",
                 ]
             ) { request, _ in
                 guard request.method == .post || SitePolicy.isDeliberate(request.head) else {

@@ -60,7 +60,7 @@ package struct LimitsAPI: Sendable {
             ),
             route(
                 "/api/v1/user-overrides",
-                "Shows the limits that are set for the tenant alone.",
+                "Shows the tenant's overrides of the default limits.",
                 onlyOverrides: true
             ),
         ]
@@ -79,11 +79,11 @@ package struct LimitsAPI: Sendable {
                 ),
                 .init(
                     "changeable",
-                    "`1` adds, beside `sources`, whether the API may change each limit"
+                    "with `sources=1`, `1` adds whether the API may change each limit"
                 ),
                 .init(
                     "help",
-                    "`1` adds, beside `sources`, the `key` of each limit in the configuration, and its `help`"
+                    "with `sources=1`, `1` adds each limit's configuration `key` and `help` text"
                 ),
             ],
             answers: [200: "JSON: limits by name; `ETag` is the version of the overrides"]

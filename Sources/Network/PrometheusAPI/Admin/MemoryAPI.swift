@@ -17,7 +17,7 @@ struct MemoryAPI: Sendable {
                 "Lists the tenants that hold memory in this process, the largest first.",
                 answers: [
                     200:
-                        "`data` lists each `tenant` with its `bytes` in memory, and those of each of its `uses`"
+                        "`data` lists each `tenant` with its `bytes` in memory; `uses` breaks the bytes down by purpose"
                 ]
             ) { _, _ in .json(.success(.array(tenants))) }
         ]

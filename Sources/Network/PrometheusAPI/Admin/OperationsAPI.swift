@@ -55,7 +55,8 @@ package struct OperationsAPI: Sendable {
                 for: .anyone,
                 "Tells whether the process can do its job.",
                 [
-                    200: "it can", 503: "the text has a line for each reason why not",
+                    200: "the process is ready",
+                    503: "the process is not ready; the body has a line for each reason",
                 ]
             ) { _ in
                 let (isReady, body) = sources.readiness()
@@ -88,7 +89,7 @@ package struct OperationsAPI: Sendable {
                     .init("mode", "`diff` leaves out the defaults, `defaults` shows only them"),
                     .init(
                         "names",
-                        "`cortex` writes the sections and names of Cortex, and leaves out what it does not have"
+                        "`cortex` uses the section and key names of Cortex, and omits settings that Cortex lacks"
                     ),
                 ],
                 [200: "YAML"]
@@ -102,7 +103,7 @@ package struct OperationsAPI: Sendable {
                 parameters: [
                     .init(
                         "mode",
-                        "`diff` leaves out what equals the defaults; `defaults` shows the limits of all other tenants"
+                        "`diff` leaves out what equals the defaults; `defaults` shows the limits of tenants without overrides"
                     ),
                     .init("names", "`cortex` writes the names that Cortex has"),
                 ],

@@ -36,7 +36,7 @@ package struct OverridesAPI: Sendable {
                 [Self.path],
                 for: .tenant,
                 scope: .admin,
-                "Sets limits of the tenant from a JSON object; null removes one.",
+                "Sets limits of the tenant from a JSON object; a null value removes the override of that limit.",
                 parameters: [comment],
                 answers: changed,
                 handler: merge
@@ -46,7 +46,7 @@ package struct OverridesAPI: Sendable {
                 [Self.path],
                 for: .tenant,
                 scope: .admin,
-                "Removes all limits of the tenant that may be changed.",
+                "Removes the tenant's overrides of all limits that the API may change.",
                 parameters: [comment],
                 answers: changed
             ) { try await edit($0, $1, .removeAll) },
@@ -68,7 +68,7 @@ package struct OverridesAPI: Sendable {
                 [Self.path + "/rollback"],
                 for: .tenant,
                 scope: .admin,
-                "Restores the limits as they were at a version; this is a new version.",
+                "Restores an earlier version of the tenant's limits, and saves it as a new version.",
                 parameters: [.init("version", "a version of the history", example: "3"), comment],
                 answers: changed,
                 handler: rollBack

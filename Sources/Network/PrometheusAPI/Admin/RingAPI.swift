@@ -40,7 +40,7 @@ package struct RingAPI: Sendable {
             "Shows the ring of ingesters as this process sees it.",
             answers: [
                 200:
-                    "JSON: `members` with state, zone, addresses, age of the heartbeat, `ownership` from 0 to 1, `unstored_age_ms` of the oldest sample in no block, and `unreachable` with the reason if this process has no connection; `shards` is the same as in Cortex"
+                    "JSON: `members` lists each ingester's state, zone, addresses, heartbeat age and `ownership` of the ring from 0 to 1. `unstored_age_ms` is the age of its oldest unflushed sample. `unreachable` gives the reason if this process cannot connect to it. `shards` lists the ingesters in the format of Cortex"
             ]
         ) { _, _ in .json(Self.json(await members(), now: now())) }
         return [shown] + (forget.map { [Self.forgetting($0, now: now)] } ?? [])

@@ -39,7 +39,7 @@ package struct TenantStatisticsAPI: Sendable {
                 "Lists series counts and ingestion rates of all tenants, by descending series count.",
                 answers: [
                     200:
-                        "JSON: a list with `userID`; each copy of a series counts, on the `queriedIngesters` that answer"
+                        "JSON: an entry for each tenant (`userID`). A series counts once for each responding ingester that holds it; `queriedIngesters` is the number of ingesters counted"
                 ]
             ) { _, _ in .json(Self.list(await statistics(nil).tenants)) },
         ]

@@ -40,7 +40,7 @@ extension QueryAPI {
                 "cardinality/label_names",
                 "Ranks label names by their number of values.",
                 parameters: [.countedStart, .end, selector, method, limit],
-                answer: "as in Mimir, without `data`",
+                answer: "JSON as in Mimir, not wrapped in `data`",
                 labelNameCounts
             ),
             route(
@@ -50,7 +50,7 @@ extension QueryAPI {
                     .init("label_names[]", "the label; repeat it for several", example: "job"),
                     .countedStart, .end, selector, method, limit,
                 ],
-                answer: "as in Mimir, without `data`",
+                answer: "JSON as in Mimir, not wrapped in `data`",
                 labelValueCounts
             ),
             route(
@@ -67,15 +67,15 @@ extension QueryAPI {
             route(
                 "cardinality/metric_use",
                 showsOnlyVisible: false,
-                "Tells when queries last asked this querier for metrics.",
+                "Tells when each metric was last queried through this querier.",
                 parameters: [
                     .init(
                         "metric_names[]",
-                        "a metric that regular expressions may have selected, too; repeat it for several"
+                        "a metric name to check also against the regular expressions that queries have used; repeat it for several"
                     )
                 ],
                 answer:
-                    "`data` has the time of each metric in `metrics`; others were not used after `since`",
+                    "`data.metrics` has the time of each metric's last use; other metrics were not queried by name after `data.since`",
                 metricUse
             ),
         ]

@@ -14,7 +14,7 @@ extension QueryAPI {
                 by: [.get],
                 for: .tenant,
                 showsOnlyVisible: false,
-                "Shows the retention, and a change that waits before it removes samples.",
+                "Shows the tenant's retention, and any pending change that will remove samples when it takes effect.",
                 answer:
                     "`data` has `retention` and `retention_rules`; `pending` is null, or has `takes_effect_at` and the `earlier` values",
                 retention
@@ -31,12 +31,12 @@ extension QueryAPI {
                     ),
                     .init(
                         "retention",
-                        "the period of all other series; by default the tenant's setting"
+                        "the retention period of series that match no rule; by default the tenant's setting"
                     ),
                     .firstBlock, .lastBlock,
                 ],
                 answer:
-                    "`data.rules` has `series`, `samples` and `bytes` of each rule, and last of all other series",
+                    "`data.rules` has `series`, `samples` and `bytes` for each rule; its last entry covers the series that match no rule",
                 dryRun
             ),
         ]

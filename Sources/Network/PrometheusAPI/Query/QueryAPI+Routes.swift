@@ -115,8 +115,8 @@ extension QueryAPI {
         .limit,
         .init("stats", "`true` adds timings and sample counts, `all` also the counts of each step"),
         .init("trace", "`1` adds a breakdown of the query's time"),
-        .init("explain", "`1` answers with the plan and does not run it"),
-        .init("nocache", "`1` computes everything again"),
+        .init("explain", "`1` returns the query plan without running the query"),
+        .init("nocache", "`1` bypasses the results cache"),
         .partialResponse,
     ]
 
@@ -159,6 +159,6 @@ extension Route.Parameter {
     static let limit = Self("limit", "maximum number of results; 0, the default, is no limit")
     static let partialResponse = Self(
         "partial_response",
-        "`1` answers with a warning if ingesters are missing that may hold samples"
+        "`1` returns a partial result with a warning, instead of an error, if too few ingesters respond"
     )
 }

@@ -7,7 +7,11 @@ internal import Querying
 /// Routes for the running requests of this querier, and for the costs of recent ones.
 extension QueryAPI {
     var runningRoutes: [Route] {
-        let id = Route.Parameter("id", "the `id` in the list", example: "1")
+        let id = Route.Parameter(
+            "id",
+            "the query's `id` in the list of active queries",
+            example: "1"
+        )
         let limit = Route.Parameter("limit", "maximum number of entries; 20 by default")
         let answer = (
             active: "`data` lists the requests, the oldest first; durations are in seconds",

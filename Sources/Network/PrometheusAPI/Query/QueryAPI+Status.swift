@@ -37,7 +37,7 @@ extension QueryAPI {
                 "status/flags",
                 by: [.get],
                 for: .anyone,
-                "Lists the settings of queries by the names of the flags of Prometheus.",
+                "Lists the query settings under the names of the equivalent Prometheus flags.",
                 answer: "`data` has a text for each flag",
                 flags
             ),
@@ -45,7 +45,7 @@ extension QueryAPI {
                 "status/walreplay",
                 by: [.get],
                 for: .anyone,
-                "Tells that queries do not wait for the replay of a log.",
+                "Always reports the replay of the write-ahead log as finished, for clients that expect this Prometheus route.",
                 answer: "`data` as in a Prometheus that has replayed its log"
             ) { _, _ in .success(["min": 0, "max": 0, "current": 0]) },
             route(

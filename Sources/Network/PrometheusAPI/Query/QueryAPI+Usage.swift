@@ -14,7 +14,10 @@ extension QueryAPI {
                 "Ranks metrics by their bytes in blocks.",
                 parameters: [
                     .firstBlock, .lastBlock,
-                    .init("limit", "the largest metrics, up to 1,000,000; 20 without it"),
+                    .init(
+                        "limit",
+                        "how many of the largest metrics to list, up to 1,000,000; 20 without it"
+                    ),
                 ],
                 answer:
                     "`data` has `bytes`, `tenants` and `metrics`; `other_bytes` are those of the metrics that are not listed",
@@ -36,7 +39,8 @@ extension QueryAPI {
                     .init("limit", "tenants per page; 10,000 is the default and the maximum"),
                 ],
                 answers: [
-                    200: "`data` lists the tenants; fewer than `limit` mean that no more follow"
+                    200:
+                        "`data` lists the tenants; a page with fewer than `limit` entries is the last"
                 ]
             ) { try await self.answer($0, $1, tenantUsage) }
         ]

@@ -22,12 +22,13 @@ extension QueryAPI {
                 parameters: [
                     .init(
                         "start_timestamps",
-                        "`1` keeps start timestamps, in chunks of the encodings 4 and 6"
+                        "`1` includes start timestamps; the client must support Prometheus' chunk encodings 4 (XOR2) and 6"
                     )
                 ],
                 answers: [
                     200: "one message with samples, or a message with chunks for each series",
-                    400: "the request cannot be read, or accepts neither form",
+                    400:
+                        "the request cannot be read, or accepts neither samples nor chunks as its response type",
                 ],
                 failure: { error, _ in .text(failure: error) },
                 handler: remoteRead

@@ -10,7 +10,7 @@ enum OpenAPIDocument {
             [.get],
             QueryAPI.paths("openapi.yaml"),
             for: .anyone,
-            "Describes the other routes of the process for programs.",
+            "Describes the other routes of the process in machine-readable form.",
             answers: [200: "an OpenAPI document"]
         ) { _, _ in .text(text, contentType: "application/yaml; charset=utf-8") }
     }

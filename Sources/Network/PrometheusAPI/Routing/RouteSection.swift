@@ -53,7 +53,7 @@ extension HTTPServer.Parts {
                 "Queries",
                 on: [.querier],
                 note:
-                    "In Grafana, add a data source of type Prometheus with the URL of the server and /prometheus.",
+                    "In Grafana, add a data source of type Prometheus whose URL is the server's URL followed by /prometheus.",
                 query?.routes,
                 query?.federationRoutes,
                 query?.remoteReadRoutes
@@ -67,7 +67,7 @@ extension HTTPServer.Parts {
                 "Configuration of rules",
                 on: [.querier],
                 note:
-                    "The API of Cortex and Mimir: cortextool, mimirtool and Grafana can use it. Groups of the folder are listed, and cannot be changed. GET /api/v1/rules answers in the JSON of Prometheus if the request accepts only that, has one of its parameters, or comes from Grafana.",
+                    "This is the ruler API of Cortex and Mimir, so cortextool, mimirtool and Grafana can use it. Groups from files in rules.directory are read-only. GET /api/v1/rules returns Prometheus' JSON instead of YAML if the request accepts only JSON, has a parameter of Prometheus' rules API, or comes from Grafana.",
                 ruleConfiguration?.routes(beside: rules)
             ),
             RouteSection(
@@ -100,7 +100,7 @@ extension HTTPServer.Parts {
             RouteSection(
                 "Status",
                 on: [.querier],
-                note: "Grafana, Kiali and other clients of Prometheus ask for these.",
+                note: "Grafana, Kiali and other Prometheus clients call these routes.",
                 query?.statusRoutes,
                 query?.targetRoutes
             ),
@@ -116,7 +116,7 @@ extension HTTPServer.Parts {
             RouteSection(
                 "Statistics of tenants",
                 on: [.distributor, .querier],
-                note: "These have the form and the names of Cortex.",
+                note: "The responses have the same format and field names as in Cortex.",
                 statistics?.routes
             ),
             RouteSection("Refused series", on: [.distributor], discards?.routes),

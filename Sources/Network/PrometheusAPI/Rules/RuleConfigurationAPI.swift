@@ -60,9 +60,10 @@ package struct RuleConfigurationAPI: Sendable {
             route(
                 [.get],
                 "",
-                "Lists the rule groups of the tenant as YAML, by namespace; the parameters after the first two are for the JSON of Prometheus.",
+                "Lists the rule groups of the tenant as YAML, by namespace. All parameters except source and objectives apply only to responses in Prometheus' JSON format.",
                 parameters: [
-                    .init("source", "`api` leaves out the groups of the folder"), Self.objectives,
+                    .init("source", "`api` omits the groups from files in `rules.directory`"),
+                    Self.objectives,
                 ]
                     + RuleFilter.parameters
             ) {
@@ -131,14 +132,14 @@ package struct RuleConfigurationAPI: Sendable {
             route(
                 [.get],
                 "/{namespace}/{group}/history",
-                "Lists the versions of a rule group, newest first: when, by whom, and the group as YAML.",
+                "Lists the versions of a rule group, newest first, each with its time, author and YAML.",
                 parameters: [Self.namespace, Self.group],
                 history
             ),
             route(
                 [.post],
                 "/{namespace}/{group}/rollback",
-                "Restores a rule group as it was at a version; this is a new version.",
+                "Restores an earlier version of a rule group, and saves it as a new version.",
                 parameters: [
                     Self.namespace, Self.group,
                     .init("version", "a version of the history", example: "3"),

@@ -24,9 +24,10 @@ package struct RulesAPI: Sendable {
                 answers: [
                     200: """
                     `data.groups`, as in Prometheus; `file` is the file or the namespace. Each rule also has \
-                    `samplesRead` by the last evaluation, how many evaluations failed \
-                    (`evaluationsFailed`), were late by an interval or more (`evaluationsMadeUp`) or were left \
-                    out (`evaluationsMissed`), and `noSeriesSince` if its query has found no series for a day. \
+                    `samplesRead`, the number of samples that its last evaluation read. Three fields count its \
+                    evaluations that failed (`evaluationsFailed`), ran late by an interval or more \
+                    (`evaluationsMadeUp`) or were skipped (`evaluationsMissed`). A rule has `noSeriesSince` if \
+                    its query has found no series for a day. \
                     A group has `deliveryError` while its alerts do not reach a receiver
                     """
                 ],

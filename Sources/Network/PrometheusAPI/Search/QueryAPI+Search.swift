@@ -66,7 +66,7 @@ extension QueryAPI {
             parameters: parameters + SearchRequest.parameters,
             answers: [
                 200:
-                    "lines of JSON: each has `results`, and the last one `has_more`, which tells whether the limit cut some off"
+                    "JSON lines with `results`; `has_more` in the last line tells whether `limit` truncated the results"
             ]
         ) {
             try await answer($0, $1) { _, context, parameters in

@@ -31,7 +31,10 @@ struct SearchRequest {
     private static let maximumTerms = 32
 
     static let parameters: [Route.Parameter] = [
-        .init("search[]", "a text to search for; repeat it to find either; all without it"),
+        .init(
+            "search[]",
+            "a text to search for; repeat it to match any of several; by default everything matches"
+        ),
         .match,
         .init("start", "the first time; an hour ago without it"),
         .init("end", "the last time; now without it"),

@@ -23,13 +23,13 @@ extension QueryAPI {
                     ),
                     .init(
                         "month",
-                        "a month such as `2026-03` in place of each period, in the time zone of the objective"
+                        "a month such as `2026-03` to report instead of each objective's own period, in the objective's time zone"
                     ),
                     .init("namespace", "only the objectives of this namespace of rules"),
                     .init("name", "only this objective, with the history of one budget"),
                     .init(
                         "budget",
-                        "the `budget` that gets the history; the worst one if it is missing"
+                        "with `name`, the `budget` whose history is returned; by default the worst one"
                     ),
                     .init("workloads", "`true` for only the objectives of workloads"),
                     .init(

@@ -13,13 +13,13 @@ extension QueryAPI {
                 parameters: Self.serviceTimes + [
                     .init(
                         "kind",
-                        "the `id` of the metrics to count; the first kind with samples if it is missing or has none"
+                        "the kind of request metrics to use, as an `id` from `services/kinds`; if it is missing or has no samples, the first kind with samples is used"
                     ),
                     .init("workload", "only this workload, with its pods, callers and callees"),
-                    .init("namespace", "the namespace of that workload"),
+                    .init("namespace", "the namespace of `workload`"),
                     .init(
                         "cluster",
-                        "its cluster, if another one has a workload with the same names"
+                        "the cluster of `workload`, if several clusters have a workload with this name and namespace"
                     ),
                     .init(
                         "service",
@@ -36,9 +36,9 @@ extension QueryAPI {
             ),
             route(
                 "services/kinds",
-                "Lists the kinds of metrics about requests that have samples.",
+                "Lists the kinds of request metrics, such as Istio's or span metrics, for which the tenant has samples.",
                 parameters: Self.serviceTimes,
-                answer: "`data` lists `id` and `title` of each, the best first",
+                answer: "`data` lists the `id` and `title` of each kind, in order of preference",
                 serviceKinds
             ),
         ]

@@ -15,14 +15,17 @@ extension QueryAPI {
                 "services/traces",
                 for: .tenant,
                 showsOnlyVisible: false,
-                "Finds the slowest or the latest failed traces of a service in the tenant's Jaeger.",
+                "Searches the tenant's Jaeger for a service, and returns the slowest traces or, with failed=1, the latest failed ones.",
                 parameters: [
-                    .init("service", "its name in Jaeger", example: "cart.shop"),
-                    .init("failed", "`1` finds failed traces"),
+                    .init("service", "the name of the service in Jaeger", example: "cart.shop"),
+                    .init(
+                        "failed",
+                        "`1` returns the latest failed traces instead of the slowest traces"
+                    ),
                 ]
                     + Self.serviceTimes,
                 answer:
-                    "`data` lists `id`, `time`, `seconds` and the service that is the `cause`; it is null if the tenant has no Jaeger",
+                    "`data` lists each trace's `id`, `time`, duration in `seconds`, and `cause`: the service that caused the error or took the most time. `data` is null if the tenant has no Jaeger",
                 traces
             )
         ]

@@ -28,7 +28,8 @@ extension PushAPI {
                     Self.extraLabel,
                 ],
                 answers: [
-                    204: "all numbers are stored; `X-Engram-Warning` counts string fields",
+                    204:
+                        "all numeric fields are stored; `X-Engram-Warning` counts the dropped string fields",
                     400: "the message says what was refused and why; the rest is stored",
                     403: "the tenant may not write",
                     413: "the request is too large",

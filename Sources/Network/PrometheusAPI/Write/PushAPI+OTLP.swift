@@ -16,7 +16,10 @@ extension PushAPI {
             for: .tenant,
             scope: .write,
             "Stores metrics of OpenTelemetry that come by gRPC.",
-            answers: [200: "always; `grpc-status` is `UNAVAILABLE` where HTTP has 429 or 503"],
+            answers: [
+                200:
+                    "always; `grpc-status` is `UNAVAILABLE` if the HTTP route would return 429 or 503"
+            ],
             failure: { error, _ in
                 let failure = WriteFailure(error)
                 return GRPCResponse.failure(

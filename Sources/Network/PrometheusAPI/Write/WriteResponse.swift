@@ -8,7 +8,7 @@ enum WriteResponse {
     static let answers: KeyValuePairs<Int, String> = [
         204: "everything is stored",
         200:
-            "all samples are stored; the body says which metadata or remote write 1.0 exemplars are not",
+            "all samples are stored; the body lists the metadata or remote write 1.0 exemplars that were refused",
         202: "nothing had to be stored, because another HA replica is elected",
         400: "the body says what was refused and why; the rest is stored",
         403: "the tenant may not write",
