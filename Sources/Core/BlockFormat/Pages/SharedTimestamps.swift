@@ -12,7 +12,9 @@ struct SharedTimestamps: @unchecked Sendable {
 
     /// The columns, indexed by column number, beginning with ``first``; empty after decoding.
     private var columns: [Column] = []
-    /// The timestamps by column number, beginning with ``first``; empty if a column is not kept.
+    /// The decoded timestamps of each column, at the index `column number - first`.
+    ///
+    /// An entry is empty if its column was not decoded in advance, for example because only one series uses it.
     private var decoded: [[Int64]] = []
     /// Pointers into the arrays of `decoded`, which never change; ``ColumnPages`` explains why pointers are used.
     private var buffers: [UnsafeBufferPointer<Int64>] = []

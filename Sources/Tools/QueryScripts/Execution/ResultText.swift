@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Formats results like a script.
+/// Formats query results for failure reports, with values in the notation of PromQL test scripts.
 enum ResultText {
     /// The maximum number of lines of a list in a report.
     static let maximumLines = 20

@@ -131,10 +131,10 @@ struct Extrapolation: Sendable {
         factor = factor(toStart: self.toStart)
     }
 
-    /// Whether a counter may have been 0 within the time to extrapolate before the first sample.
+    /// Whether extrapolating a counter backwards from its first sample might reach 0.
     ///
-    /// A counter is never below 0, so extrapolation stops at the time at which it was 0. If the first value is at least
-    /// twice the growth, that time is farther away than any extrapolation reaches.
+    /// Counters are never negative, so the extrapolation must stop at 0. It always subtracts less than twice `growth`,
+    /// so it cannot reach 0 if `first` is at least that large.
     @inline(__always)
     static func mayReachZero(_ growth: Double, from first: Double) -> Bool {
         growth > 0 && first >= 0 && first < 2 * growth
