@@ -60,7 +60,7 @@ package struct DeletionAPI: Sendable {
                 [.post],
                 // The paths that Cortex and Mimir use.
                 ["/purger/delete_tenant", "/compactor/delete_tenant"],
-                "Deletes all samples that the tenant has now, and stops evaluating its rules.",
+                "Deletes all samples that the tenant has now, and the rule groups that it stored through the API.",
                 answers: [200: "the request is stored; queries no longer see the samples"],
                 deleteTenant
             ),

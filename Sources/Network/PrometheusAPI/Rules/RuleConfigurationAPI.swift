@@ -60,7 +60,7 @@ package struct RuleConfigurationAPI: Sendable {
             route(
                 [.get],
                 "",
-                "Lists the rule groups of the tenant as YAML, by namespace. All parameters except source and objectives apply only to responses in Prometheus' JSON format.",
+                "Lists the rule groups of the tenant as YAML, by namespace; all parameters except source and objectives apply only to responses in Prometheus' JSON format.",
                 parameters: [
                     .init("source", "`api` omits the groups from files in `rules.directory`"),
                     Self.objectives,
