@@ -114,7 +114,7 @@ enum APIReference {
         case .operators: "operators"
         case .tenant: "one tenant"
         case .tenants: "one tenant or several"
-        case .optionalTenants: "anyone; tenants decide which features of PromQL are on"
+        case .optionalTenants: "anyone; if the request names tenants, their PromQL features apply"
         }
     }
 }

@@ -45,7 +45,7 @@ struct UnknownPaths: RouterMiddleware {
         Absent(
             paths: ["/ingester/mode", "/ingester/shutdown", "/shutdown"],
             advice:
-                "Only `engram-ingester` has it. Any process stops after SIGTERM, and stores or logs everything first."
+                "Only `engram-ingester` has this route. Any process stops after SIGTERM, and stores or logs everything first."
         ),
         Absent(
             paths: [
@@ -53,7 +53,7 @@ struct UnknownPaths: RouterMiddleware {
                 "/ingester/prepare-instance-ring-downscale", "/ingester/renewTokens",
             ],
             advice:
-                "Nothing is to prepare: after SIGTERM, an ingester stores everything and leaves."
+                "No preparation is needed: after SIGTERM, an ingester stores everything and leaves."
         ),
         Absent(
             paths: ["/debug/pprof", "/debug/fgprof"],

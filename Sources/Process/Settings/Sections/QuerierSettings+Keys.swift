@@ -104,7 +104,7 @@ extension QuerierSettings {
             .optionalAddress,
             for: [.querier],
             default:
-                "a free port of the host of `http.listen`; of loopback without TLS files or `rpc.plaintext`",
+                "a free port on the host of `http.listen`, or on loopback if neither TLS files nor `rpc.plaintext` are set",
             """
             Address and port on which this querier accepts parts of large queries from other queriers. It publishes \
             the address in the database, together with a secret that callers must present.

@@ -27,7 +27,7 @@ package struct RingSettings: Sendable, Equatable {
             \.roles.instanceID,
             .name(orEmpty: false),
             for: [.engram, .ingester],
-            default: "the name that the disk of a killed ingester remembers, else the host name",
+            default: "the host name; after a crash, the name that is stored on the disk",
             "Name of this ingester in the ring. It must be unique, and the same after a restart."
         ),
         ConfigurationKey(

@@ -13,7 +13,8 @@ extension SettingType where Value == [String] {
 
     /// The names of one or more claims in JSON Web Tokens.
     static var claims: Self {
-        Self("CLAIMS", "claims, with dots before nested ones, separated by commas", .list) { text in
+        Self("CLAIMS", "claim names or paths such as realm.roles, separated by commas", .list) {
+            text in
             let names = text.split(separator: ",").map { String($0.drop { $0 == " " }) }
             return names.isEmpty ? nil : names
         } format: {
@@ -78,7 +79,7 @@ extension SettingType where Value == String {
     static func claim(orEmpty: Bool) -> Self {
         Self(
             "CLAIM",
-            "a claim, with dots before nested ones" + (orEmpty ? ", or nothing" : ""),
+            "a claim name or a path such as realm.roles" + (orEmpty ? ", or nothing" : ""),
             read: { orEmpty || !$0.isEmpty ? $0 : nil },
             format: { $0 }
         )

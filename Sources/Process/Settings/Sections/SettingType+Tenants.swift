@@ -21,8 +21,11 @@ extension TenantID {
 extension SettingType where Value == [TenantID: String] {
     /// A list of `TENANT=LABEL` entries, with at most one entry per tenant.
     static var labelsOfTenants: Self {
-        Self("LIST", "entries such as mesh=namespace, one for a tenant, separated by commas", .list)
-        { text in
+        Self(
+            "LIST",
+            "entries such as mesh=namespace, at most one per tenant, separated by commas",
+            .list
+        ) { text in
             guard
                 let labels = TenantID.values(
                     in: text,
