@@ -10,8 +10,7 @@ struct Births {
         var watched = Coverage()
         var interval: Int64?
         var series: [Lifetime] = []
-        /// The times at which all series that have samples were reset; only computed if a series has a pause.
-        var restarts: [Int64] = []
+        var hiddenResets: HiddenResets?
         /// The highest value with which new series can plausibly appear while the target is being scraped.
         var highestBirth = 0.0
         var end = Int64.min
@@ -30,8 +29,6 @@ struct Births {
     private static let burst = (young: 10.0, watched: 10_000.0, job: 100_000.0)
     /// A target that is scraped for longer than this many milliseconds is not a short job.
     private static let jobTime = 10 * Slots.minute
-    /// The maximum number of resets per target that are compared with all its series.
-    private static let maximumRestarts = 32
 
     private var targets: [Labels: Target] = [:]
     /// The times at which any target had been scraped before.
@@ -68,7 +65,7 @@ struct Births {
 
     /// The gaps of a series whose events are not counted; see ``longestGap``.
     func uncountedGaps(of life: Lifetime, on target: Labels) -> [ClosedRange<Int64>] {
-        life.pauses.map(\.gap).filter { gap in
+        life.interruptions.filter { !$0.isReset && $0.after > 0 }.map(\.span).filter { gap in
             let (first, last) = (
                 gap.lowerBound + CounterReading.longestPause, gap.upperBound - Self.longestGap
             )
@@ -81,30 +78,20 @@ struct Births {
     ///
     /// The target was evidently running without being scraped, and its events before the reset are lost.
     func unscrapedRestarts(of life: Lifetime, on target: Labels) -> [Int64] {
-        life.resets.filter { gap, value, rate in
-            isBurst(value, followedBy: rate, on: target)
-                && !isScraped(target, at: gap.lowerBound + gap.length / 2)
-        }.map(\.gap.upperBound)
+        life.interruptions.filter {
+            $0.isLong && $0.isReset
+                && Self.isBurst($0.after, followedBy: $0.rate, interval: interval(of: target))
+                && !isScraped(target, at: $0.middle)
+        }.map(\.span.upperBound)
     }
 
     /// Whether a first value is clearly higher than the rate after it explains.
-    func isBurst(_ value: Double, followedBy rate: Double, on target: Labels) -> Bool {
-        value > rate * Self.startTime(interval: interval(of: target)) + Self.burst.young
+    static func isBurst(_ value: Double, followedBy rate: Double, interval: Int64) -> Bool {
+        value > rate * startTime(interval: interval) + burst.young
     }
 
-    /// The gaps that may hide a reset, because the series was absent from scrapes and returns with a low value.
-    ///
-    /// The reset is certain if the target has restarted. Otherwise the series may have expired or only been dropped.
-    func hiddenResets(
-        of life: Lifetime,
-        on labels: Labels
-    ) -> [(gap: ClosedRange<Int64>, isCertain: Bool)] {
-        guard !life.pauses.isEmpty, let target = targets[labels] else { return [] }
-        return life.pauses.filter { gap, before, after in
-            before > 0 && after <= target.highestBirth
-                && target.watched.contains(gap.lowerBound + gap.length / 2)
-        }.map { ($0.gap, target.restarts.contains(where: TimeRange(after: $0.gap).contains)) }
-    }
+    /// Returns nil if no series of the target has an interruption; call ``finish()`` first.
+    func hiddenResets(of target: Labels) -> HiddenResets? { targets[target]?.hiddenResets }
 
     /// Whether the rate of a target explains its first values, without any allowance for a burst.
     func hasJustStarted(_ target: Labels) -> Bool { targets[target]?.hasJustStarted == true }
@@ -122,13 +109,11 @@ struct Births {
             target.highestBirth =
                 10 * target.series.map(\.firstRate).sum * Double(target.interval ?? Slots.minute)
                 + Self.burst.watched
-            if target.series.contains(where: { !$0.pauses.isEmpty }) {
-                target.restarts = Set(target.series.flatMap(\.resetTimes)).sorted().prefix(
-                    Self.maximumRestarts
-                ).filter { time in
-                    !target.series.contains { $0.continues(through: time) }
-                }
-            }
+            target.hiddenResets = HiddenResets(
+                target.series,
+                highestValue: target.highestBirth,
+                interval: target.interval ?? Slots.minute
+            )
             let first = firstScrapes(of: target)
             target.newAt = Set(first.times + laterScrapes(of: target))
             target.hasJustStarted = first.excess <= 0

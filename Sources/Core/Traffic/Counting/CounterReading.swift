@@ -14,6 +14,8 @@ struct CounterReading {
         let replica: Int16
         /// Whether a summary has omitted the samples before this one.
         var followsOmitted: Bool
+        /// Whether a staleness marker precedes the point, and no other replica has samples of that time.
+        var followsMarker: Bool
     }
 
     /// The longest gap between two samples, in milliseconds, that still counts as covered by the series.
@@ -73,7 +75,7 @@ struct CounterReading {
     private mutating func append(as replica: Int16, within range: TimeRange) {
         let isNative = !columns.histograms.isEmpty
         let times = isNative ? columns.histograms.timestamps : columns.timestamps
-        var run = 0
+        var (run, wasStale) = (0, false)
         for (index, time) in times.enumerated() {
             var followsOmitted = false
             while run < omitted.count, omitted[run].after < time {
@@ -84,6 +86,7 @@ struct CounterReading {
                 isNative
                 ? columns.histograms.values[index].isStaleMarker
                 : value.bitPattern == StaleMarker.value.bitPattern
+            let followsMarker = exchange(&wasStale, with: isStale)
             guard range.contains(time), !isStale else { continue }
             guard value >= 0, value < 1e30 else {
                 hasSkippedValues = true
@@ -96,7 +99,8 @@ struct CounterReading {
                     value: value,
                     histogram: isNative ? Int32(truncatingIfNeeded: histograms.count - 1) : -1,
                     replica: replica,
-                    followsOmitted: followsOmitted
+                    followsOmitted: followsOmitted,
+                    followsMarker: followsMarker
                 )
             )
         }
@@ -132,6 +136,9 @@ struct CounterReading {
                     continue
                 }
                 if distance <= interval ?? 0 { point.followsOmitted = false }
+                if distance <= interval ?? 0, last.replica != point.replica {
+                    point.followsMarker = false
+                }
             }
             points[count] = point
             count += 1

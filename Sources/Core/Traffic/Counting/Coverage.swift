@@ -5,6 +5,12 @@ struct Coverage: Sendable {
     /// Ascending, and without overlap.
     private(set) var spans: [ClosedRange<Int64>] = []
 
+    init() {}
+
+    init(_ spans: [ClosedRange<Int64>]) {
+        for span in spans.sorted(by: { $0.lowerBound < $1.lowerBound }) { add(span) }
+    }
+
     var isEmpty: Bool { spans.isEmpty }
 
     mutating func add(_ span: ClosedRange<Int64>) {
@@ -21,6 +27,15 @@ struct Coverage: Sendable {
     /// The covered milliseconds of a span.
     func length(within span: ClosedRange<Int64>) -> Int64 {
         overlapping(span).reduce(0) { $0 + $1.clamped(to: span).length }
+    }
+
+    /// The parts of a span that are not covered.
+    func gaps(within span: ClosedRange<Int64>) -> [ClosedRange<Int64>] {
+        let covered = overlapping(span)
+        return zip(
+            [span.lowerBound] + covered.map(\.upperBound),
+            covered.map(\.lowerBound) + [span.upperBound]
+        ).filter(<).map { $0...$1 }
     }
 
     private func overlapping(_ span: ClosedRange<Int64>) -> ArraySlice<ClosedRange<Int64>> {

@@ -24,10 +24,11 @@ struct Growth {
     let isBorn: Bool
     /// The gaps in which the counter's target was not scraped, and whose events it does not count.
     private var skippedGaps = Coverage()
-    /// The gaps in which the counter was reset, although its next value is not lower.
-    private var resetGaps = Coverage()
-    /// The ends of the gaps in which the counter may have been reset; it is assumed that it was not.
-    private(set) var possibleResets: [Int64] = []
+    /// The ends of the interruptions that count as resets, although the next value is not lower.
+    private var assumedResets: Set<Int64> = []
+    /// The ends of the interruptions for which the samples do not show whether the counter was reset.
+    private var unclearResets: [Int64] = []
+    private var hiddenResets: HiddenResets?
     /// The fraction of the counter's events that counts in each cell; nil if all events count.
     var shares: (cells: Slots, values: [Double])?
     /// Later samples are ignored.
@@ -45,13 +46,21 @@ struct Growth {
         if !isBorn, life.firstValue > 0, births.beginsLate(life) { omissions.append(life.start) }
         omissions += births.unscrapedRestarts(of: life, on: target)
         for gap in births.uncountedGaps(of: life, on: target) { skip(gap) }
-        for (gap, isCertain) in births.hiddenResets(of: life, on: target) {
-            if isCertain {
-                resetGaps.add(gap.lowerBound...gap.upperBound - 1)
-            } else {
-                possibleResets.append(gap.upperBound)
-            }
+        hiddenResets = births.hiddenResets(of: target)
+        for gap in life.interruptions {
+            guard let verdict = hiddenResets?.verdict(on: gap) else { continue }
+            if verdict.isReset { assumedResets.insert(gap.span.upperBound) }
+            if !verdict.isCertain { unclearResets.append(gap.span.upperBound) }
         }
+    }
+
+    /// The times in some slots at which the count depends on a guess about a reset.
+    func possibleResets(of reading: CounterReading, in slots: Slots) -> [Int64] {
+        guard let hiddenResets else { return [] }
+        let missing = hiddenResets.missingDecreases(in: reading.points).filter {
+            !assumedResets.contains($0)
+        }
+        return (unclearResets + missing).filter(TimeRange(after: slots.range).contains)
     }
 
     /// Leaves out the events between two consecutive samples.
@@ -77,7 +86,7 @@ struct Growth {
             case (_, nil): guard isBorn else { continue }
             case (_, let previous?):
                 if !skippedGaps.isEmpty, skippedGaps.contains(point.time - 1) { continue }
-                if !resetGaps.isEmpty, resetGaps.contains(point.time - 1) { break }
+                if !assumedResets.isEmpty, assumedResets.contains(point.time) { break }
                 if previous.value <= point.value {
                     step.base = previous
                 } else if form == .sumOfCounters || point.value > max(10_000, 0.9 * previous.value)

@@ -1,13 +1,25 @@
 /// The time spans in which an instrument has samples, with its first and last values.
 struct Lifetime {
+    /// Two consecutive samples with a pause, a staleness marker or a decrease between them.
+    struct Interruption {
+        let span: ClosedRange<Int64>
+        let before: Double
+        let after: Double
+        /// The rate that follows; see ``Lifetime/firstRate``.
+        let rate: Double
+        /// Whether it is longer than ``CounterReading/longestPause``.
+        let isLong: Bool
+        let hasMarker: Bool
+        /// Whether the last sample before it had new events.
+        let wasGrowing: Bool
+
+        var isReset: Bool { after < before }
+        var middle: Int64 { span.lowerBound + span.length / 2 }
+    }
+
     /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
-    /// The gaps that show no reset, each with the values before and after it; the latter is above zero.
-    private(set) var pauses: [(gap: ClosedRange<Int64>, before: Double, after: Double)] = []
-    /// The times of the first 16 samples that are lower than their predecessors.
-    private(set) var resetTimes: [Int64] = []
-    /// The gaps in which the counter was reset, each with the first value after it and the rate that followed.
-    private(set) var resets: [(gap: ClosedRange<Int64>, value: Double, rate: Double)] = []
+    private(set) var interruptions: [Interruption] = []
     /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
     let interval: Int64?
     let firstValue: Double
@@ -21,17 +33,20 @@ struct Lifetime {
         var start = first.time
         for index in points.indices.dropFirst() {
             let (before, after) = (points[index - 1], points[index])
-            if after.value < before.value, resetTimes.count < 16 { resetTimes.append(after.time) }
-            guard reading.beginsRun(index) else { continue }
-            runs.append(start...before.time)
-            start = after.time
-            if after.value < before.value {
-                resets.append(
-                    (before.time...after.time, after.value, Self.initialRate(of: points[index...]))
+            let isLong = reading.beginsRun(index)
+            guard isLong || after.followsMarker || after.value < before.value else { continue }
+            if isLong { runs.append(exchange(&start, with: after.time)...before.time) }
+            interruptions.append(
+                Interruption(
+                    span: before.time...after.time,
+                    before: before.value,
+                    after: after.value,
+                    rate: Self.initialRate(of: points[index...]),
+                    isLong: isLong,
+                    hasMarker: after.followsMarker,
+                    wasGrowing: index > 1 && points[index - 2].value < before.value
                 )
-            } else if after.value > 0 {
-                pauses.append((before.time...after.time, before.value, after.value))
-            }
+            )
         }
         runs.append(start...points[points.count - 1].time)
         (interval, firstValue, lastValue) = (
@@ -42,10 +57,16 @@ struct Lifetime {
 
     var start: Int64 { runs[0].lowerBound }
 
-    /// Whether the counter has samples around a time, and shows no reset there.
-    func continues(through time: Int64) -> Bool {
-        lastValue > 0 && runs.contains { $0.lowerBound < time && time <= $0.upperBound }
-            && !resetTimes.contains(time)
+    /// The bytes that it takes, together with what is derived from it for its target.
+    var size: Int { 64 * runs.count + 160 * interruptions.count }
+
+    /// The spans between the interruptions, each with its last value.
+    var segments: [(span: ClosedRange<Int64>, last: Double)] {
+        let ends =
+            interruptions.map { ($0.span.lowerBound, $0.before) } + [
+                (runs[runs.count - 1].upperBound, lastValue)
+            ]
+        return zip([start] + interruptions.map(\.span.upperBound), ends).map { ($0...$1.0, $1.1) }
     }
 
     /// The time spans whose events are included in the samples, or will be included in the next scrape.

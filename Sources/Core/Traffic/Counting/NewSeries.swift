@@ -5,8 +5,6 @@ internal import PromQL
 struct NewSeries: Sendable {
     private typealias Starts = [Labels: (time: Int64, value: Double, isBurst: Bool)]
 
-    static let warning: ByteString =
-        "Some series were absent for a while, although their targets were scraped. Their counters may have been reset meanwhile, so the counts may be too high or too low."
     /// A label whose values need a longer pattern than this many bytes does not narrow the lookup.
     private static let maximumPatternSize = 16 << 10
 
@@ -18,7 +16,11 @@ struct NewSeries: Sendable {
         guard births.isScraped(target, at: life.start), !births.hasJustStarted(target) else {
             return
         }
-        let isBurst = births.isBurst(life.firstValue, followedBy: life.firstRate, on: target)
+        let isBurst = Births.isBurst(
+            life.firstValue,
+            followedBy: life.firstRate,
+            interval: births.interval(of: target)
+        )
         for series in instrument.parts[part].replicas {
             starts[instrument.source.labels(at: series)] = (life.start, life.firstValue, isBurst)
         }

@@ -114,9 +114,6 @@ struct SeriesCounting {
                 at: time
             )
         }
-        for time in growth.possibleResets where range.contains(time) {
-            counts.addDoubt(NewSeries.warning, at: time)
-        }
         guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
             return
         }
@@ -151,6 +148,9 @@ struct SeriesCounting {
             row[$0] += entry.amount(of: $1, histograms, isSum: isSum)
         }
         self.row = row
+        for time in growth.possibleResets(of: reading, in: times.slots) {
+            counts.addDoubt(HiddenResets.warning, at: time)
+        }
         if growth.shares != nil {
             for slot in row.indices where row[slot] > 0 {
                 counts.addDoubt(Self.missingCallers, at: times.slots[slot].upperBound)

@@ -51,7 +51,7 @@ struct SeriesSurvey {
     mutating func add(_ instrument: Instrument, of metric: StoredMetric, _ number: Int) throws {
         try read(instrument)
         guard let life = Lifetime(reading) else { return }
-        try memory.charge(64 * life.runs.count)
+        try memory.charge(life.size)
         births.add(life, of: instrument.target)
         guard var report = selection.kind.report(of: instrument.labels, for: selection.measure)
         else { return }

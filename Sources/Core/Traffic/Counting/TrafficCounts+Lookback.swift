@@ -34,7 +34,7 @@ extension TrafficCounts {
             if recount == nil {
                 returns += try await newSeries.returns(inDayBefore: start, storage)
             }
-            for time in returns { counts.addDoubt(NewSeries.warning, at: time) }
+            for time in returns { counts.addDoubt(HiddenResets.warning, at: time) }
         } catch {
             counts.doubts.insert(Self.unreadPast)
         }

@@ -89,7 +89,7 @@ struct EventCounting {
                 )
                 try reading.read(instrument.parts[part].replicas, of: source, within: times.samples)
                 guard let life = Lifetime(reading) else { return nil }
-                try memory.charge(64 * life.runs.count)
+                try memory.charge(life.size)
                 let target = instrument.target
                 births.add(life, of: target)
                 return Entry(
@@ -197,6 +197,9 @@ struct EventCounting {
             row[$0] += $1.weight * (value($1.point) - ($1.base.map(value) ?? 0))
         }
         self.row = row
+        for time in growth.possibleResets(of: reading, in: times.slots) {
+            counts.addDoubt(HiddenResets.warning, at: time)
+        }
         if isErratic {
             counts.doubts.insert(
                 "Some series fall without a restart, as gauges do, so their counts are wrong."
@@ -209,9 +212,6 @@ struct EventCounting {
         let (life, range) = (entry.life, TimeRange(after: times.slots.range))
         for time in growth.omissions where range.contains(time) {
             counts.addDoubt(Self.unscraped, at: time)
-        }
-        for time in growth.possibleResets where range.contains(time) {
-            counts.addDoubt(NewSeries.warning, at: time)
         }
         guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
             return

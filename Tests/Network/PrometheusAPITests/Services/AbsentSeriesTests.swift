@@ -72,7 +72,7 @@ import Testing
             for answer in [report, budget] {
                 #expect(
                     answer.text(of: "warnings")
-                        == (isHidden || cause == .dropped ? NewSeries.warning.string : "")
+                        == (isHidden || cause == .dropped ? HiddenResets.warning.string : "")
                 )
             }
         }
@@ -101,7 +101,8 @@ import Testing
             ])
         }
         #expect(
-            try await node.report().text(of: "warnings") == (isOld ? NewSeries.warning.string : "")
+            try await node.report().text(of: "warnings")
+                == (isOld ? HiddenResets.warning.string : "")
         )
     }
 }

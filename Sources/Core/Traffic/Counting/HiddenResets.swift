@@ -1,0 +1,74 @@
+internal import MetricsModel
+
+/// Compares the series of one target to find resets after which a counter is not lower than before.
+///
+/// Such resets are common for rare events: a series has the value 1, expires or is lost in a restart, and returns with 1.
+struct HiddenResets {
+    static let warning: ByteString =
+        "Some counters may have been reset without falling, for example by a restart or an expiry, so the counts may be too high or too low."
+
+    /// The highest value that a counter can plausibly reach between its reset and the next scrape.
+    private let highestValue: Double
+    private let interval: Int64
+    /// The times at which any series has samples.
+    private let scraped: Coverage
+    /// The times at which a counter fell while no other counter continued.
+    private let restarts: Coverage
+    /// The interruptions that a counter has survived, because it was too busy to expire and is too high to be new.
+    private let failedScrapes: Coverage
+    /// The ascending times of the decreases that an expiry of the series does not explain.
+    private let resetTimes: [Int64]
+
+    /// Returns nil if no series has an interruption.
+    ///
+    /// - Parameter interval: The scrape interval in milliseconds.
+    init?(_ series: [Lifetime], highestValue: Double, interval: Int64) {
+        let all = series.flatMap(\.interruptions)
+        guard !all.isEmpty else { return nil }
+        let segments = series.flatMap(\.segments)
+        let continued = Coverage(segments.filter { $0.last > 0 }.map(\.span))
+        let alone = Coverage(all.filter(\.isReset).map(\.span)).spans.flatMap(continued.gaps)
+        let sudden = all.filter { $0.isReset && !$0.isLong && !$0.hasMarker }
+        (self.highestValue, self.interval) = (highestValue, interval)
+        (scraped, restarts) = (Coverage(segments.map(\.span)), Coverage(alone))
+        resetTimes = Set((alone + sudden.map(\.span)).map(\.upperBound)).sorted()
+        failedScrapes = Coverage(
+            all.filter {
+                !$0.isReset
+                    && ($0.after > highestValue
+                        || $0.wasGrowing
+                            && Births.isBurst($0.after, followedBy: $0.rate, interval: interval))
+            }.map(\.span)
+        )
+    }
+
+    /// Decides whether an interruption without a decrease counts as a reset.
+    ///
+    /// A series that expires and one that a relabeling rule drops for a while can leave the same samples. A low value
+    /// after a staleness marker is taken for an expiry, which is more common.
+    func verdict(on gap: Lifetime.Interruption) -> (isReset: Bool, isCertain: Bool) {
+        guard !gap.isReset, gap.before > 0, gap.after <= highestValue else { return (false, true) }
+        let wasScraped =
+            gap.hasMarker ? scraped.length(within: gap.span) > 0 : scraped.contains(gap.middle)
+        guard wasScraped else {
+            return (false, !gap.hasMarker || failedScrapes.contains(gap.middle))
+        }
+        if restarts.length(within: gap.span) > 0 { return (true, true) }
+        return (
+            gap.hasMarker && !Births.isBurst(gap.after, followedBy: gap.rate, interval: interval),
+            false
+        )
+    }
+
+    /// The times at which a low counter does not fall although another counter of the target does.
+    func missingDecreases(in points: [CounterReading.Point]) -> [Int64] {
+        guard !resetTimes.isEmpty else { return [] }
+        return zip(points, points.dropFirst()).filter { before, after in
+            guard (after.followsOmitted ? after : before).value > 0,
+                before.value <= min(after.value, highestValue)
+            else { return false }
+            let next = resetTimes.partitioningIndex(where: { $0 > before.time })
+            return next < resetTimes.count && resetTimes[next] <= after.time
+        }.map(\.1.time)
+    }
+}

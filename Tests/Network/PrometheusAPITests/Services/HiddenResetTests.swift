@@ -1,0 +1,118 @@
+import Ingestion
+import JSONCoding
+import MetricsModel
+import TestSupport
+import Testing
+
+@testable import NetworkFixtures
+@testable import Traffic
+
+/// Compares the counts with a proxy that has rare failures, and whose series get staleness markers when they vanish.
+@Suite struct HiddenResetTests {
+    enum Trouble: CaseIterable { case failedScrapes, restarts, expiry, all }
+
+    private struct Proxy {
+        var series = ["200", "404", "503"].map {
+            ServiceReportTests.series(["response_code": $0]) { _ in nil }
+        }
+        /// The requests of each series that any scrape has included.
+        var truth = [0.0, 0, 0]
+
+        init(_ trouble: Trouble, isBusy: Bool, seed: UInt64) {
+            var random = SeededGenerator(seed: seed)
+            func happens(oneIn count: Int) -> Bool {
+                Int.random(in: 0..<count, using: &random) == 0
+            }
+            var counters = Array(
+                repeating: (value: 0.0, unscraped: 0.0, idleMinutes: 0, isExposed: false),
+                count: 3
+            )
+            var lastRestart = 0
+            for minute in 0...480 {
+                let isSettled = minute > lastRestart + 10
+                let restarts =
+                    [.restarts, .all].contains(trouble) && isSettled && happens(oneIn: 150)
+                let fails =
+                    [.failedScrapes, .all].contains(trouble) && isSettled && happens(oneIn: 60)
+                if restarts { lastRestart = minute }
+                for index in counters.indices {
+                    var counter = counters[index]
+                    let count: Double =
+                        minute < 2 ? 0 : index == 0 && isBusy ? 100 : happens(oneIn: 15) ? 1 : 0
+                    counter.idleMinutes = count > 0 ? 0 : counter.idleMinutes + 1
+                    if restarts || [.expiry, .all].contains(trouble) && counter.idleMinutes > 5 {
+                        (counter.value, counter.unscraped) = (0, 0)
+                    }
+                    (counter.value, counter.unscraped) = (
+                        counter.value + count, counter.unscraped + count
+                    )
+                    let isExposed = !fails && (counter.value > 0 || minute < 2)
+                    if isExposed { truth[index] += exchange(&counter.unscraped, with: 0) }
+                    if exchange(&counter.isExposed, with: isExposed) || isExposed {
+                        let time = MeshNode.end + Int64(minute - 480) * MeshNode.minute
+                        series[index].samples.append(
+                            timestamp: time,
+                            value: isExposed ? counter.value : StaleMarker.value,
+                            start: 0
+                        )
+                    }
+                    counters[index] = counter
+                }
+            }
+        }
+    }
+
+    @Test(arguments: Trouble.allCases, Effort.seeds(0..<40 as Range<UInt64>))
+    func `only a count with a warning differs from the truth`(
+        trouble: Trouble,
+        seed: UInt64
+    ) async throws {
+        let (node, recorded, isBusy) = (MeshNode(), MeshNode(), seed.isMultiple(of: 2))
+        let proxy = Proxy(trouble, isBusy: isBusy, seed: seed)
+        try await node.write(proxy.series)
+        if seed % 4 < 2 { _ = await node.node.ingester.flushAll() }
+        let objective = try MeshNode.objective(
+            #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}', period: 8h"#
+        )
+        try await node.record(
+            [Recording.ofMesh[0], objective.indicator.recording],
+            alsoIn: recorded
+        )
+        for target in [node, recorded] {
+            let (report, budget) = (
+                try await target.report(hours: 8), try await target.budget(of: objective)
+            )
+            for (counts, answer) in [
+                (report.row("cart")?.counts, report),
+                (["events", "bad"].map { budget[$0]?.number }, budget),
+            ] {
+                let warns = answer.text(of: "warnings").contains(HiddenResets.warning.string)
+                if isBusy, trouble == .failedScrapes { #expect(!warns) }
+                if !warns || trouble == .failedScrapes || isBusy && trouble == .expiry {
+                    #expect(
+                        counts == [proxy.truth.sum, proxy.truth[2]],
+                        "\(answer.text(of: "warnings"))"
+                    )
+                }
+            }
+        }
+    }
+
+    @Test(arguments: [0.0, 300])
+    func
+        `failures that overtake their old count after a restart are counted, or have a warning if no scrape lacks them`(
+            delay: Double
+        ) async throws
+    {
+        let node = MeshNode()
+        try await node.write([
+            ServiceReportTests.series { $0 < -1800 ? 1e6 + $0 : $0 + 1800 },
+            ServiceReportTests.series(["response_code": "503"]) {
+                $0 < -1800 ? 40 : $0 >= delay - 1800 ? 45 : $0 == -1800 ? StaleMarker.value : nil
+            },
+        ])
+        let report = try await node.report()
+        #expect(report.row("cart")?.counts[1] == (delay > 0 ? 45 : 5))
+        #expect(report.text(of: "warnings") == (delay > 0 ? "" : HiddenResets.warning.string))
+    }
+}
