@@ -17,6 +17,9 @@ struct Growth {
         var point: Point
     }
 
+    /// A counter can plausibly regain a value up to this one within a scrape after its reset.
+    private static let lowestPeak = 20.0
+
     let form: StoredMetric.Form
     /// The scrape interval in milliseconds.
     let interval: Int64
@@ -75,6 +78,8 @@ struct Growth {
     @inline(__always)
     func forEachSample(of reading: CounterReading, _ body: (Step) throws -> Void) rethrows -> Bool {
         var (previous, hasDip, resets) = (Point?.none, false, 0)
+        // A counter that regains a high value right after falling was not reset: several pods write to its series.
+        var peak = (value: 0.0, until: Int64.min)
         for point in reading.points where point.time <= end {
             defer { previous = point }
             var step = Step(start: previous?.time ?? point.time - interval, point: point)
@@ -89,12 +94,16 @@ struct Growth {
                 if !assumedResets.isEmpty, assumedResets.contains(point.time) { break }
                 if previous.value <= point.value {
                     step.base = previous
+                    if point.time <= peak.until, point.value >= peak.value { hasDip = true }
                 } else if form == .sumOfCounters || point.value > max(10_000, 0.9 * previous.value)
                 {
                     hasDip = true
                     continue
                 } else {
                     resets += 1
+                    if previous.value > Self.lowestPeak {
+                        peak = (previous.value, previous.time + max(2 * interval, Slots.minute))
+                    }
                 }
             }
             try body(step)

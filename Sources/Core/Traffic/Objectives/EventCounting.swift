@@ -202,7 +202,7 @@ struct EventCounting {
         }
         if isErratic {
             counts.doubts.insert(
-                "Some series fall without a restart, as gauges do, so their counts are wrong."
+                "Some series fall without a restart, as gauges or series that several pods share do, so their counts are wrong."
             )
         }
     }

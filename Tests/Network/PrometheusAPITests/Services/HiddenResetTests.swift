@@ -115,4 +115,23 @@ import Testing
         #expect(report.row("cart")?.counts[1] == (delay > 0 ? 45 : 5))
         #expect(report.text(of: "warnings") == (delay > 0 ? "" : HiddenResets.warning.string))
     }
+
+    @Test(arguments: [60.0, 600])
+    func `a second pod that shares a series for a short time causes a warning`(
+        length: Double
+    ) async throws {
+        let node = MeshNode()
+        try await node.write([
+            ServiceReportTests.series {
+                (-1800..<length - 1800).contains($0) && Int($0).isMultiple(of: 60)
+                    ? $0 + 1800 : 8000 + $0
+            }
+        ])
+        let objective = try MeshNode.objective(
+            #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}'"#
+        )
+        for answer in [try await node.report(), try await node.budget(of: objective)] {
+            #expect(answer.text(of: "warnings").contains("fall without a restart"))
+        }
+    }
 }
