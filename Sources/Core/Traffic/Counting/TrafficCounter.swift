@@ -7,6 +7,10 @@ struct TrafficCounter: Sendable {
 
     /// A range up to this length is counted from the raw series if they still exist, because they are more exact.
     static let shortRange = 6 * Slots.hour
+    /// If counting the window of an alert fails, it is counted again with this short lookback.
+    ///
+    /// Ingesters have at least ten minutes of samples, so alerts keep working while the store is unavailable.
+    private static let alert = (window: 5 * Slots.minute, lookback: 3 * Slots.minute)
 
     /// Rejects ranges whose timestamps could overflow, or that have so many days that even an empty count is slow.
     static func check(_ range: ClosedRange<Int64>) throws {
@@ -87,13 +91,24 @@ struct TrafficCounter: Sendable {
                 memory
             )
         }
-        return try await count(selection, from: matchers, CountingTimes(slots), memory)
-            .checkingBirths(
-                of: selection.sources(),
-                in: storage,
-                unscraped: SeriesCounting.unscraped(selection.measure),
-                recount: selection.measure.hasBuckets ? nil : { try await recount() }
+        do {
+            return try await count(selection, from: matchers, CountingTimes(slots), memory)
+                .checkingBirths(
+                    of: selection.sources(),
+                    in: storage,
+                    unscraped: SeriesCounting.unscraped(selection.measure),
+                    recount: selection.measure.hasBuckets ? nil : { try await recount() }
+                )
+        } catch  where slots.range.length <= Self.alert.window {
+            var counts = try await count(
+                selection,
+                from: matchers,
+                CountingTimes(slots, lookback: Self.alert.lookback),
+                memory
             )
+            counts.doubts.insert(TrafficCounts.unreadPast)
+            return counts
+        }
     }
 
     private func count(

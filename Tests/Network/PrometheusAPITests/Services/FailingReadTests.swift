@@ -13,7 +13,11 @@ import Testing
         let base: any TrafficStorage
         let readsBeforeFailure: Atomic<Int>
 
-        init(_ base: any TrafficStorage, failing read: Int) {
+        /// All reads of earlier times fail, too.
+        let earliest: Int64
+
+        init(_ base: any TrafficStorage, failing read: Int = .max, before earliest: Int64 = .min) {
+            self.earliest = earliest
             self.base = base
             readsBeforeFailure = Atomic(read)
         }
@@ -22,7 +26,8 @@ import Testing
         var isWholeTenant: Bool { true }
         var hasFailed: Bool { readsBeforeFailure.load(ordering: .relaxed) < 0 }
 
-        private func next() throws -> any TrafficStorage {
+        private func next(_ range: TimeRange) throws -> any TrafficStorage {
+            guard range.start >= earliest else { throw Failure() }
             if readsBeforeFailure.subtract(1, ordering: .relaxed).oldValue == 0 { throw Failure() }
             return base
         }
@@ -36,21 +41,21 @@ import Testing
 
         func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals
         {
-            try await next().removals(of: selectors, in: range)
+            try await next(range).removals(of: selectors, in: range)
         }
 
         func blocks(
             with selectors: [[LabelMatcher]],
             in range: TimeRange
         ) async throws -> [(range: TimeRange, sampleCount: Int)] {
-            try await next().blocks(with: selectors, in: range)
+            try await next(range).blocks(with: selectors, in: range)
         }
 
         func hasUnflushedSamples(
             of selectors: [[LabelMatcher]],
             in range: TimeRange
         ) async throws -> Bool {
-            try await next().hasUnflushedSamples(of: selectors, in: range)
+            try await next(range).hasUnflushedSamples(of: selectors, in: range)
         }
 
         func series(
@@ -59,7 +64,7 @@ import Testing
             use: SummaryUse?,
             memory: MemoryAccount
         ) async throws -> any SeriesSource {
-            try await next().series(matchers, in: range, use: use, memory: memory)
+            try await next(range).series(matchers, in: range, use: use, memory: memory)
         }
 
         func values(
@@ -67,7 +72,7 @@ import Testing
             matching matchers: [LabelMatcher],
             in range: TimeRange
         ) async throws -> [String] {
-            try await next().values(of: label, matching: matchers, in: range)
+            try await next(range).values(of: label, matching: matchers, in: range)
         }
 
         func compute<Value: Sendable>(
@@ -120,5 +125,23 @@ import Testing
             warnedCount += 1
         }
         #expect(warnedCount >= 3)
+    }
+
+    @Test func `the window of an alert is counted from ten minutes of samples`() async throws {
+        let node = MeshNode()
+        try await node.write([
+            ServiceReportTests.steady(1),
+            ServiceReportTests.series(["response_code": "503"]) { $0 < -100 ? nil : 280 },
+        ])
+        let counts = try await node.read {
+            try await TrafficCounter(
+                storage: FailingStorage($0, before: MeshNode.end - 10 * MeshNode.minute)
+            ).count(
+                TrafficSelection(kind: .istio, measure: .requests),
+                in: Slots(edges: [MeshNode.end - 5 * MeshNode.minute, MeshNode.end])
+            )
+        }
+        #expect(counts.flows.map(\.values.sum).sorted() == [280, 300])
+        #expect(counts.doubts == [TrafficCounts.unreadPast])
     }
 }
