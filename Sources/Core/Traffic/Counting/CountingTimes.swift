@@ -7,6 +7,8 @@ struct CountingTimes: Sendable {
     let cells: Slots
     /// The range to read: samples before the slots show which series are new, and later ones reveal other reporters.
     let samples: TimeRange
+    /// The series that are known to continue from before ``samples``.
+    var returns: [Labels: NewSeries.Return] = [:]
 
     /// A count looks for earlier samples at most this many milliseconds before its range.
     static let longestLookback = 32 * Slots.day

@@ -25,6 +25,8 @@ struct Growth {
     let interval: Int64
     /// Whether the first value counts; see ``Births``.
     let isBorn: Bool
+    /// The fraction of the first value that counts if ``isBorn`` is set.
+    var newShare = 1.0
     /// The gaps in which the counter's target was not scraped, and whose events it does not count.
     private var skippedGaps = Coverage()
     /// The ends of the interruptions that count as resets, although the next value is not lower.
@@ -88,7 +90,9 @@ struct Growth {
             case (.delta, _): break
             case (.rate, _):
                 step.weight = Double(distance > 5 * Slots.minute ? interval : distance) / 1000
-            case (_, nil): guard isBorn else { continue }
+            case (_, nil):
+                guard isBorn else { continue }
+                step.weight = newShare
             case (_, let previous?):
                 if !skippedGaps.isEmpty, skippedGaps.contains(point.time - 1) { continue }
                 if !assumedResets.isEmpty, assumedResets.contains(point.time) { break }

@@ -1,19 +1,28 @@
 internal import MetricsModel
 internal import PromQL
 
-/// The series that appear in a range while their targets are being scraped; earlier samples show whether they are old.
+/// The series whose first values in a range count as new events; earlier samples show whether they have only paused.
 struct NewSeries: Sendable {
-    private typealias Starts = [Labels: (time: Int64, value: Double, isBurst: Bool)]
+    /// A series that has earlier samples, and shows no reset since.
+    struct Return: Sendable {
+        let time: Int64
+        /// The fraction of its first value that exceeds the last earlier value.
+        let newShare: Double
+    }
+
+    private typealias Starts = [Labels: (
+        time: Int64, value: Double, isBurst: Bool, hasNewTarget: Bool
+    )]
 
     /// A label whose values need a longer pattern than this many bytes does not narrow the lookup.
     private static let maximumPatternSize = 16 << 10
 
     private var starts: Starts = [:]
 
-    /// Adds the part of an instrument that `life` describes, unless its target is new too.
+    /// Adds the part of an instrument that `life` describes, unless its process has just started.
     mutating func add(_ life: Lifetime, part: Int, of instrument: Instrument, _ births: Births) {
         let target = instrument.target
-        guard births.isScraped(target, at: life.start), !births.hasJustStarted(target) else {
+        guard !births.hasJustStarted(target) else {
             return
         }
         let isBurst = Births.isBurst(
@@ -22,19 +31,32 @@ struct NewSeries: Sendable {
             interval: births.interval(of: target)
         )
         for series in instrument.parts[part].replicas {
-            starts[instrument.source.labels(at: series)] = (life.start, life.firstValue, isBurst)
+            starts[instrument.source.labels(at: series)] = (
+                life.start, life.firstValue, isBurst, !births.isScraped(target, at: life.start)
+            )
         }
     }
 
-    /// The times at which series return without a visible reset that have samples in the day before a time.
-    func returns(inDayBefore time: Int64, _ storage: any TrafficStorage) async throws -> [Int64] {
-        try await Self.returns(among: starts, from: time - Births.longestGap...time, storage)
+    /// The series of known targets that return from the day before a time.
+    func returns(
+        inDayBefore time: Int64,
+        _ storage: any TrafficStorage
+    ) async throws -> [Labels: Return] {
+        try await Self.returns(
+            among: starts.filter { !$0.value.hasNewTarget },
+            from: time - Births.longestGap...time,
+            storage
+        )
     }
 
-    /// Like ``returns(inDayBefore:_:)``, but looks back for a month, and only for the rare series that begin with a burst.
-    func returns(inMonthBefore time: Int64, _ storage: any TrafficStorage) async throws -> [Int64] {
+    /// The series that return from the month before a time; of known targets, only those that begin with a burst.
+    func returns(
+        inMonthBefore time: Int64,
+        withNewTargets: Bool,
+        _ storage: any TrafficStorage
+    ) async throws -> [Labels: Return] {
         try await Self.returns(
-            among: starts.filter(\.value.isBurst),
+            among: starts.filter { $0.value.hasNewTarget ? withNewTargets : $0.value.isBurst },
             from: time - CountingTimes.longestLookback...time,
             storage
         )
@@ -44,8 +66,8 @@ struct NewSeries: Sendable {
         among starts: Starts,
         from span: ClosedRange<Int64>,
         _ storage: any TrafficStorage
-    ) async throws -> [Int64] {
-        guard !starts.isEmpty else { return [] }
+    ) async throws -> [Labels: Return] {
+        guard !starts.isEmpty else { return [:] }
         let (range, memory) = (TimeRange(after: span), storage.memory.part())
         let end = SummaryUse.Edges(
             firstEnd: span.upperBound,
@@ -59,15 +81,21 @@ struct NewSeries: Sendable {
             use: end.map { SummaryUse(edges: [$0], needs: .resets) },
             memory: memory
         )
-        guard source.count > 0 else { return [] }
+        guard source.count > 0 else { return [:] }
         return try await storage.compute { check in
             var reading = CounterReading(in: memory)
-            return try (0..<source.count).compactMap { series in
+            return try (0..<source.count).reduce(into: [:]) { returns, series in
                 try check()
-                guard let start = starts[source.labels(at: series)] else { return nil }
+                let labels = source.labels(at: series)
+                guard let start = starts[labels] else { return }
                 try reading.read([series], of: source, within: range)
-                let last = reading.points.last?.value ?? 0
-                return 0 < last && last <= start.value ? start.time : nil
+                guard let last = reading.points.last?.value, 0 < last, last <= start.value else {
+                    return
+                }
+                returns[labels] = Return(
+                    time: start.time,
+                    newShare: (start.value - last) / start.value
+                )
             }
         }
     }
@@ -83,5 +111,16 @@ struct NewSeries: Sendable {
             return pattern.utf8.count > maximumPatternSize
                 ? nil : try LabelMatcher(name: label.name, operation: .matches, value: pattern)
         }
+    }
+}
+
+extension [Labels: NewSeries.Return] {
+    /// The fraction of the first value of an instrument's part that is new.
+    func newShare(ofPart part: Int, of instrument: Instrument) -> Double {
+        isEmpty
+            ? 1
+            : instrument.parts[part].replicas.compactMap {
+                self[instrument.source.labels(at: $0)]?.newShare
+            }.min() ?? 1
     }
 }

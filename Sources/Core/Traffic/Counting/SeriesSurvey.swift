@@ -99,6 +99,10 @@ struct SeriesSurvey {
     private func growth(of entry: Entry) -> Growth {
         let (life, target) = (entry.life, entry.instrument.target)
         var growth = Growth(entry.form, of: life, on: target, births)
+        growth.newShare = times.returns.newShare(
+            ofPart: entry.instrument.parts.count - 1,
+            of: entry.instrument
+        )
         for (before, after) in zip(life.runs, life.runs.dropFirst()) {
             let middle = (before.upperBound + after.lowerBound) / 2
             if hasOtherReporter(than: entry, at: middle), !births.isScraped(target, at: middle) {

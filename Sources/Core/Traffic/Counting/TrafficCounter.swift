@@ -80,25 +80,22 @@ struct TrafficCounter: Sendable {
         let matchers = try selection.storedMatchers()
         // The evidence that a pod was scraped before may be in its calls to other workloads, or precede an outage, so
         // the second count has more series and a longer lookback. For buckets, that would take too long.
-        func recount() async throws -> TrafficCounts {
-            let all = try TrafficSelection(kind: selection.kind, measure: selection.measure)
-                .sources()
-            let lookback = try await storage.lookback(of: all, before: slots.range.lowerBound)
-            return try await count(
-                selection,
-                from: selection.measure == .attempts ? matchers : [[]],
-                CountingTimes(slots, lookback: lookback),
-                memory
-            )
-        }
+        let all = TrafficSelection(kind: selection.kind, measure: selection.measure)
+        let check = BirthCheck(
+            storage: storage,
+            sources: try selection.sources(),
+            lookbackSources: selection.measure.hasBuckets ? nil : try all.sources(),
+            unscraped: SeriesCounting.unscraped(selection.measure)
+        )
         do {
-            return try await count(selection, from: matchers, CountingTimes(slots), memory)
-                .checkingBirths(
-                    of: selection.sources(),
-                    in: storage,
-                    unscraped: SeriesCounting.unscraped(selection.measure),
-                    recount: selection.measure.hasBuckets ? nil : { try await recount() }
+            return try await check.count(slots) { times, hasLongerLookback in
+                try await count(
+                    selection,
+                    from: hasLongerLookback && selection.measure != .attempts ? [[]] : matchers,
+                    times,
+                    memory
                 )
+            }
         } catch  where slots.range.length <= Self.alert.window {
             var counts = try await count(
                 selection,

@@ -34,6 +34,9 @@ struct TrafficCounts: Sendable {
 
     /// Counts below this value are floating-point residue from fractions and corrections that cancel out.
     static let roundingError = 1e-9
+    /// The warning for a failed read of the past; it is no error, so that alerts work while the store is unavailable.
+    static let unreadPast: ByteString =
+        "Earlier samples could not be read when this time was counted, so the counts may be too high or too low."
 
     init(_ slots: Slots, in memory: MemoryAccount) {
         (self.slots, self.memory) = (slots, memory.part())

@@ -29,22 +29,18 @@ struct CounterIndicator: Sendable {
 
     func count(in slots: Slots, from storage: any TrafficStorage) async throws -> TrafficCounts {
         var counts = TrafficCounts(slots, in: storage.memory)
+        let check = BirthCheck(
+            storage: storage,
+            sources: [total.matchers] + (partFilter == nil ? [part.exactMatchers] : []),
+            lookbackSources: [total.matchers],
+            unscraped: EventCounting.unscraped
+        )
         try await counts.addInParts(
             slots.range,
             from: storage,
             sources: [total.matchers, part.matchers]
         ) { slots, memory in
-            try await count(CountingTimes(slots), storage, memory).checkingBirths(
-                of: [total.matchers] + (partFilter == nil ? [part.exactMatchers] : []),
-                in: storage,
-                unscraped: EventCounting.unscraped
-            ) {
-                let lookback = try await storage.lookback(
-                    of: [total.matchers],
-                    before: slots.range.lowerBound
-                )
-                return try await count(CountingTimes(slots, lookback: lookback), storage, memory)
-            }
+            try await check.count(slots) { times, _ in try await count(times, storage, memory) }
         }
         return counts
     }

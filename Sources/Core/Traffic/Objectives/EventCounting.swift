@@ -125,6 +125,7 @@ struct EventCounting {
             births
         )
         growth.end = end
+        growth.newShare = times.returns.newShare(ofPart: entry.part, of: entry.instrument)
         let (budget, coverage) = (
             entry.instrument.labels.keeping(grouping), life.coverage(interval: growth.interval)
         )

@@ -157,7 +157,7 @@ import Testing
 
     /// A quiet pod has three old failures, and is scraped twice, up to a month apart.
     @Test(arguments: Effort.seeds(0..<24 as Range<UInt64>))
-    func `old failures never count without a warning, in any order of imports and rounds`(
+    func `old failures never count again, in any order of imports and rounds`(
         seed: UInt64
     ) async throws {
         var random = SeededGenerator(seed: seed)
@@ -188,7 +188,7 @@ import Testing
             )
             #expect(
                 [report.row("cart")?.counts[1], budget["bad"]?.number]
-                    == (age < 24 ? [0, 0] : [3, 3]),
+                    == [0, 0],
                 "\(age)"
             )
             for answer in [report, budget] {

@@ -1,0 +1,73 @@
+internal import MetricsModel
+
+/// Repeats a count if targets or series that seemed to be new have only paused.
+struct BirthCheck {
+    let storage: any TrafficStorage
+    /// The selectors of the series that are counted.
+    let sources: [[LabelMatcher]]
+    /// The selectors whose samples a longer lookback has to reach; nil if such a count would take too long.
+    let lookbackSources: [[LabelMatcher]]?
+    /// The warning for a target that returns.
+    let unscraped: ByteString
+
+    func count(
+        _ slots: Slots,
+        _ count: (CountingTimes, _ hasLongerLookback: Bool) async throws -> TrafficCounts
+    ) async throws -> TrafficCounts {
+        var (times, isLonger) = (CountingTimes(slots), false)
+        var counts = try await count(times, isLonger)
+        if let lookbackSources {
+            guard let isNeeded = try? await needsLongerLookback(counts) else {
+                return unchecked(counts)
+            }
+            if isNeeded {
+                let lookback = try await storage.lookback(
+                    of: lookbackSources,
+                    before: slots.range.lowerBound
+                )
+                (times, isLonger) = (CountingTimes(slots, lookback: lookback), true)
+                counts = try await count(times, isLonger)
+            }
+        }
+        guard let returns = try? await returns(in: counts) else { return unchecked(counts) }
+        if !returns.series.isEmpty {
+            times.returns = returns.series
+            counts = try await count(times, isLonger)
+        }
+        for time in returns.targets { counts.addDoubt(unscraped, at: time) }
+        for series in returns.series.values where !returns.targets.contains(series.time) {
+            counts.addDoubt(HiddenResets.warning, at: series.time)
+        }
+        return counts
+    }
+
+    private func needsLongerLookback(_ counts: TrafficCounts) async throws -> Bool {
+        let start = counts.slots.range.lowerBound
+        if counts.hasUnexplainedBirths { return true }
+        if try await !counts.newSeries.returns(inDayBefore: start, storage).isEmpty { return true }
+        return try await counts.newTargets.hasRecentSamples(of: sources, before: start, in: storage)
+    }
+
+    /// The times at which targets return from before the lookback, and the series that do.
+    private func returns(
+        in counts: TrafficCounts
+    ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return]) {
+        let start = counts.slots.range.lowerBound
+        let targets = try await counts.newTargets.returns(of: sources, before: start, in: storage)
+        var series = try await counts.newSeries.returns(
+            inMonthBefore: start,
+            withNewTargets: !targets.isEmpty,
+            storage
+        )
+        if lookbackSources == nil {
+            series.merge(try await counts.newSeries.returns(inDayBefore: start, storage)) { $1 }
+        }
+        return (Set(targets), series)
+    }
+
+    private func unchecked(_ counts: TrafficCounts) -> TrafficCounts {
+        var counts = counts
+        counts.doubts.insert(TrafficCounts.unreadPast)
+        return counts
+    }
+}
