@@ -1,6 +1,7 @@
 internal import MetricsModel
+internal import PromQL
 
-/// Repeats a count if targets or series that seemed to be new have only paused.
+/// Repeats a count if further samples show that a series that seemed new has only paused, or the reverse.
 struct BirthCheck {
     let storage: any TrafficStorage
     /// The selectors of the series that are counted.
@@ -29,9 +30,17 @@ struct BirthCheck {
                 counts = try await count(times, isLonger)
             }
         }
-        guard let returns = try? await returns(in: counts) else { return unchecked(counts) }
-        if !returns.series.isEmpty {
-            times.returns = returns.series
+        let memory = storage.memory.part()
+        defer { withExtendedLifetime(memory) {} }
+        guard let returns = try? await returns(in: counts),
+            let scrapes = try? await storage.scrapes(
+                of: counts.vanishedTargets,
+                in: times.samples,
+                memory: memory
+            )
+        else { return unchecked(counts) }
+        if !returns.series.isEmpty || !scrapes.isEmpty {
+            (times.returns, times.scrapes) = (returns.series, scrapes)
             counts = try await count(times, isLonger)
         }
         for time in returns.targets { counts.addDoubt(unscraped, at: time) }

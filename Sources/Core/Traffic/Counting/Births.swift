@@ -90,7 +90,7 @@ struct Births {
         value > rate * startTime(interval: interval) + burst.young
     }
 
-    /// Returns nil if no series of the target has an interruption; call ``finish()`` first.
+    /// Returns nil if no series of the target has an interruption; call ``finish(scrapes:)`` first.
     func hiddenResets(of target: Labels) -> HiddenResets? { targets[target]?.hiddenResets }
 
     /// Whether the rate of a target explains its first values, without any allowance for a burst.
@@ -98,26 +98,28 @@ struct Births {
 
     /// Whether the first values of the target's series that begin at `time` are new events.
     ///
-    /// Call ``finish()`` first.
+    /// Call ``finish(scrapes:)`` first.
     func isNew(at time: Int64, on target: Labels) -> Bool {
         targets[target]?.newAt.contains(time) == true
     }
 
-    mutating func finish() {
-        targets = targets.mapValues { target in
-            var target = target
+    /// - Parameter scrapes: See ``CountingTimes/scrapes``.
+    mutating func finish(scrapes: [Labels: [Int64]]) {
+        for index in Array(targets.indices) {
+            var target = targets.values[index]
             target.highestBirth =
                 10 * target.series.map(\.firstRate).sum * Double(target.interval ?? Slots.minute)
                 + Self.burst.watched
             target.hiddenResets = HiddenResets(
                 target.series,
+                scrapes: scrapes[targets.keys[index]] ?? [],
                 highestValue: target.highestBirth,
                 interval: target.interval ?? Slots.minute
             )
             let first = firstScrapes(of: target)
             target.newAt = Set(first.times + laterScrapes(of: target))
             target.hasJustStarted = first.excess <= 0
-            return target
+            targets.values[index] = target
         }
     }
 

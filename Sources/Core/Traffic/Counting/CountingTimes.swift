@@ -9,6 +9,8 @@ struct CountingTimes: Sendable {
     let samples: TimeRange
     /// The series that are known to continue from before ``samples``.
     var returns: [Labels: NewSeries.Return] = [:]
+    /// The times of successful scrapes, for those targets that were looked up.
+    var scrapes: [Labels: [Int64]] = [:]
 
     /// A count looks for earlier samples at most this many milliseconds before its range.
     static let longestLookback = 32 * Slots.day

@@ -33,6 +33,8 @@ struct Growth {
     private var assumedResets: Set<Int64> = []
     /// The ends of the interruptions for which the samples do not show whether the counter was reset.
     private var unclearResets: [Int64] = []
+    /// Whether a reset is unclear because no other series shows that the target was scraped.
+    private(set) var hasVanishedTarget = false
     private var hiddenResets: HiddenResets?
     /// The fraction of the counter's events that counts in each cell; nil if all events count.
     var shares: (cells: Slots, values: [Double])?
@@ -55,7 +57,9 @@ struct Growth {
         for gap in life.interruptions {
             guard let verdict = hiddenResets?.verdict(on: gap) else { continue }
             if verdict.isReset { assumedResets.insert(gap.span.upperBound) }
-            if !verdict.isCertain { unclearResets.append(gap.span.upperBound) }
+            guard !verdict.isCertain else { continue }
+            unclearResets.append(gap.span.upperBound)
+            if hiddenResets?.wasScraped(in: gap) == false { hasVanishedTarget = true }
         }
     }
 

@@ -12,6 +12,8 @@ struct HiddenResets {
     private let interval: Int64
     /// The times at which any series has samples.
     private let scraped: Coverage
+    /// The ascending times of successful scrapes; empty if they are unknown.
+    private let scrapes: [Int64]
     /// The times at which a counter fell while no other counter continued.
     private let restarts: Coverage
     /// The interruptions that a counter has survived, because it was too busy to expire and is too high to be new.
@@ -22,14 +24,14 @@ struct HiddenResets {
     /// Returns nil if no series has an interruption.
     ///
     /// - Parameter interval: The scrape interval in milliseconds.
-    init?(_ series: [Lifetime], highestValue: Double, interval: Int64) {
+    init?(_ series: [Lifetime], scrapes: [Int64], highestValue: Double, interval: Int64) {
         let all = series.flatMap(\.interruptions)
         guard !all.isEmpty else { return nil }
         let segments = series.flatMap(\.segments)
         let continued = Coverage(segments.filter { $0.last > 0 }.map(\.span))
         let alone = Coverage(all.filter(\.isReset).map(\.span)).spans.flatMap(continued.gaps)
         let sudden = all.filter { $0.isReset && !$0.isLong && !$0.hasMarker }
-        (self.highestValue, self.interval) = (highestValue, interval)
+        (self.scrapes, self.highestValue, self.interval) = (scrapes, highestValue, interval)
         (scraped, restarts) = (Coverage(segments.map(\.span)), Coverage(alone))
         resetTimes = Set((alone + sudden.map(\.span)).map(\.upperBound)).sorted()
         failedScrapes = Coverage(
@@ -48,9 +50,7 @@ struct HiddenResets {
     /// after a staleness marker is taken for an expiry, which is more common.
     func verdict(on gap: Lifetime.Interruption) -> (isReset: Bool, isCertain: Bool) {
         guard !gap.isReset, gap.before > 0, gap.after <= highestValue else { return (false, true) }
-        let wasScraped =
-            gap.hasMarker ? scraped.length(within: gap.span) > 0 : scraped.contains(gap.middle)
-        guard wasScraped else {
+        guard wasScraped(in: gap) else {
             return (false, !gap.hasMarker || failedScrapes.contains(gap.middle))
         }
         if restarts.length(within: gap.span) > 0 { return (true, true) }
@@ -58,6 +58,14 @@ struct HiddenResets {
             gap.hasMarker && !Births.isBurst(gap.after, followedBy: gap.rate, interval: interval),
             false
         )
+    }
+
+    /// Whether the target is known to have been scraped while a series was absent.
+    func wasScraped(in gap: Lifetime.Interruption) -> Bool {
+        guard gap.hasMarker else { return scraped.contains(gap.middle) }
+        let next = scrapes.partitioningIndex(where: { $0 > gap.span.lowerBound })
+        return next < scrapes.count && scrapes[next] < gap.span.upperBound
+            || scraped.length(within: gap.span) > 0
     }
 
     /// The times at which a low counter does not fall although another counter of the target does.

@@ -14,9 +14,6 @@ struct NewSeries: Sendable {
         time: Int64, value: Double, isBurst: Bool, hasNewTarget: Bool
     )]
 
-    /// A label whose values need a longer pattern than this many bytes does not narrow the lookup.
-    private static let maximumPatternSize = 16 << 10
-
     private var starts: Starts = [:]
 
     /// Adds the part of an instrument that `life` describes, unless its process has just started.
@@ -76,7 +73,7 @@ struct NewSeries: Sendable {
             windowLength: nil
         )
         let source = try await storage.series(
-            selector(including: Array(starts.keys)),
+            LabelMatcher.selector(including: Array(starts.keys)),
             in: range,
             use: end.map { SummaryUse(edges: [$0], needs: .resets) },
             memory: memory
@@ -97,19 +94,6 @@ struct NewSeries: Sendable {
                     newShare: (start.value - last) / start.value
                 )
             }
-        }
-    }
-
-    /// One selector that matches all given series, and few others.
-    private static func selector(including series: [Labels]) throws -> [LabelMatcher] {
-        try (series.min()?.pairs ?? []).compactMap { label in
-            let values = series.map { $0.first(of: label.name) }.distinctByBytes()
-            guard values.count > 1 else {
-                return LabelMatcher(name: label.name, equals: label.value)
-            }
-            let pattern = values.map(LabelMatcher.literalPattern).joined(separator: "|")
-            return pattern.utf8.count > maximumPatternSize
-                ? nil : try LabelMatcher(name: label.name, operation: .matches, value: pattern)
         }
     }
 }

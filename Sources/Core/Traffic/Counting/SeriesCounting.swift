@@ -114,6 +114,7 @@ struct SeriesCounting {
                 at: time
             )
         }
+        if growth.hasVanishedTarget { counts.vanishedTargets.insert(entry.instrument.target) }
         guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
             return
         }

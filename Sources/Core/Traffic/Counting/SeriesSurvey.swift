@@ -74,7 +74,7 @@ struct SeriesSurvey {
 
     /// Returns the instruments whose events count at least in part, each with the ``Growth`` that counts them.
     mutating func decide(check: () throws -> Void) throws -> [(entry: Entry, growth: Growth)] {
-        births.finish()
+        births.finish(scrapes: times.scrapes)
         var decided: [(entry: Entry, growth: Growth)] = []
         for (rank, entries) in Dictionary(grouping: entries, by: \.rank).sorted(by: {
             $0.key < $1.key

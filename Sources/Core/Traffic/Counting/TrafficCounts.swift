@@ -29,6 +29,8 @@ struct TrafficCounts: Sendable {
     var hasUnexplainedBirths = false
     var newTargets = NewTargets()
     var newSeries = NewSeries()
+    /// The targets whose series were all stale at once, because of either an expiry or a failed scrape.
+    var vanishedTargets: Set<Labels> = []
     private var indexes: [Labels: Int] = [:]
     private let memory: MemoryAccount
 

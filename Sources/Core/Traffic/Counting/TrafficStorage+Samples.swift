@@ -1,4 +1,5 @@
 internal import MetricsModel
+internal import PromQL
 
 /// Finds out when selectors have samples; a span excludes its start and includes its end.
 extension TrafficStorage {
@@ -46,5 +47,31 @@ extension TrafficStorage {
             return days * Slots.day
         }
         return Slots.day
+    }
+
+    /// The ascending times at which Prometheus has scraped each target with success, according to its series `up`.
+    func scrapes(
+        of targets: Set<Labels>,
+        in range: TimeRange,
+        memory: MemoryAccount
+    ) async throws -> [Labels: [Int64]] {
+        guard !targets.isEmpty else { return [:] }
+        let source = try await series(
+            [.metric("up")] + LabelMatcher.selector(including: Array(targets)),
+            in: range,
+            use: nil,
+            memory: memory
+        )
+        return try await compute { check in
+            var (scrapes, reading) = ([Labels: [Int64]](), CounterReading(in: memory))
+            for instrument in try Instrument.all(in: source, memory, check: check)
+            where targets.contains(instrument.target) {
+                try check()
+                try reading.read(instrument.parts[0].replicas, of: source, within: range)
+                try memory.charge(8 * reading.points.count)
+                scrapes[instrument.target] = reading.points.filter { $0.value == 1 }.map(\.time)
+            }
+            return scrapes
+        }
     }
 }

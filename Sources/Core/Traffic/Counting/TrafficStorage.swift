@@ -65,18 +65,3 @@ package struct TrafficError: Error, CustomStringConvertible {
 
     package init(_ description: String) { self.description = description }
 }
-
-extension LabelMatcher {
-    static func metric(_ name: String) -> LabelMatcher {
-        LabelMatcher(name: Labels.metricName, equals: name)
-    }
-
-    /// The regular expression that matches exactly one text.
-    static func literalPattern(_ text: String) -> String {
-        let special = #"\.+*?()|[]{}^$"#.utf8
-        return String(
-            decoding: text.utf8.flatMap { special.contains($0) ? [UInt8(ascii: "\\"), $0] : [$0] },
-            as: UTF8.self
-        )
-    }
-}

@@ -50,7 +50,7 @@ struct EventCounting {
             ?? survey(part, indicator.part, as: indicator.partKind, check: check)
         for index in parts.indices { parts[index].kind = indicator.partKind }
         let entries = all + parts
-        births.finish()
+        births.finish(scrapes: times.scrapes)
         if isGood, indicator.part.bound != nil {
             measured = parts.reduce(into: Coverage()) { times, entry in
                 let margin = (entry.life.interval ?? Slots.minute) / 2
@@ -214,6 +214,7 @@ struct EventCounting {
         for time in growth.omissions where range.contains(time) {
             counts.addDoubt(Self.unscraped, at: time)
         }
+        if growth.hasVanishedTarget { counts.vanishedTargets.insert(entry.target) }
         guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
             return
         }

@@ -15,6 +15,7 @@ import Testing
         var series = ["200", "404", "503"].map {
             ServiceReportTests.series(["response_code": $0]) { _ in nil }
         }
+        var up = SampleColumns()
         /// The requests of each series that any scrape has included.
         var truth = [0.0, 0, 0]
 
@@ -35,6 +36,8 @@ import Testing
                 let fails =
                     [.failedScrapes, .all].contains(trouble) && isSettled && happens(oneIn: 60)
                 if restarts { lastRestart = minute }
+                let time = MeshNode.end + Int64(minute - 480) * MeshNode.minute
+                up.append(timestamp: time, value: fails ? 0 : 1, start: 0)
                 for index in counters.indices {
                     var counter = counters[index]
                     let count: Double =
@@ -49,7 +52,6 @@ import Testing
                     let isExposed = !fails && (counter.value > 0 || minute < 2)
                     if isExposed { truth[index] += exchange(&counter.unscraped, with: 0) }
                     if exchange(&counter.isExposed, with: isExposed) || isExposed {
-                        let time = MeshNode.end + Int64(minute - 480) * MeshNode.minute
                         series[index].samples.append(
                             timestamp: time,
                             value: isExposed ? counter.value : StaleMarker.value,
@@ -69,7 +71,11 @@ import Testing
     ) async throws {
         let (node, recorded, isBusy) = (MeshNode(), MeshNode(), seed.isMultiple(of: 2))
         let proxy = Proxy(trouble, isBusy: isBusy, seed: seed)
+        let hasUp = !seed.isMultiple(of: 3)
         try await node.write(proxy.series)
+        if hasUp {
+            try await node.write([(labels: ["__name__": "up", "pod": "web-1"], samples: proxy.up)])
+        }
         if seed % 4 < 2 { _ = await node.node.ingester.flushAll() }
         let objective = try MeshNode.objective(
             #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}', period: 8h"#
@@ -88,7 +94,7 @@ import Testing
             ] {
                 let warns = answer.text(of: "warnings").contains(HiddenResets.warning.string)
                 if isBusy, trouble == .failedScrapes { #expect(!warns) }
-                if !warns || trouble == .failedScrapes || isBusy && trouble == .expiry {
+                if !warns || trouble == .failedScrapes || (isBusy || hasUp) && trouble == .expiry {
                     #expect(
                         counts == [proxy.truth.sum, proxy.truth[2]],
                         "\(answer.text(of: "warnings"))"
