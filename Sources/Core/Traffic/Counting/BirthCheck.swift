@@ -44,8 +44,9 @@ struct BirthCheck {
             counts = try await count(times, isLonger)
         }
         for time in returns.targets { counts.addDoubt(unscraped, at: time) }
-        for series in returns.series.values where !returns.targets.contains(series.time) {
-            counts.addDoubt(HiddenResets.warning, at: series.time)
+        for time in returns.series.values.map(\.gap.upperBound)
+        where !returns.targets.contains(time) {
+            counts.addDoubt(HiddenResets.warning, at: time)
         }
         return counts
     }
@@ -53,7 +54,6 @@ struct BirthCheck {
     private func needsLongerLookback(_ counts: TrafficCounts) async throws -> Bool {
         let start = counts.slots.range.lowerBound
         if counts.hasUnexplainedBirths { return true }
-        if try await !counts.newSeries.returns(inDayBefore: start, storage).isEmpty { return true }
         return try await counts.newTargets.hasRecentSamples(of: sources, before: start, in: storage)
     }
 
@@ -63,14 +63,11 @@ struct BirthCheck {
     ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return]) {
         let start = counts.slots.range.lowerBound
         let targets = try await counts.newTargets.returns(of: sources, before: start, in: storage)
-        var series = try await counts.newSeries.returns(
-            inMonthBefore: start,
+        let series = try await counts.newSeries.returns(
+            before: start,
             withNewTargets: !targets.isEmpty,
             storage
         )
-        if lookbackSources == nil {
-            series.merge(try await counts.newSeries.returns(inDayBefore: start, storage)) { $1 }
-        }
         return (Set(targets), series)
     }
 

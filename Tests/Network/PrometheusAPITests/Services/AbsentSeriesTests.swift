@@ -26,7 +26,7 @@ import Testing
         return series
     }
 
-    @Test(arguments: Cause.allCases, Effort.seeds(0..<8 as Range<UInt64>))
+    @Test(arguments: Cause.allCases, Effort.seeds(0..<20 as Range<UInt64>))
     func
         `a series that returns has its true count, unless a warning says that a reset may be hidden`(
             cause: Cause,
@@ -36,7 +36,7 @@ import Testing
         var random = SeededGenerator(seed: seed)
         let (node, recorded) = (MeshNode(), MeshNode())
         let start =
-            -5 * Int64.random(in: seed.isMultiple(of: 4) ? 10...16 : 20...280, using: &random)
+            -5 * Int64.random(in: seed.isMultiple(of: 4) ? 10...16 : 20...1100, using: &random)
         let (old, new) = (
             Double(Int.random(in: 1...30, using: &random)),
             Double(Int.random(in: 1...60, using: &random))
@@ -80,8 +80,8 @@ import Testing
 
     @Test(
         arguments: [
-            (metric: "istio_requests_total", hours: Int64(70), value: 280.0),
-            (metric: "istio_request_duration_milliseconds_bucket", hours: 5, value: 2),
+            (metric: "istio_requests_total", hours: Int64(70), value: 8.0),
+            (metric: "istio_request_duration_milliseconds_bucket", hours: 50, value: 2),
         ],
         [false, true]
     )
@@ -104,5 +104,29 @@ import Testing
             try await node.report().text(of: "warnings")
                 == (isOld ? HiddenResets.warning.string : "")
         )
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func `old durations count once, with or without the series of their count`(
+        isOld: Bool,
+        hasCount: Bool
+    ) async throws {
+        let node = MeshNode()
+        for (suffix, le) in [("bucket", "10"), ("bucket", "+Inf")]
+            + (hasCount ? [("count", "")] : [])
+        {
+            let labels: Labels = [
+                "__name__": "istio_request_duration_milliseconds_\(suffix)", "le": le,
+            ]
+            try await node.write([
+                series(labels) { 1e6 + Double($0) },
+                series(labels.setting("response_code", to: "503")) {
+                    $0 > -25 ? 8 : isOld && $0 < -3000 ? 6 : nil
+                },
+            ])
+        }
+        _ = await node.node.ingester.flushAll()
+        let objective = try MeshNode.objective("workload: shop/cart, latency: 10ms, period: 1h")
+        #expect(try await node.events(of: objective) == [isOld ? 62 : 68, 0])
     }
 }
