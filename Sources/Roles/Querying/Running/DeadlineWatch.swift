@@ -14,9 +14,8 @@ final class DeadlineWatch: Sendable {
         var nextID = 0
         var queries: [Int: Query] = [:]
         /// When the task that waits for the first deadline wakes; nil if there is none.
-        ///
-        /// Tasks that wake later have nothing to do.
         var wake: Duration?
+        var sleeper: Task<Void, Never>?
     }
 
     /// Times are durations since the watch was made.
@@ -32,6 +31,8 @@ final class DeadlineWatch: Sendable {
         waitUntil = { try await clock.sleep(until: start.advanced(by: $0), tolerance: nil) }
         self.executor = executor
     }
+
+    deinit { state.withLock { $0.sleeper }?.cancel() }
 
     /// A deadline on the clock of this watch; it ends its query only after ``add(_:end:)``.
     func deadline(after timeout: Duration) -> QueryDeadline {
@@ -65,12 +66,18 @@ final class DeadlineWatch: Sendable {
 
     /// Starts a task that ends overdue queries at the given time.
     ///
-    /// The task is detached because it outlives the query that started it. It does nothing once the querier is gone.
+    /// The task is detached because it outlives the query that started it. Only the earliest task is kept.
     private func sleep(until time: Duration) {
-        Task.detached(executorPreference: executor) { [weak self, waitUntil] in
-            guard (try? await waitUntil(time)) != nil else { return }
-            self?.wake(from: time)
+        let superseded = state.withLock { state -> Task<Void, Never>? in
+            guard state.wake == time else { return nil }
+            let task = Task<Void, Never>.detached(executorPreference: executor) {
+                [weak self, waitUntil] in
+                guard (try? await waitUntil(time)) != nil else { return }
+                self?.wake(from: time)
+            }
+            return exchange(&state.sleeper, with: task)
         }
+        superseded?.cancel()
     }
 
     private func wake(from time: Duration) {

@@ -64,4 +64,15 @@ import Testing
         #expect(deadline.wasCancelled)
         #expect(!deadline.isOver)
     }
+
+    @Test func `no task outlives the watch`() async throws {
+        weak var used: ManualClock?
+        do {
+            let clock = ManualClock()
+            let watch = DeadlineWatch(clock: clock)
+            for seconds in [20, 10] { _ = watch.add(watch.deadline(after: .seconds(seconds))) {} }
+            used = clock
+        }
+        try await eventually { [weak used] in used == nil }
+    }
 }
