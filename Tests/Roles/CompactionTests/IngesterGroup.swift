@@ -99,8 +99,9 @@ final class IngesterGroup: IngesterDirectory {
         state.withLock { $0.members[number] = member }
     }
 
+    /// Closes the logs, and releases the ingesters, whose clocks refer to the group.
     func close() {
-        for member in state.withLock({ $0.members }) { member.log.close() }
+        for member in state.withLock({ exchange(&$0.members, with: []) }) { member.log.close() }
     }
 
     private func start(_ number: Int) async throws -> Member {

@@ -100,11 +100,13 @@ import Testing
         }
     }
 
-    private static let kinds: [SampleValue] = [
-        .float(1), .histogram(Sample.exponential(sum: 1, count: 1, [1])),
-        .histogram(Sample.custom([1, 2], [1], sum: 1, count: 1)),
-        .histogram(Sample.custom([1, 3], [1], sum: 1, count: 1)),
-    ]
+    private static var kinds: [SampleValue] {
+        [
+            .float(1), .histogram(Sample.exponential(sum: 1, count: 1, [1])),
+            .histogram(Sample.custom([1, 2], [1], sum: 1, count: 1)),
+            .histogram(Sample.custom([1, 3], [1], sum: 1, count: 1)),
+        ]
+    }
 
     /// Adds the values one by one, as Prometheus does.
     private static func annotations(ofSum values: [SampleValue]) -> [Annotation] {

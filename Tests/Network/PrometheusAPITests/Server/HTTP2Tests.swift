@@ -151,6 +151,8 @@ import Testing
         #expect(settings.getInteger(at: settings.readerIndex + 3, as: UInt8.self) == 4)
         channel.pipeline.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
         #expect(!channel.isActive)
+        // The event loop removes the handlers, which refer to the channel.
+        channel.embeddedEventLoop.run()
     }
 
     @Test(arguments: ["", "PRI * ", preface])
