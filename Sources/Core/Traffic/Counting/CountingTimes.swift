@@ -34,9 +34,13 @@ struct CountingTimes: Sendable {
     }
 
     var summaryUse: SummaryUse {
-        let edges = Set(slots.edges + cells.edges.dropFirst()).sorted()
-        return SummaryUse(
-            edges: edges.compactMap {
+        Self.summaryUse(edges: Set(slots.edges + cells.edges.dropFirst()))
+    }
+
+    /// Keeps the samples around some times, and around all resets.
+    static func summaryUse(edges: Set<Int64>) -> SummaryUse {
+        SummaryUse(
+            edges: edges.sorted().compactMap {
                 SummaryUse.Edges(firstEnd: $0, lastEnd: $0, count: 1, windowLength: nil)
             },
             needs: .resets
