@@ -92,6 +92,9 @@ public struct BlockDirectory: Sendable {
     /// Whether the block has the values of summaries, not only their timestamps.
     package var hasSummaries: Bool { !summaryValuePages.isEmpty }
 
+    /// Whether any float has a start timestamp.
+    package var hasStartColumns: Bool { !startPages.isEmpty }
+
     /// The size of the summaries, which ``sectionSizes`` omits; nil if there are none.
     ///
     /// Summaries have no ``BlockSection`` case, so ``BlockSectionSize/section`` is set to `.values`.

@@ -9,6 +9,8 @@ struct CounterReading {
         let time: Int64
         /// The value of a float, or the count of a histogram.
         let value: Double
+        /// When the counter began, according to its sender; 0 if that is unknown.
+        let start: Int64
         /// The index in ``histograms``; −1 for a float.
         let histogram: Int32
         let replica: Int16
@@ -75,6 +77,7 @@ struct CounterReading {
     private mutating func append(as replica: Int16, within range: TimeRange) {
         let isNative = !columns.histograms.isEmpty
         let times = isNative ? columns.histograms.timestamps : columns.timestamps
+        let starts = isNative ? columns.histograms.startTimestamps : columns.startTimestamps
         var (run, wasStale) = (0, false)
         for (index, time) in times.enumerated() {
             var followsOmitted = false
@@ -97,6 +100,7 @@ struct CounterReading {
                 Point(
                     time: time,
                     value: value,
+                    start: starts.isEmpty ? 0 : starts[index],
                     histogram: isNative ? Int32(truncatingIfNeeded: histograms.count - 1) : -1,
                     replica: replica,
                     followsOmitted: followsOmitted,

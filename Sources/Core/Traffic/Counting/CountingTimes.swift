@@ -43,7 +43,7 @@ struct CountingTimes: Sendable {
             edges: edges.sorted().compactMap {
                 SummaryUse.Edges(firstEnd: $0, lastEnd: $0, count: 1, windowLength: nil)
             },
-            needs: .resets
+            needs: [.resets, .starts]
         )
     }
 }

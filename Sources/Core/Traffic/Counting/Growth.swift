@@ -29,7 +29,7 @@ struct Growth {
     var newShare = 1.0
     /// The gaps in which the counter's target was not scraped, and whose events it does not count.
     private var skippedGaps = Coverage()
-    /// The ends of the interruptions that count as resets, although the next value is not lower.
+    /// The ends of the interruptions that count as resets, even if the next value is not lower.
     private var assumedResets: Set<Int64> = []
     /// The ends of the interruptions for which the samples do not show whether the counter was reset.
     private var unclearResets: [Int64] = []
@@ -99,8 +99,9 @@ struct Growth {
                 step.weight = newShare
             case (_, let previous?):
                 if !skippedGaps.isEmpty, skippedGaps.contains(point.time - 1) { continue }
-                if !assumedResets.isEmpty, assumedResets.contains(point.time) { break }
-                if previous.value <= point.value {
+                if !assumedResets.isEmpty, assumedResets.contains(point.time) {
+                    resets += 1
+                } else if previous.value <= point.value {
                     step.base = previous
                     if point.time <= peak.until, point.value >= peak.value { hasDip = true }
                 } else if form == .sumOfCounters || point.value > max(10_000, 0.9 * previous.value)

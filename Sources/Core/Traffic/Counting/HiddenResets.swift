@@ -30,7 +30,7 @@ struct HiddenResets {
         let segments = series.flatMap(\.segments)
         let continued = Coverage(segments.filter { $0.last > 0 }.map(\.span))
         let alone = Coverage(all.filter(\.isReset).map(\.span)).spans.flatMap(continued.gaps)
-        let sudden = all.filter { $0.isReset && !$0.isLong && !$0.hasMarker }
+        let sudden = all.filter { $0.isReset && !$0.isLong && !$0.hasMarker && !$0.hasNewStart }
         (self.scrapes, self.highestValue, self.interval) = (scrapes, highestValue, interval)
         (scraped, restarts) = (Coverage(segments.map(\.span)), Coverage(alone))
         resetTimes = Set((alone + sudden.map(\.span)).map(\.upperBound)).sorted()
@@ -44,11 +44,12 @@ struct HiddenResets {
         )
     }
 
-    /// Decides whether an interruption without a decrease counts as a reset.
+    /// Decides whether an interruption counts as a reset, whether or not the value falls.
     ///
     /// A series that expires and one that a relabeling rule drops for a while can leave the same samples. A low value
     /// after a staleness marker is taken for an expiry, which is more common.
     func verdict(on gap: Lifetime.Interruption) -> (isReset: Bool, isCertain: Bool) {
+        if gap.hasNewStart { return (true, true) }
         guard !gap.isReset, gap.before > 0, gap.after <= highestValue else { return (false, true) }
         guard wasScraped(in: gap) else {
             return (false, !gap.hasMarker || failedScrapes.contains(gap.middle))

@@ -1,6 +1,6 @@
 /// The time spans in which an instrument has samples, with its first and last values.
 struct Lifetime {
-    /// Two consecutive samples with a pause, a staleness marker or a decrease between them.
+    /// Two consecutive samples with a pause, a staleness marker or a reset between them.
     struct Interruption {
         let span: ClosedRange<Int64>
         let before: Double
@@ -10,6 +10,8 @@ struct Lifetime {
         /// Whether it is longer than ``CounterReading/longestPause``.
         let isLong: Bool
         let hasMarker: Bool
+        /// Whether the start timestamp of the second sample lies between the two.
+        let hasNewStart: Bool
         /// Whether the last sample before it had new events.
         let wasGrowing: Bool
 
@@ -34,7 +36,11 @@ struct Lifetime {
         for index in points.indices.dropFirst() {
             let (before, after) = (points[index - 1], points[index])
             let isLong = reading.beginsRun(index)
-            guard isLong || after.followsMarker || after.value < before.value else { continue }
+            let hasNewStart =
+                after.start != before.start && before.time < after.start && after.start < after.time
+            guard isLong || hasNewStart || after.followsMarker || after.value < before.value else {
+                continue
+            }
             if isLong { runs.append(exchange(&start, with: after.time)...before.time) }
             interruptions.append(
                 Interruption(
@@ -44,6 +50,7 @@ struct Lifetime {
                     rate: Self.initialRate(of: points[index...]),
                     isLong: isLong,
                     hasMarker: after.followsMarker,
+                    hasNewStart: hasNewStart,
                     wasGrowing: index > 1 && points[index - 2].value < before.value
                 )
             )

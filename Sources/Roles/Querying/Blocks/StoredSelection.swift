@@ -31,12 +31,15 @@ final class StoredSelection: Sendable {
         samples = nil
         floats = []
         let directory = block.directory
-        if let use, directory.hasSummaries,
+        if var use, directory.hasSummaries,
             use.needs.isEmpty || !selection.tables.hasLabels(in: .temporality),
             // Summaries keep pairs of samples only for series with frequent samples.
             !use.needs.contains(.pairs)
                 || selection.series.contains(where: { $0.floatCount >= Self.fewestForPairs })
         {
+            if !directory.hasStartColumns || selection.series.allSatisfy(\.isPlain) {
+                use.needs.remove(.starts)
+            }
             summarySlot = use.longestSlot(from: directory.minTime, to: directory.maxTime)
         } else {
             summarySlot = nil

@@ -140,4 +140,17 @@ import Testing
             #expect(answer.text(of: "warnings").contains("fall without a restart"))
         }
     }
+
+    @Test(arguments: [false, true], [2, 80] as [Int64])
+    func `a new start timestamp is a reset`(isFlushed: Bool, hours: Int64) async throws {
+        let node = MeshNode()
+        var failures = ServiceReportTests.series(["response_code": "503"]) { $0 < -6000 ? nil : 1 }
+        failures.samples.startTimestamps = failures.samples.timestamps.map {
+            $0 - $0 % 600_000 - 1000
+        }
+        try await node.write([ServiceReportTests.steady(1), failures])
+        if isFlushed { _ = await node.node.ingester.flushAll() }
+        let report = try await node.report(hours: hours)
+        #expect(report.row("cart")?.counts == [7211, 11] && report.text(of: "warnings") == "")
+    }
 }
