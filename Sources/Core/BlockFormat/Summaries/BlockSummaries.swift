@@ -66,7 +66,8 @@ package struct BlockSummaries: Sendable {
             throw values.damage(of: row, .unknownEncoding(found: bytes[0], offset: 0))
         }
         guard kind != .absent, kind == .rising || !needs.contains(.resets) || times.omitted.isEmpty,
-            times.keepsPairs || !needs.contains(.pairs)
+            times.keepsPairs || !needs.contains(.pairs),
+            !needs.contains(.pauses) || times.showsPauses
         else {
             return nil
         }

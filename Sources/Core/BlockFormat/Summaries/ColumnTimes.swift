@@ -14,6 +14,15 @@ struct ColumnTimes {
 
     subscript(index: Int) -> Int64 { list?[index] ?? first &+ Int64(index) &* step }
 
+    /// Whether any two neighbouring timestamps are more than `length` milliseconds apart.
+    func hasGap(longerThan length: Int64) -> Bool {
+        guard let list else { return step > length }
+        // The loop has no branches, so that the compiler can test several distances at a time.
+        var signs: Int64 = 0
+        for index in 1..<count { signs |= length &- (list[index] &- list[index &- 1]) }
+        return signs < 0
+    }
+
     /// The index of the first timestamp at or after `time`; `start` must be a lower bound of the result.
     func index(notBefore time: Int64, from start: Int) -> Int {
         guard time > self[0] else { return 0 }

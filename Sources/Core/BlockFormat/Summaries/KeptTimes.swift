@@ -43,6 +43,10 @@ package final class KeptTimes: Sendable {
         in times: ColumnTimes,
         into found: UnsafeMutableBufferPointer<Range<Int>>
     ) -> Int {
+        if needs.contains(.pauses), times.hasGap(longerThan: SummaryUse.longestPause) {
+            found.initializeElement(at: 0, to: 0..<times.count)
+            return 1
+        }
         var count = 1
         found.initializeElement(at: 0, to: 0..<1)
         func keep(from lower: Int, to upper: Int) {

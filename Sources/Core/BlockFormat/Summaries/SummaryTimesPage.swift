@@ -142,6 +142,12 @@ struct SummaryTimes {
     let omitted: UnsafeBufferPointer<OmittedSamples>
     /// The timestamps of staleness markers, all of which are kept.
     let markers: UnsafeBufferPointer<Int64>
+
+    /// Whether no long gap is hidden, and two values are kept before each staleness marker that interrupts the series.
+    var showsPauses: Bool {
+        longestDistance <= SummaryUse.longestPause
+            && (keepsPairs || markers.isEmpty || markers.first == timestamps.last)
+    }
 }
 
 extension Array {

@@ -59,7 +59,12 @@ package struct SummaryUse: Sendable, Hashable {
         package static let sums = Needs(rawValue: 4)
         /// The start timestamps; samples are omitted only where these stay the same.
         package static let starts = Needs(rawValue: 8)
+        /// The samples on both sides of each gap that is longer than ``SummaryUse/longestPause``.
+        package static let pauses = Needs(rawValue: 16)
     }
+
+    /// The longest gap between two samples, in milliseconds, that a summary for ``Needs/pauses`` may hide.
+    package static let longestPause: Int64 = 900_000
 
     package var edges: [Edges]
     package var needs: Needs

@@ -21,7 +21,7 @@ struct CounterReading {
     }
 
     /// The longest gap between two samples, in milliseconds, that still counts as covered by the series.
-    static let longestPause = 15 * Slots.minute
+    static let longestPause = SummaryUse.longestPause
     static let skippedValues: ByteString =
         "Some samples are negative, NaN, or 1e30 and more. No counter has such values, so they are left out."
     /// The maximum expected difference between the clocks of two HA replicas, in milliseconds.

@@ -37,13 +37,13 @@ struct CountingTimes: Sendable {
         Self.summaryUse(edges: Set(slots.edges + cells.edges.dropFirst()))
     }
 
-    /// Keeps the samples around some times, and around all resets.
+    /// Keeps the samples around some times, and around all resets and pauses.
     static func summaryUse(edges: Set<Int64>) -> SummaryUse {
         SummaryUse(
             edges: edges.sorted().compactMap {
                 SummaryUse.Edges(firstEnd: $0, lastEnd: $0, count: 1, windowLength: nil)
             },
-            needs: [.resets, .starts]
+            needs: [.resets, .starts, .pauses]
         )
     }
 }

@@ -12,7 +12,7 @@ struct Lifetime {
         let hasMarker: Bool
         /// Whether the start timestamp of the second sample lies between the two.
         let hasNewStart: Bool
-        /// Whether the last sample before it had new events.
+        /// Whether the last sample before it is known to have had new events.
         let wasGrowing: Bool
 
         var isReset: Bool { after < before }
@@ -51,7 +51,8 @@ struct Lifetime {
                     isLong: isLong,
                     hasMarker: after.followsMarker,
                     hasNewStart: hasNewStart,
-                    wasGrowing: index > 1 && points[index - 2].value < before.value
+                    wasGrowing: index > 1 && !before.followsOmitted
+                        && points[index - 2].value < before.value
                 )
             )
         }

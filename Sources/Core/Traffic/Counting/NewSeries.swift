@@ -122,7 +122,6 @@ struct NewSeries: Sendable {
         let source = try await summaries(
             including: returns.keys.map { $0.keeping(siblingLabels) },
             in: span,
-            keeping: Set(returns.values.map(\.gap.lowerBound)),
             storage,
             memory
         )
@@ -155,18 +154,16 @@ struct NewSeries: Sendable {
         }
     }
 
-    /// - Parameter times: The samples around these times are not omitted; otherwise a summary could hide a gap.
     private static func summaries(
         including series: [Labels],
         in span: ClosedRange<Int64>,
-        keeping times: Set<Int64> = [],
         _ storage: any TrafficStorage,
         _ memory: MemoryAccount
     ) async throws -> any SeriesSource {
         try await storage.series(
             LabelMatcher.selector(including: series),
             in: TimeRange(after: span),
-            use: CountingTimes.summaryUse(edges: times.union([span.lowerBound, span.upperBound])),
+            use: CountingTimes.summaryUse(edges: [span.lowerBound, span.upperBound]),
             memory: memory
         )
     }
