@@ -13,7 +13,7 @@ struct CounterReading {
         let start: Int64
         /// The index in ``histograms``; −1 for a float.
         let histogram: Int32
-        let replica: Int16
+        let replica: UInt16
         /// Whether a summary has omitted the samples before this one.
         var followsOmitted: Bool
         /// Whether a staleness marker precedes the point, and no other replica has samples of that time.
@@ -35,6 +35,8 @@ struct CounterReading {
     private(set) var hasSkippedValues = false
     private var columns = SampleColumns()
     private var omitted: [OmittedSamples] = []
+    /// For each replica, whether ``extendOmittedRuns(replicaCount:)`` is inside a run of its omitted samples.
+    private var isInOmittedRun: [Bool] = []
     private let memory: MemoryAccount
 
     init(in memory: MemoryAccount) { self.memory = memory.part() }
@@ -61,10 +63,13 @@ struct CounterReading {
             }
             if size > memory.current { try memory.charge(size - memory.current) }
             let first = points.count
-            append(as: Int16(truncatingIfNeeded: replica), within: range)
+            append(as: UInt16(truncatingIfNeeded: replica), within: range)
             interval = usualDistance(from: first) ?? interval
         }
-        if replicas.count > 1 { joinReplicas() }
+        guard replicas.count > 1 else { return }
+        points.sort { $0.time < $1.time }
+        extendOmittedRuns(replicaCount: replicas.count)
+        joinReplicas()
     }
 
     /// Whether the point begins the series, or follows a pause.
@@ -74,7 +79,7 @@ struct CounterReading {
                 && !points[index].followsOmitted
     }
 
-    private mutating func append(as replica: Int16, within range: TimeRange) {
+    private mutating func append(as replica: UInt16, within range: TimeRange) {
         let isNative = !columns.histograms.isEmpty
         let times = isNative ? columns.histograms.timestamps : columns.timestamps
         let starts = isNative ? columns.histograms.startTimestamps : columns.startTimestamps
@@ -124,11 +129,27 @@ struct CounterReading {
         return count > 0 ? shortest : nil
     }
 
+    /// Marks the points that lie among the omitted samples of another replica, so that they seem to follow no pause.
+    private mutating func extendOmittedRuns(replicaCount: Int) {
+        isInOmittedRun.removeAll(keepingCapacity: true)
+        isInOmittedRun.append(contentsOf: repeatElement(false, count: replicaCount))
+        var openRuns = 0
+        for index in points.indices.reversed() {
+            let point = points[index]
+            if exchange(&isInOmittedRun[Int(point.replica)], with: point.followsOmitted) {
+                openRuns -= 1
+            }
+            if openRuns > 0 {
+                (points[index].followsOmitted, points[index].followsMarker) = (true, false)
+            }
+            if point.followsOmitted { openRuns += 1 }
+        }
+    }
+
     /// Merges the samples of all HA replicas, which scrape the same counter, into one series.
     ///
     /// Drops samples that repeat another replica's timestamp, or that clock skew would make look like a counter reset.
     private mutating func joinReplicas() {
-        points.sort { $0.time < $1.time }
         var count = 0
         for index in points.indices {
             var point = points[index]
