@@ -1,3 +1,5 @@
+internal import PromQL
+
 /// The time spans in which an instrument has samples, with its first and last values.
 struct Lifetime {
     /// Two consecutive samples with a pause, a staleness marker or a reset between them.
@@ -29,9 +31,13 @@ struct Lifetime {
     /// The highest mean rate from the first sample to any of the next nine, in events per millisecond.
     let firstRate: Double
 
-    init?(_ reading: CounterReading) {
+    /// The bytes that each element takes, together with what is derived from it for its target.
+    private static let size = (run: 64, interruption: 160)
+
+    init?(_ reading: CounterReading, in memory: MemoryAccount) throws {
         let points = reading.points
         guard let first = points.first else { return nil }
+        try memory.charge(Self.size.run)
         var start = first.time
         for index in points.indices.dropFirst() {
             let (before, after) = (points[index - 1], points[index])
@@ -41,6 +47,7 @@ struct Lifetime {
             guard isLong || hasNewStart || after.followsMarker || after.value < before.value else {
                 continue
             }
+            try memory.charge(Self.size.interruption + (isLong ? Self.size.run : 0))
             if isLong { runs.append(exchange(&start, with: after.time)...before.time) }
             interruptions.append(
                 Interruption(
@@ -64,9 +71,6 @@ struct Lifetime {
     }
 
     var start: Int64 { runs[0].lowerBound }
-
-    /// The bytes that it takes, together with what is derived from it for its target.
-    var size: Int { 64 * runs.count + 160 * interruptions.count }
 
     /// The spans between the interruptions, each with its last value.
     var segments: [(span: ClosedRange<Int64>, last: Double)] {

@@ -132,8 +132,7 @@ struct NewSeries: Sendable {
                 for part in instrument.parts {
                     try check()
                     try reading.read(part.replicas, of: source, within: TimeRange(after: span))
-                    guard let life = Lifetime(reading) else { continue }
-                    try memory.charge(life.size)
+                    guard let life = try Lifetime(reading, in: memory) else { continue }
                     births.add(life, of: instrument.target)
                     for labels in part.replicas.map(source.labels(at:)) {
                         guard let end = returns[labels]?.gap.upperBound,

@@ -50,8 +50,7 @@ struct SeriesSurvey {
     /// - Parameter number: The index of the metric among the metrics of its measure.
     mutating func add(_ instrument: Instrument, of metric: StoredMetric, _ number: Int) throws {
         try read(instrument)
-        guard let life = Lifetime(reading) else { return }
-        try memory.charge(life.size)
+        guard let life = try Lifetime(reading, in: memory) else { return }
         births.add(life, of: instrument.target)
         guard var report = selection.kind.report(of: instrument.labels, for: selection.measure)
         else { return }

@@ -88,8 +88,7 @@ struct EventCounting {
                     instrument.parts.count - 1
                 )
                 try reading.read(instrument.parts[part].replicas, of: source, within: times.samples)
-                guard let life = Lifetime(reading) else { return nil }
-                try memory.charge(life.size)
+                guard let life = try Lifetime(reading, in: memory) else { return nil }
                 let target = instrument.target
                 births.add(life, of: target)
                 return Entry(
