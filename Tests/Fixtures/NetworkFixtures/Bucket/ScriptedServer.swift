@@ -17,14 +17,14 @@ final class ScriptedServer: Sendable {
     }
 
     enum Reply: Sendable {
-        /// Bytes, after which the connection stays open.
+        /// Sends the bytes and keeps the connection open.
         case raw(String)
-        /// Bytes, after which the connection is closed.
+        /// Sends the bytes and closes the connection.
         case cut(String)
         case reset
-        /// Bytes before the body of the request is read, after which the connection is closed.
+        /// Sends the bytes before reading the request body, and closes the connection.
         case early(String)
-        /// A head, and then a byte every 10 ms.
+        /// Sends the response head, and then one byte every 10 ms.
         case drip(String)
 
         static let silence = raw("")

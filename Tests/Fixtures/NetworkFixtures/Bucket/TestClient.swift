@@ -67,7 +67,7 @@ struct TestClient {
 
 func tenant(_ name: String) throws -> TenantID { try TenantID(name) }
 
-/// Expects an error of the bucket whose description has some words.
+/// Expects an object store error of the given kind whose description contains `words`.
 @discardableResult
 func expectError(
     _ kind: ObjectStoreError.Kind,

@@ -2,7 +2,7 @@ import ClusterInterface
 import MetricsModel
 import Synchronization
 
-/// A store in memory that can be away.
+/// An in-memory store that a test can make unavailable.
 final class MemoryStore: BlockStore, BlockCatalog {
     private let state = Mutex((blocks: [NewBlock](), isAway: false))
 

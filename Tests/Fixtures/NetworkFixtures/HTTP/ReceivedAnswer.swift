@@ -1,11 +1,11 @@
-/// All that a connection brought until its end.
+/// Everything that was received on a connection until it closed.
 struct ReceivedAnswer {
     var text: String
 
-    /// In lower case.
+    /// The status line and the headers, in lower case.
     var head: String { parts.head.lowercased() }
     var body: Substring { parts.body }
-    /// What the head says of the body.
+    /// The value of the `Content-Length` header.
     var length: Int? {
         head.firstMatch(of: /content-length: (\d+)/).flatMap { Int($0.output.1) }
     }

@@ -3,7 +3,7 @@ import NIOPosix
 import Synchronization
 import Testing
 
-/// Sends back one text for each part that arrives, and keeps what arrived.
+/// A server that sends the next scripted response after each read, and records what it receives.
 final class ScriptedPeer: Sendable {
     private let received = Mutex("")
 

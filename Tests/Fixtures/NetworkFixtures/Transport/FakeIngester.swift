@@ -45,7 +45,7 @@ final class FakeIngester: IngesterClient {
         try await onSelect(request)
     }
 
-    /// One that shows what it was asked.
+    /// Derives the result from the arguments, so that a test can check that they arrived.
     func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 {
         guard tenant == .anonymous else { throw IngesterError.notAcceptingReads(state: "JOINING") }
         return departure < .max ? departure + 1 : .max
@@ -64,12 +64,12 @@ final class FakeIngester: IngesterClient {
 
     func newestSent(by tenant: TenantID) async throws -> Int64? { tenant == .anonymous ? -7 : nil }
 
-    /// One that shows what it was asked.
+    /// Echoes the range, so that a test can check that it arrived.
     func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         [SampleChange(range: .all, number: 1), SampleChange(range: range, number: .max)]
     }
 
-    /// Those of the tenant, or of some that a test can count.
+    /// Returns statistics for the tenant, or for 2000 numbered tenants if it is nil.
     func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] {
         try tenant.map { [TenantStatistics(tenant: $0, seriesCount: 7, ingesterCount: 1)] }
             ?? (0..<2000).map {

@@ -26,7 +26,7 @@ enum ForeignClient {
 
     /// Makes one call on a connection of its own.
     ///
-    /// - Parameter more: Headers besides those that gRPC demands; a name that it demands, too, replaces its value.
+    /// - Parameter more: Extra headers, which override required gRPC headers of the same name.
     static func call(
         _ path: String,
         _ messages: [[UInt8]],
@@ -117,7 +117,7 @@ enum ForeignClient {
     }
 }
 
-/// A server that is not ours: it answers each message of a method by others.
+/// A gRPC server, independent of ours, that responds to each message with the messages that a test supplies.
 struct ForeignServer {
     typealias Method = @Sendable (_ message: [UInt8]) throws -> [[UInt8]]
 
@@ -135,7 +135,7 @@ struct ForeignServer {
 
     /// Headers of each answer, besides those that gRPC demands.
     var headers: HPACKHeaders = [:]
-    /// Others are answered with the status "unimplemented".
+    /// The handler of each method; a method without a handler gets the status "unimplemented".
     var methods: [IngesterMethod: Method]
     var ending: @Sendable (IngesterMethod) -> Ending = { _ in .success }
     /// Whether the server reads no messages, so that clients fill the window of the stream.

@@ -65,7 +65,7 @@ enum Loopback {
         }
     }
 
-    /// Runs both.
+    /// Runs a server and its client while the body runs.
     static func withPair(
         _ ingester: any IngesterClient,
         settings: TransportSettings = settings,
@@ -78,7 +78,7 @@ enum Loopback {
         }
     }
 
-    /// Expects that reads and writes to an address fail, the reads for this cause.
+    /// Expects that reads and writes to an address fail, and that the read error mentions `cause`.
     static func expectUnavailable(
         at address: String,
         _ settings: TransportSettings = settings,

@@ -2,7 +2,7 @@ import NIOCore
 import NIOPosix
 import Testing
 
-/// A server that answers the first bytes of each connection by others.
+/// A server that sends a fixed response when the first bytes of a connection arrive.
 enum RawServer {
     static func run(
         answering bytes: [UInt8],

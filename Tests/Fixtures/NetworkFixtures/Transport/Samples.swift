@@ -4,7 +4,7 @@ import MetricsModel
 import TestSupport
 
 extension WriteBatch {
-    /// Random rows, some without samples, keys as asked for.
+    /// A batch of random rows, which may have no samples; if `keys` is true, about half of them have a key.
     static func random(
         rows: Int,
         samplesPerRow: ClosedRange<Int>,
