@@ -45,7 +45,9 @@ final class MemoryBucket: ObjectStore {
         return bytes
     }
 
-    /// One object on each page; as in MinIO, keys below that of an object are listed only by their own folder.
+    /// Lists one object per page.
+    ///
+    /// As in MinIO, an object hides the keys nested under its own key, unless the prefix selects their folder.
     func list(prefix: String, from token: String?) async throws -> ObjectPage {
         try await hook.withLock { $0 }(.list)
         let next = objects.withLock { all in
@@ -85,7 +87,7 @@ extension StoreFixture {
         try await BucketSweep(managed(bucket, change: change)).run(onlyIfDue: false)
     }
 
-    /// A bucket for which the blocks of ``DayFixture`` are due, and which keeps no released object.
+    /// A bucket to which the blocks of ``DayFixture`` are due to move, with no delay before deleting released objects.
     func managed(
         _ bucket: MemoryBucket,
         change: (inout MovingSettings) -> Void = { _ in }

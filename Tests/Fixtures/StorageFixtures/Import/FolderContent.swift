@@ -4,7 +4,7 @@ import MetricsModel
 import TestSupport
 import Testing
 
-/// All that the source of a folder gives, merged as the importer does.
+/// Everything that a `FolderSource` reads from a folder, merged as the importer would merge it.
 struct FolderContent {
     struct Key: Hashable {
         var tenant: String?

@@ -18,7 +18,7 @@ final class ImportRig {
 
     let store: EmbeddedStore
     var settings: ImportSettings
-    /// Of the last import, without progress.
+    /// The events of the last import, except for progress reports.
     private(set) var events: [ImportEvent] = []
     private(set) var progress: [Double] = []
 

@@ -49,7 +49,7 @@ extension SampleColumns {
         )
     }
 
-    /// Equal for equal samples.
+    /// The samples as strings that tests can compare.
     var comparable: [String] {
         func start(_ starts: [Int64], _ index: Int) -> Int64 { starts.isEmpty ? 0 : starts[index] }
         return timestamps.indices.map {

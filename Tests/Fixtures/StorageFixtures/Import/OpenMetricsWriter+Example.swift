@@ -2,7 +2,7 @@ import MetricsModel
 import TextFormats
 
 extension OpenMetricsWriter {
-    /// Has everything that the writer knows.
+    /// An example that uses every feature of the writer.
     static var example: OpenMetricsWriter {
         let time: Int64 = 1_700_000_000_000
         var writer = OpenMetricsWriter()
