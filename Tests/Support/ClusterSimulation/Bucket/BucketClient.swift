@@ -29,7 +29,7 @@ final class BucketClient: ObjectStore, @unchecked Sendable {
         let simulator = process.simulator
         bucket.checkChange(of: key, by: process)
         var bytes = bytes
-        // Requests have a checksum, so the damage comes before it, and a request that arrives twice has the same bytes.
+        // Requests carry a checksum, so the bytes are corrupted before sending. A duplicate has the same bytes.
         if isBlock, bucket.hasFaults, simulator.chance.happens(60) {
             bytes[simulator.chance.index(below: bytes.count)] ^= 1
         }

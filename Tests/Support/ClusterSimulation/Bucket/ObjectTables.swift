@@ -56,7 +56,7 @@ extension SimulatedDatabase {
         !objects.isMovedBack && objects.released[key]?.state == .uploading
     }
 
-    /// Names an uploaded object in the row of its block.
+    /// Records the key of an uploaded object in the row of its block.
     func name(_ key: String, of block: BlockRecord) {
         objects.released[key] = nil
         rows[BlockKey(block)]?.block.record.objectKey = key

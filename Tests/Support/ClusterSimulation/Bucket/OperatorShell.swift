@@ -57,7 +57,7 @@ struct OperatorShell {
 
     func recover(discards: Bool = false) {
         var options = RecoveryOptions()
-        // Such requests are those of a copy, or were lost when the database went back.
+        // Unconfirmed deletion requests come from a copy of the database, or were lost when it went back in time.
         options.unconfirmed = .ignore
         options.undescribed = discards ? .discard : .leave
         var settings = roles.settings.compactor

@@ -7,7 +7,7 @@ extension SimulatedBucket {
     /// How much the clocks of two servers of the database may differ, in microseconds.
     private static let clockTolerance: Int64 = 8_000_000
 
-    /// Checks every other second that each named object exists and has its block's bytes.
+    /// Checks every two seconds that each object in the catalog exists and has its block's bytes.
     func watch() {
         guard isWatched else { return }
         for block in cluster.database.movedRecords {
@@ -22,7 +22,7 @@ extension SimulatedBucket {
         cluster.simulator.after(.seconds(2)) { [self] in watch() }
     }
 
-    /// Checks that no backup within the keeping time names an object that has just been deleted.
+    /// Checks that no backup younger than `keepingTime` refers to an object that has just been deleted.
     func checkRemoval(of key: String) {
         cluster.figures[.removedObject] += 1
         let age = cluster.simulator.now - (namedAt[key] ?? .min / 2)

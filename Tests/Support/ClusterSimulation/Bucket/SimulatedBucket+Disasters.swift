@@ -6,10 +6,10 @@ internal import PromQL
 
 /// What happens to the database at the end of a run, when all blocks are in the bucket.
 extension SimulatedBucket {
-    /// A tenant whose name the keys of objects do not spell.
+    /// A tenant whose name does not appear literally in object keys.
     private static let importer = (try? TenantID("old.days")) ?? .anonymous
 
-    /// A copy of the database deletes everything beside the original, which must not notice.
+    /// Checks that the original database is unaffected when a copy that shares its bucket deletes everything.
     func checkCopy() {
         let copy = copyOfDatabase()
         let shell = OperatorShell(copy, in: self)
@@ -34,13 +34,15 @@ extension SimulatedBucket {
         cluster.figures[.copiedDatabase] += 1
     }
 
-    /// The database is lost after further changes, and a backup or an empty one has to give the same samples.
+    /// Loses the database after more changes, and checks that a recovery restores the same samples.
+    ///
+    /// The recovery starts from a backup or from an empty database.
     func checkRecovery() {
         let backup = cluster.simulator.chance.happens(500) ? copyOfDatabase() : nil
         let (original, client) = (cluster.database, cluster.clients[0])
         OperatorShell(original, in: self).importDay(of: Self.importer, daysAgo: 5)
         _ = original.order([#"{series="3"}"#], of: client.tenant, in: .all)
-        // The deletion is only described, or processed, or its old objects are marked too.
+        // The wait decides how far the deletion gets: recorded in the bucket, processed, or its old objects marked too.
         cluster.run(forSeconds: cluster.simulator.chance.number(in: 30...240))
         while cluster.failures.isEmpty, !original.blocksToMove(endingBy: .max).isEmpty {
             cluster.run(forSeconds: 5)
@@ -82,7 +84,7 @@ extension SimulatedBucket {
         cluster.figures[.recoveredCatalog] += 1
     }
 
-    /// A snapshot of its disk, or a dump.
+    /// Copies the database, either as a disk snapshot or as a dump.
     private func copyOfDatabase() -> SimulatedDatabase {
         let copy = SimulatedDatabase(cluster.simulator)
         cluster.database.copy()(copy)

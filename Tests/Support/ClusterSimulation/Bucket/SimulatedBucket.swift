@@ -10,7 +10,7 @@ internal import ServerAssembly
 final class SimulatedBucket: @unchecked Sendable {
     unowned let cluster: SimulatedCluster
     let endpoint = Endpoint<SimulatedBucket>("bucket")
-    /// Begins with objects of others, which must stay.
+    /// The objects by key, starting with foreign objects that must never be deleted.
     var objects = Dictionary(uniqueKeysWithValues: foreignKeys.map { ($0, [UInt8]()) })
     /// When the catalog last named each object, in microseconds since the start.
     var namedAt: [String: Int64] = [:]
@@ -19,7 +19,7 @@ final class SimulatedBucket: @unchecked Sendable {
     var hasFaults = false
     /// The process of a copy of the database, which must change nothing.
     var bystander: SimulatedProcess?
-    /// Whether the database of the cluster still counts.
+    /// Whether ``watch()`` still compares the cluster's database with the bucket.
     var isWatched = true
     /// Ends what a check has started.
     var atStop: [() -> Void] = []

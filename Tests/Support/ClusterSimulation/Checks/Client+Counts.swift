@@ -3,13 +3,13 @@ internal import PromQL
 internal import Querying
 internal import ServerAssembly
 
-/// Queries that ingesters count for, or that queriers divide among them.
+/// Queries whose counting is pushed down to ingesters, or that are split among queriers.
 extension Client {
     private static let hour: Int64 = 3_600_000
 
     /// Counts series or samples in one of three ways, and checks the numbers.
     ///
-    /// - Parameter length: The time range in seconds, for the way that allows any.
+    /// - Parameter length: The time range in seconds; two of the three queries choose their own range instead.
     func checkCounts(on querier: Endpoint<RingQuerier>, seconds length: Int64) async {
         let now = process.wallClock
         var request: QueryRequest

@@ -14,9 +14,9 @@ final class Dashboard: @unchecked Sendable {
 
     /// The step and the window of the query in milliseconds, so that each sample counts at exactly one step.
     private static let step: Int64 = 60_000
-    /// In milliseconds.
+    /// The offset of the query in milliseconds.
     ///
-    /// Without it, each piece of the cache would end with a time for which new samples still arrive.
+    /// Without it, each cache entry would end at a time for which new samples still arrive.
     private static let offset: Int64 = 1000
     /// Values are whole numbers, so their sums are exact.
     private static let query = "sum_over_time(simulated[\(step)ms] offset \(offset)ms)"
@@ -74,7 +74,7 @@ final class Dashboard: @unchecked Sendable {
 
     /// Nil if the query fails, or if a warning says that the answer may lack something.
     ///
-    /// Once the cluster has recovered, a loss is the same for all answers.
+    /// Data loss warnings are accepted once the cluster has recovered, because all results then lack the same samples.
     private func answer(
         to request: QueryRequest,
         from querier: Endpoint<RingQuerier>
@@ -113,7 +113,7 @@ final class Dashboard: @unchecked Sendable {
         return nil
     }
 
-    /// The steps at which two right answers may differ, because a write or a deletion had not ended before them.
+    /// The steps at which two correct results may differ, because a write or a deletion was unfinished at `start`.
     private func openSteps(of series: Int, since start: Int64) -> [Int64] {
         client.model.series[series].compactMap { timestamp, sample in
             let settledAt = sample.deletionAskedAt == nil ? sample.acknowledgedAt : sample.deletedAt

@@ -34,7 +34,7 @@ final class RetentionWorkload: @unchecked Sendable {
         }
     }
 
-    /// Lifts all rules, and checks that series 0 stays away and that the others are whole.
+    /// Removes all rules, and checks that expired samples of series 0 do not return and the other series are complete.
     func checkRemoval() {
         setRules(for: [])
         cluster.run(forSeconds: 20)

@@ -13,7 +13,7 @@ struct SampleModel {
         var deletionAskedAt: Int64?
         /// When the client learned that such a deletion was committed.
         var deletedAt: Int64?
-        /// Until when a query may begin that finds the negated value, which was sent too; nil if it was not.
+        /// The latest start of a query that may return the conflicting (negated) value; nil if none was sent.
         var secondValueUntil: Int64?
     }
 
@@ -58,7 +58,7 @@ struct SampleModel {
         }
     }
 
-    /// Lets samples be found again whose deletion may have been committed after a time.
+    /// Allows deleted samples to reappear if their deletion may have been committed after `time`.
     mutating func doubtDeletions(since time: Int64) {
         for number in series.indices {
             for (timestamp, sample) in series[number] where sample.deletedAt ?? .min >= time {

@@ -8,7 +8,7 @@ internal import Querying
 
 /// The checks at the end of a run, when there are no faults any more.
 extension SimulatedCluster {
-    /// The time after which every process must serve again, with heartbeats, polls, replays and waits after failures.
+    /// The time within which every process must serve again, allowing for heartbeats, polls, replays and backoff.
     private static let recoverySeconds: Int64 = 90
     /// The time after which all past windows must be in blocks: the longest wait after failed flushes, and both parts
     /// of a flush.
@@ -99,8 +99,8 @@ extension SimulatedCluster {
     ///
     /// Otherwise once for each replica, and again if a crash made an ingester forget what it had stored.
     private func checkPublished(_ client: Client) {
-        // Ingesters do not look for their samples in moved blocks. One that stops stores a part of a window, which is not
-        // equal to the series of the other replicas.
+        // Ingesters do not look for their samples in moved blocks. An ingester that stops flushes a partial window,
+        // so its series differ from the series of the other replicas.
         let isUndisturbed =
             faults.isEmpty && !client.deletes && bucket == nil && !settings.hasRollouts
         // A late sample may reach one replica before its cut and another one after it, and its block may be merged

@@ -19,7 +19,7 @@ final class Client: @unchecked Sendable {
     let process: SimulatedProcess
     let cluster: SimulatedCluster
     var simulator: Simulator { cluster.simulator }
-    /// Whether it deletes series, for which all replicas store their samples at once.
+    /// Whether this client deletes series; a deletion makes all replicas flush their samples immediately.
     let deletes: Bool
     private var nextValue: Double
     /// When the database last went back.
@@ -28,7 +28,7 @@ final class Client: @unchecked Sendable {
     static let seriesCount = 4
     /// The series that gets old samples.
     static let lateSeries = 3
-    /// Milliseconds.
+    /// The maximum age of a late sample, in milliseconds.
     private static let longestLateness: Int64 = 400_000
 
     struct Sample {
@@ -67,7 +67,7 @@ final class Client: @unchecked Sendable {
             let length = isRecent ? simulator.chance.number(in: 5...400) : Self.wholeRun
             let querier = cluster.anyQuerier()
             _ = await query(to: querier, seconds: length)
-            // Soon enough to meet the catalog that the querier has kept.
+            // The second query follows soon enough to hit the querier's catalog cache.
             guard (try? await process.sleep(simulator.chance.milliseconds(500...7000))) != nil,
                 cluster.isStorm
             else { return }
@@ -146,7 +146,7 @@ final class Client: @unchecked Sendable {
         process.note(
             "second value for \(time) of series \(series): \(outcome?.message ?? "not refused")"
         )
-        // A copy of the request that the network has made is a write whose answer nobody sees.
+        // If the network duplicates the request, nobody sees the outcome of the duplicate.
         guard let outcome, !outcome.isComplete, !outcome.mayKeepRefusedValue,
             !cluster.faults.contains(.repetition)
         else { return false }
@@ -304,7 +304,9 @@ final class Client: @unchecked Sendable {
 
     // MARK: Deletions
 
-    /// Call it when the database has lost what came after a time: deletions count again only when an ingester has repeated them.
+    /// Records that the database has lost its commits after `time`.
+    ///
+    /// A lost deletion takes effect again only when an ingester has repeated it.
     func doubtDeletions(since time: Int64) {
         doubtedAt = simulator.now
         model.doubtDeletions(since: time)
@@ -330,7 +332,7 @@ final class Client: @unchecked Sendable {
             )
             // As the API does before it answers.
             try await process.sleep(SimulationSettings.catalogCacheTime)
-            // The answer may be a late one of a server whose last commits are lost.
+            // The response may have come late, from a server whose last commits have since been lost.
             if doubtedAt < askedAt { model.noteDeleted(number, start..<end, at: simulator.now) }
             cluster.figures.deletions += 1
             process.note("deleted series \(number) from \(start) to \(end)")

@@ -1,5 +1,5 @@
 extension FaultDirector {
-    /// A standby that is behind is promoted, or, more rarely, a backup is restored that is older than the kept blocks.
+    /// Promotes a lagging standby or, more rarely, restores a backup older than the blocks that ingesters keep.
     func goBack() {
         let database = cluster.database
         guard !isDatabaseBehind, database.endpoint.process != nil else { return }

@@ -2,7 +2,7 @@
 ///
 /// Each begins with an ingester that misses some writes, so that samples have no more copies than a write needs.
 extension FaultDirector {
-    /// An ingester starts at the address of one that has just died, and then a third one is away.
+    /// Starts an ingester at the address of another that has just crashed, and then crashes a third.
     func reuseAddress() {
         guard let (late, dead, third) = threeOfDifferentZones() else { return }
         late.crash()
@@ -16,7 +16,7 @@ extension FaultDirector {
         }
     }
 
-    /// An ingester comes back with an empty disk while a third one is away; sometimes several do.
+    /// Restarts an ingester with an empty disk and crashes another, which sometimes loses its disk too.
     func loseDisk() {
         guard let (late, emptied, third) = threeOfDifferentZones() else { return }
         late.crash()

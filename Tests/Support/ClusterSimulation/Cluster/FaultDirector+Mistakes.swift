@@ -20,7 +20,7 @@ extension FaultDirector {
         }
     }
 
-    /// Takes each step so many seconds after the one before.
+    /// Runs the steps in order, each after its own delay.
     private func play(_ steps: [Step]) {
         guard let step = steps.first else {
             isMistakeUnderWay = false
@@ -33,7 +33,7 @@ extension FaultDirector {
         }
     }
 
-    /// The end of the faults takes the remaining steps at once, and nothing can be expected then.
+    /// Checks a condition only while faults are active, because healing runs the remaining steps without their delays.
     private func expect(_ isTrue: Bool, _ failure: String) {
         if isActive, !isTrue { cluster.fail(failure) }
     }
@@ -74,7 +74,7 @@ extension FaultDirector {
     }
 
     private func changedName(_ machine: IngesterMachine) -> [Step] {
-        // A full disk may not have taken the name.
+        // If the disk was full, the name may never have been written to it.
         guard !cluster.faults.contains(.fullDisks) else { return [] }
         machine.crash()
         let name = exchange(&machine.instance, with: "renamed")

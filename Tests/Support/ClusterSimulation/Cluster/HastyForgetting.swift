@@ -3,7 +3,7 @@ internal import ClusterMembership
 internal import HashRing
 
 extension ObservedRing {
-    /// A planted bug: removes dead members whatever others have stored; see ``PlantedBug/forgottenTooEarly``.
+    /// Removes dead members without waiting for other replicas to flush; see ``PlantedBug/forgottenTooEarly``.
     func forgetSilent(_ settings: MembershipSettings, in store: any RingStore) async {
         for member in members where .milliseconds(member.heartbeatAge) > settings.heartbeatTimeout {
             try? await store.unregister(member)

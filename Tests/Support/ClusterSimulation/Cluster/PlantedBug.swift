@@ -2,7 +2,7 @@
 package enum PlantedBug: String, Sendable, CaseIterable {
     /// Distributors acknowledge a write that one ingester has, while queries rely on two.
     case quorumOfOne
-    /// Ingesters take a block for stored before it is.
+    /// Ingesters treat a block as stored before the database has committed it.
     case flushMarkedBeforeStored
     /// Dead ingesters are removed from the ring before the others have stored their samples.
     case forgottenTooEarly
@@ -18,9 +18,9 @@ package enum PlantedBug: String, Sendable, CaseIterable {
     case formerShardsForgotten
     /// While the database is away, ingesters claim to have all samples in memory, even flushed ones.
     case flushedSamplesForgotten
-    /// An ingester answers calls that are for the one that had its address.
+    /// An ingester accepts calls that are meant for the previous owner of its address.
     case calleeNotChecked
-    /// An ingester with an empty disk answers for the time before.
+    /// An ingester with an empty disk answers queries for the time before it lost its data.
     case newDiskVouches
     /// Answers do not say that samples are lost for good.
     case lossNotSaid
@@ -46,7 +46,7 @@ package enum PlantedBug: String, Sendable, CaseIterable {
     case retentionDelayIgnored
     /// Ingesters confirm the withdrawal of a refused value, and keep it.
     case refusedValueKept
-    /// Processes keep no copies of the store for their next run.
+    /// Processes keep no copies of the store on disk for their next run.
     case storeCopiesNotKept
     /// The ring does not have the settings of its members.
     case settingsNotShared
@@ -60,9 +60,9 @@ package enum PlantedBug: String, Sendable, CaseIterable {
     case uploadNotVerified
     /// Sweeps delete an object as soon as the catalog does not name it.
     case objectsNotKept
-    /// Sweeps take an object for released because the catalog has no row of it.
+    /// Sweeps treat an object as released because the catalog has no row for it.
     case missingRowsTrusted
-    /// A copy of the database takes itself for the original.
+    /// A copy of the database acts as if it were the original.
     case copiesOwnBucket
     /// The bucket does not learn of deletion requests.
     case deletionsNotDescribed
@@ -72,9 +72,9 @@ package enum PlantedBug: String, Sendable, CaseIterable {
     case alertQueueShared
     /// Alerts have no label with their tenant.
     case tenantLabelMissing
-    /// What webhooks have taken is not stored.
+    /// The receipts for alerts that webhooks have accepted are not stored.
     case receiptsLost
-    /// Rules do not know how far the samples of their tenant have come.
+    /// Rules do not know the time of the newest sample that their tenant has sent.
     case sendersIgnored
     /// No alerts are sent while the database is away.
     case alertsNeedDatabase

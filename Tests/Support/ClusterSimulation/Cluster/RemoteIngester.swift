@@ -153,7 +153,7 @@ struct RemoteIngester: ForwardingIngesterClient {
     func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange] {
         let request = SelectRequest(tenant: tenant, matchers: [], range: range)
         let changes = try await call(read: request) { try await $0.changes(of: tenant, in: range) }
-        // The first one is the start of the ingester.
+        // The first change stands for the start of the ingester.
         return plantedBug == .lateSamplesUnreported
             ? changes.prefix(1) + changes.dropFirst().suffix(1) : changes
     }

@@ -12,7 +12,7 @@ final class RolloutDirector: @unchecked Sendable {
 
     init(_ cluster: SimulatedCluster) { self.cluster = cluster }
 
-    /// Plays random steps for about so long; afterwards no request may have failed.
+    /// Runs random rollout steps for about the given time, and checks that no request has failed.
     func play(forSeconds seconds: Int64) {
         let end = simulator.now + seconds * 1_000_000
         while simulator.now < end, cluster.failures.isEmpty {

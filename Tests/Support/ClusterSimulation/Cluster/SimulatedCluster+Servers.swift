@@ -152,7 +152,7 @@ extension SimulatedCluster {
         return series.map { ($0.labels, $0.timestamps, $0.values) }
     }
 
-    /// The oldest time of the deletions that any querier uses while the database is away.
+    /// When the stalest querier last read the deletion requests, which it keeps using during a database outage.
     var deletionsReadAt: Int64 {
         let times = queriers.map { querier -> Int64 in
             // The age has whole milliseconds.

@@ -12,7 +12,7 @@ package final class SimulatedCluster: @unchecked Sendable {
     let simulator: Simulator
     let network: SimulatedNetwork
     let database: SimulatedDatabase
-    /// nil in runs without one.
+    /// The object store; nil in runs without a bucket.
     private(set) var bucket: SimulatedBucket?
     private(set) var machines: [IngesterMachine] = []
     private(set) var distributors: [Endpoint<Distributor>] = []
@@ -56,7 +56,7 @@ package final class SimulatedCluster: @unchecked Sendable {
         )
         network = SimulatedNetwork(simulator)
         database = SimulatedDatabase(simulator)
-        // Shards are no fault.
+        // Shuffle sharding is not a failure, so runs with rollouts may use it.
         faults = Self.draw(settings.hasRollouts ? .shards : settings.faults, &simulator.chance)
         hasZones =
             settings.ingestersPerZone != nil || faults.contains(.zoneLoss)

@@ -14,7 +14,7 @@ internal import Telemetry
 final class SimulatedServer: @unchecked Sendable {
     let process: SimulatedProcess
     let assembly: ServerBuilder
-    /// The next process with this name gets it too.
+    /// The disk, which the next process with the same name inherits.
     let disk: SimulatedDisk
     private let cluster: SimulatedCluster
     private var group: ServiceGroup?

@@ -8,7 +8,7 @@ internal import Ruling
 ///
 /// Sendable because only the thread of the simulation uses it; see ``Simulator``.
 final class AlertModel: @unchecked Sendable {
-    /// An alert, whenever it fires.
+    /// The identity of an alert, which stays the same each time it fires.
     private struct Subject: Hashable, CustomStringConvertible {
         var tenant: TenantID
         var name: String
@@ -17,7 +17,7 @@ final class AlertModel: @unchecked Sendable {
         var description: String { "\(name) of \(tenant), instance \(instance)" }
     }
 
-    /// One thing that a receiver can be told.
+    /// A notification that an alert has started firing or is resolved.
     private struct News: Hashable {
         var subject: Subject
         var startsAt: Int64
@@ -28,15 +28,15 @@ final class AlertModel: @unchecked Sendable {
 
     /// How long it takes until a rule sees a change: the sample has to arrive, and `Recorded` waits for a recording.
     private static let delay = SampleSender.longestLag + RuleWorkload.interval
-    /// How long after its condition has begun an alert fires at the latest.
+    /// The longest time from a condition becoming true until its alert fires.
     private static let firingTime = delay + RuleWorkload.interval + RuleWorkload.pendingTime
 
     private unowned let rules: SimulatedRules
     private var evaluations: [TenantID: [Int64: Act]] = [:]
     private var handovers: [Act] = []
-    /// When the webhook was last told.
+    /// When the webhook last received each notification, and from which process.
     private var told: [News: Act] = [:]
-    /// When each receiver first heard of each time that an alert fired.
+    /// When each receiver was first notified, by alert and by the alert's start time.
     private var heard: [SimulatedReceivers.Route: [Subject: [Int64: Int64]]] = [:]
     /// What fires in Alertmanager, which knows alerts by their labels alone.
     private var active: [TextMap: (subject: Subject, alert: AlertNotification)] = [:]
@@ -48,7 +48,7 @@ final class AlertModel: @unchecked Sendable {
 
     // MARK: Evaluations
 
-    /// Each evaluation time is evaluated by one process, unless that could not store it.
+    /// Checks that no second process repeats an evaluation, unless a fault explains it.
     func evaluated(of tenant: TenantID, at slot: Int64, by process: SimulatedProcess) {
         rules.cluster.figures[.evaluation] += 1
         guard
@@ -63,7 +63,7 @@ final class AlertModel: @unchecked Sendable {
     func check(stored row: RuleStateRow, after former: RuleStateRow?) {
         let name = "\(row.key.name) of \(row.key.tenant)"
         if row.evaluatedAt < former?.evaluatedAt ?? .min { fail("the state of \(name) goes back") }
-        // Beside a querier that is cut off, results may be there already.
+        // A querier that is cut off may have written the same results already.
         if row.document.contains("duplicate sample"),
             !history.had(.queriers, in: now - 60_000...now)
         {
@@ -79,7 +79,9 @@ final class AlertModel: @unchecked Sendable {
             || isBesideCutQuerier(first)
     }
 
-    /// A querier that was cut off goes on, and learns that its groups have moved only when the database answers it.
+    /// Whether a querier that was cut off may still have been evaluating the group.
+    ///
+    /// Such a querier learns that its groups have moved only when it reaches the database again.
     private func isBesideCutQuerier(_ first: Act) -> Bool {
         history.had(.database, in: first.time - 10_000...now)
             && history.had(.queriers, in: first.time...now)
@@ -99,7 +101,7 @@ final class AlertModel: @unchecked Sendable {
         active[alert.labels] = alert.isResolved ? nil : (subject, alert)
     }
 
-    /// A message has news; the webhook gets `firing` before `resolved`, and each of them once.
+    /// Checks that a webhook message has something new, and that `firing` and `resolved` arrive once each, in order.
     func webhookTakes(_ alerts: [(TenantID, AlertNotification)], from process: SimulatedProcess) {
         var hasNews = false
         for (tenant, alert) in alerts {
@@ -132,7 +134,7 @@ final class AlertModel: @unchecked Sendable {
         handovers.contains { $0.process === act.process && abs($0.time - act.time) < 6000 }
     }
 
-    /// No alert fires without its condition, and none is resolved while that is true.
+    /// Records a notification, and checks that the alert fires only if its condition holds and resolves only if not.
     private func hear(_ alert: AlertNotification, of tenant: TenantID, isWebhook: Bool) -> Subject {
         let subject = Subject(
             tenant: tenant,
@@ -179,7 +181,9 @@ final class AlertModel: @unchecked Sendable {
         }
     }
 
-    /// Every condition that lasted long enough has reached both receivers, in time unless its own way failed.
+    /// Checks that both receivers got an alert for every condition that lasted long enough.
+    ///
+    /// The alert must be on time, unless a fault affected its delivery path.
     func checkDelivered() {
         for tenant in RuleWorkload.tenants {
             for name in RuleWorkload.alerts {
@@ -203,7 +207,7 @@ final class AlertModel: @unchecked Sendable {
         for episode in episodes(of: subject) {
             defer { before = episode.upperBound }
             let (start, due) = (episode.lowerBound, episode.lowerBound + Self.firingTime)
-            // After a short gap, the alert before may just go on.
+            // After a short gap, the previous alert may simply keep firing.
             guard episode.upperBound > due, before < start - Self.delay - RuleWorkload.interval,
                 !isBlind(subject.tenant, in: start - Self.delay...due)
             else { continue }

@@ -8,9 +8,9 @@ internal import MetricsModel
 final class FaultHistory: @unchecked Sendable {
     enum Part: Hashable {
         case database
-        /// Too many ingesters or distributors are down for a write, or the senders have a backlog since.
+        /// Too many ingesters or distributors are down for a write, or senders are still catching up after that.
         case ingesters
-        /// The database is away, and processes have started too lately to answer without it.
+        /// The database is down, and processes have started too recently to answer without it.
         case memory
         /// Some groups may have no querier, or two.
         case queriers

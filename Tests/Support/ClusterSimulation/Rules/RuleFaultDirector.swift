@@ -12,7 +12,7 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
     private static let handoverSeconds = 50
 
     private let rules: SimulatedRules
-    /// Keeps the repairs.
+    /// Tracks the pending repairs.
     private let base: FaultDirector
     private let kinds: [Kind]
     private var isActive = false
@@ -21,7 +21,7 @@ final class RuleFaultDirector: CustomStringConvertible, @unchecked Sendable {
     private var disturbed: Set<Int> = []
     private var handoverLeft = 0
     private var isWritePathDown = false
-    /// Those that lag since writes failed, and those that lag since they were away.
+    /// Whether senders are behind because writes failed; `lagging` lists senders that are behind after a disconnect.
     private var hasBacklog = false
     private var lagging: Set<TenantID> = []
 

@@ -10,14 +10,14 @@ enum RuleWorkload {
     static let instances = ["0", "1"]
     /// The names of the alerts that fire while `load` of an instance is 1.
     static let alerts = ["Direct", "Recorded"]
-    /// That of the groups, in milliseconds.
+    /// The evaluation interval of the groups, in milliseconds.
     static let interval: Int64 = 20_000
-    /// Their `for`, in milliseconds.
+    /// The `for` duration of the alerts, in milliseconds.
     static let pendingTime: Int64 = 20_000
 
     /// How far back rules read, in milliseconds.
     static let lookback: Int64 = 120_000
-    /// With a short grace period, so that ingesters answer without the database soon after a start.
+    /// Limits with a short creation grace period, so that ingesters answer without the database soon after a start.
     static var limits: TenantLimits {
         var limits = TenantLimits()
         limits.creationGracePeriodMilliseconds = 1000

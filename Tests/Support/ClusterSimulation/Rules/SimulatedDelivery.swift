@@ -32,7 +32,7 @@ struct SimulatedDelivery: Service {
         self.send = send
     }
 
-    /// - Parameter sink: Puts something in front of the two receivers.
+    /// - Parameter sink: Wraps the two receivers, so that the caller can intercept their alerts.
     func setup(sink: ([any AlertSink]) -> any AlertSink = { $0 }) -> RuleSetup {
         var settings = RulingSettings()
         settings.webhooks = [Self.webhook]

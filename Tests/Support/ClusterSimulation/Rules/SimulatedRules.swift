@@ -62,7 +62,7 @@ package final class SimulatedRules: @unchecked Sendable {
         }
     }
 
-    /// Whether the sender was away then, or when it had to deliver its backlog.
+    /// Whether the sender was disconnected at that time, or later when it had to deliver its backlog.
     private func mayLackSamples(of sender: SampleSender, at time: Int64) -> Bool {
         let end = history.had(.ingesters, in: time...time) ? time + 600_000 : time
         return history.had(.sender(sender.tenant), in: time...end)
@@ -103,7 +103,7 @@ package final class SimulatedRules: @unchecked Sendable {
 extension SimulationSettings {
     /// Runs the simulations of one seed: of the cluster, and of its rules.
     ///
-    /// A planted bug or chosen faults leave out the one that they do not concern.
+    /// A simulation is skipped if the planted bug or the chosen faults do not apply to it.
     package func run(seed: UInt64) -> [SimulationReport] {
         let runsRules = plantedBug?.isOfRules ?? (faults == .all && !hasRollouts && !hasBucket)
         return

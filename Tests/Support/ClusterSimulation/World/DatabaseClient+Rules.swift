@@ -59,7 +59,7 @@ extension DatabaseClient: RuleStore {
     func renewRuleLeases(_ leases: [Lease], lasting: Duration) async throws -> [Lease] {
         try await perform { database in
             guard plantedBug != .ruleLeasesIgnored else { return leases }
-            // One that another process has acquired is missing in the answer.
+            // A lease that another process has acquired is omitted from the result.
             for lease in leases { try? database.renew(lease, lasting: lasting) }
             let prefix = "\(RuleLeases.tenant.name)/"
             return database.leases

@@ -254,7 +254,7 @@ struct DatabaseClient: BlockMaintenance, LeaseStore, DeletionStore, RingStore, D
 
     func register(_ member: RingMember) async throws -> RingMember {
         var member = member
-        // These bugs are processes with another replication factor that nobody refuses.
+        // These bugs need a process with a different replication factor, which shared settings would reject.
         if [.quorumOfOne, .tooManyMissingTolerated, .settingsNotShared].contains(plantedBug) {
             member.settings = nil
         }

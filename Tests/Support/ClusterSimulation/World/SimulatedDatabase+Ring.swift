@@ -56,7 +56,7 @@ extension SimulatedDatabase {
         return ordered.map { $0 - 1 } ?? deletions.map(\.number).max() ?? 0
     }
 
-    /// The time stays as it is if the stored row holds its place in tenant shards.
+    /// When the member took its place in tenant shards: the stored time if it still has that place, or else now.
     private func placedAt(_ instance: String) -> Int64 {
         guard let row = members[instance], !row.member.tokens.isEmpty,
             ![.leaving, .readOnly].contains(row.member.state)

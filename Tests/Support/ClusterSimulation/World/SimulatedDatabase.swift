@@ -69,14 +69,14 @@ final class SimulatedDatabase: @unchecked Sendable {
     var ruleStates: [RuleGroupKey: RuleStateRow] = [:]
     /// Called with the former and the new state of a rule group.
     var onRuleState: (RuleStateRow?, RuleStateRow) -> Void = { _, _ in }
-    /// None is ever acknowledged.
+    /// The recorded data losses, which the simulation never acknowledges.
     var losses: [DataLoss] = []
     var terms: [String: Term] = [:]
     var unchecked: [StoreStatus.Unchecked] = []
     var objects = ObjectTables()
     /// The name of this run of the server.
     private(set) var term = ""
-    /// Equal for a database and the snapshots of its disk.
+    /// An identifier that a database shares with the snapshots of its disk.
     var origin = "original"
     private(set) var createdAt: Int64 = 0
     private let simulator: Simulator
