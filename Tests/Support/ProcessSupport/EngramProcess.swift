@@ -19,7 +19,7 @@ package final class EngramProcess {
     package let dataDirectory: String
     private var arguments: [String]
     private let environment: [String: String]
-    /// Words before the command.
+    /// A wrapper command and its arguments, placed before the executable.
     private let prefix: [String]
     /// The folder with the executables of a release that the next launch uses; nil for those under test.
     package var releasedFolder: String?

@@ -27,7 +27,7 @@ package final class LocalCluster {
     /// Starts all processes and waits until they are ready.
     ///
     /// - Parameters:
-    ///   - queriers: Arguments of the queriers alone, as `extra` are of the distributors.
+    ///   - queriers: Extra arguments for the queriers; `extra` is for the distributors.
     ///   - ingesters: Arguments of the ingesters alone.
     ///   - isPooled: Whether processes reach the database through a pgbouncer in transaction mode.
     ///   - dataDirectories: By zone, for ingesters whose data is not in their folder.

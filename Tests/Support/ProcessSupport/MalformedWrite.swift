@@ -24,14 +24,14 @@ package struct MalformedWrite {
             var garbage = (0..<Int.random(in: 2...4000, using: &random)).map { _ in
                 UInt8.random(in: 0...255, using: &random)
             }
-            // The size that snappy reads first ends with this byte, so it is below the limit.
+            // This byte ends snappy's length varint, which keeps the declared size below the limit.
             garbage[1] &= 0x7f
             let cut = Int.random(in: 1..<whole.count, using: &random)
             return [garbage, SnappyBlock.compress(garbage), Array(whole[..<cut])]
         }
     }
 
-    /// Lengths that have no end, or that declare more bytes than there are.
+    /// Bodies whose length varints are unterminated, or declare more bytes than there are.
     private static var wrongLengths: [[UInt8]] {
         [
             [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1],

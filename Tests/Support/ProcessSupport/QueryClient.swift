@@ -37,7 +37,7 @@ package struct QueryClient: Sendable {
         )
     }
 
-    /// The stored samples of a selector, both ends of the range included, for whole seconds of length.
+    /// The stored samples of a selector, with both ends of the range included.
     package func samples(
         _ selector: String,
         _ range: ClosedRange<Int64>

@@ -49,7 +49,7 @@ package final class RunningProgram {
         self.input = input.fileHandleForWriting
     }
 
-    /// `FileHandle` stops this process if a signal interrupts it.
+    /// Reads a line with `read(2)`, because `FileHandle` crashes this process if a signal interrupts the read.
     private static func line(from handle: FileHandle) -> String {
         var line: [UInt8] = []
         var byte: UInt8 = 0
@@ -78,7 +78,7 @@ package final class RunningProgram {
         if shell.isRunning { kill(processID, signal) }
     }
 
-    /// The exit status, or 128 and the number of the signal that ended the program.
+    /// The exit status, or 128 plus the number of the signal that ended the program.
     package func exitStatus(within seconds: Double = 60) throws -> Int32 {
         try eventually(within: seconds, "the end of process \(processID)", every: 0.01) {
             !shell.isRunning
@@ -86,10 +86,10 @@ package final class RunningProgram {
         return shell.terminationStatus
     }
 
-    /// The most resident memory in bytes since the start, or since ``resetPeakSize()``.
+    /// The peak resident memory in bytes since the start, or since ``resetPeakSize()``.
     package func peakSize() throws -> Int { try size("VmHWM") }
 
-    /// A size in bytes of `proc_pid_status(5)`.
+    /// Reads a size field of `proc_pid_status(5)`, in bytes.
     package func size(_ name: String) throws -> Int {
         let status = try String(contentsOfFile: "/proc/\(processID)/status", encoding: .utf8)
         let line = status.split(separator: "\n").first { $0.hasPrefix(name + ":") }

@@ -3,7 +3,7 @@ import Testing
 
 /// Takes shapes through write, kill, replay, flush, merge, every kind of read, export and a rule, in a real process.
 package struct ShapeJourney {
-    /// The seconds that the server has computed.
+    /// The CPU time of the server, in seconds.
     package private(set) var processorTime = 0.0
 
     private let shapes: [ExtremeShape]
@@ -65,7 +65,7 @@ package struct ShapeJourney {
         try engram.start()
     }
 
-    /// Compares the memory of this run of the server with what it has charged.
+    /// Compares the server's peak resident memory since its last start with its own memory accounting.
     private mutating func account() throws {
         let charged = Int(try engram.metric("engram_process_charged_peak_bytes"))
         let resident = try engram.peakSize() - engram.fileSize() - idleSize

@@ -52,7 +52,7 @@ struct ShapeReader {
         try expect(shape.metadataCount, "\"help\"", in: get("api/v1/metadata", []))
     }
 
-    /// Checks remote read in both forms, and federation.
+    /// Checks both response types of remote read, and federation.
     func checkCopies() throws {
         for form in [0, 1] as [UInt64] {
             var message = MessageWriter()
@@ -66,7 +66,7 @@ struct ShapeReader {
             message.varint(2, form)
             let body = SnappyBlock.compress(message.bytes)
             let answer = try send(.push(body, path: "/prometheus/api/v1/read"))
-            // A long series has several frames, and the other form is compressed.
+            // Only a lower bound holds: a streamed series may span frames, and the samples response is compressed.
             let least = form == 1 ? shape.seriesCount : 1
             #expect(Self.count("__name__", in: answer) >= least, "\(shape.tenant) \(stage)")
         }
