@@ -48,7 +48,7 @@ extension ExpressionGenerator {
             comparison
             ? pick(["==", "!=", "<", "<=", ">", ">="]) + " bool"
             : pick(["+", "-", "*", "/", "%", "^", "atan2"])
-        // Operations that jump or cancel digits need exact operands.
+        // Operations that are discontinuous or prone to cancellation need exact operands.
         let isSmooth = !comparison && ["*", "/", "atan2"].contains(symbol)
         let isPower = symbol == "^" || symbol == "atan2"
         guard allowsApproximate || !isComparable || !isPower else {

@@ -10,7 +10,7 @@ package struct ExpressionGenerator<Random: RandomNumberGenerator> {
     var allowsApproximate = true
     /// Whether elements may be selected by rank.
     ///
-    /// Only at the top of a query can a comparison accept several results.
+    /// Ties allow several correct results, which a test can accept only in the outermost expression.
     var isTop = true
 
     package init(_ scope: QueryScope, random: Random) {
