@@ -2,9 +2,9 @@ import Foundation
 
 /// A program that a test runs to its end.
 package enum Command {
-    /// What the program wrote to its standard output.
+    /// Runs the program and returns its standard output.
     ///
-    /// - Throws: ``TestSupportError`` with what it wrote to its standard error, where it failed.
+    /// - Throws: ``TestSupportError`` with the program's standard error if it fails.
     @discardableResult
     package static func run(_ command: [String]) throws -> String {
         let process = Process()
@@ -32,7 +32,7 @@ package enum Command {
         return text
     }
 
-    /// Where the program is, or nil where it is not installed.
+    /// The path of the program, or nil if it is not installed.
     package static func find(_ name: String) -> String? {
         let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
         let folders =

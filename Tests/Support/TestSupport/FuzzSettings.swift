@@ -3,10 +3,10 @@ import Foundation
 /// How long random tests run and from which seed: `ENGRAM_FUZZ_SECONDS` and `ENGRAM_FUZZ_SEED`.
 package struct FuzzSettings: Sendable {
     package var seed: UInt64
-    /// Runs for this long; nil where a fixed number of cases is run.
+    /// How long to run; nil to run a fixed number of cases.
     package var seconds: Double?
 
-    /// - Parameter seed: where the environment names none.
+    /// - Parameter seed: The seed to use if the environment does not set one.
     package static func current(seed: UInt64) -> FuzzSettings {
         let environment = ProcessInfo.processInfo.environment
         return FuzzSettings(

@@ -5,7 +5,7 @@ import Synchronization
 package final class IsolatedHost: Sendable {
     private let name: String
     private let cable: String
-    /// The address of this machine for the host.
+    /// The address at which the isolated host reaches this machine.
     package let outerAddress: String
     /// The address of the host.
     package let address: String

@@ -1,8 +1,8 @@
 import Foundation
 
-/// A file with the input that a random test works on; where the process dies, it is what killed it.
+/// A file with the current input of a random test, so that the input can be found after a crash.
 package final class LastCase {
-    /// Below the folder for temporary files.
+    /// The path of the file, in the temporary directory.
     package let path: String
 
     package init(_ name: String) {

@@ -1,6 +1,6 @@
 package import Foundation
 
-/// The files of a block of Prometheus, also with what no sound writer produces.
+/// The files of a Prometheus block, which may contain data that no correct writer produces.
 package struct MadeUpBlock {
     package struct Chunk {
         package var times: ClosedRange<Int64>
@@ -82,10 +82,10 @@ package struct MadeUpBlock {
         range = (times.map(\.lowerBound).min() ?? 0, (times.map(\.upperBound).max() ?? 0) &+ 1)
     }
 
-    /// The name of a block that a number stands for.
+    /// A block ULID derived from a number.
     package static func id(_ number: Int) -> String { "01HZZZZZZZZZZZZZZZZZZZ\(1000 + number)" }
 
-    /// Writes the block into a folder, and returns its own.
+    /// Writes the block into a subfolder of `parent`, and returns that subfolder.
     ///
     /// - Parameter meta: More members of `meta.json`, each with a comma in front.
     @discardableResult

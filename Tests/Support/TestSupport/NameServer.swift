@@ -2,10 +2,10 @@ import Foundation
 import Glibc
 import Synchronization
 
-/// A name server on 127.0.0.1 that answers every question with the servers of one service on this machine.
+/// A DNS server on 127.0.0.1 that answers every query with the SRV records of one local service.
 package final class NameServer: Sendable {
     private final class State: Sendable {
-        /// Ports of the servers; the service does not exist without any.
+        /// The ports of the servers; if there are none, the response is NXDOMAIN.
         let servers: Mutex<[Int]>
 
         init(_ servers: [Int]) { self.servers = Mutex(servers) }
@@ -16,7 +16,7 @@ package final class NameServer: Sendable {
                 end + 5 <= request.count
             else { return nil }
             let servers = servers.withLock { $0 }
-            // The same number, one question, and as many answers as there are servers.
+            // The header has the ID of the request, one question, and one answer for each server.
             let status: UInt8 = servers.isEmpty ? 3 : 0
             var answer = Array(request[..<2]) + [0x81, 0x80 | status, 0, 1]
             answer += [0, UInt8(servers.count), 0, 0, 0, 0]

@@ -21,12 +21,12 @@ package final class SmallDisk {
     }
 
     deinit {
-        // Lazily, since files of it may be open still.
+        // Unmounts lazily, because files may still be open.
         _ = try? Command.run(["umount", "--lazy", path])
         try? FileManager.default.removeItem(atPath: path)
     }
 
-    /// Takes all room that is left; call it again to take what was freed since.
+    /// Fills all free space; call it again to fill space that has been freed since.
     package func fill() throws {
         guard let file = fopen(filler, "a") else { throw TestSupportError("no \(filler)") }
         let block = [UInt8](repeating: 1, count: 4096)
@@ -36,7 +36,7 @@ package final class SmallDisk {
 
     package func makeRoom() throws { try FileManager.default.removeItem(atPath: filler) }
 
-    /// Fails while files of it are open for writing.
+    /// Remounts the disk; making it read-only fails while files are open for writing.
     package func setReadOnly(_ isReadOnly: Bool) throws {
         try Command.run(["mount", "-o", "remount," + (isReadOnly ? "ro" : "rw"), path])
     }

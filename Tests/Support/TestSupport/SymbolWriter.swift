@@ -1,6 +1,6 @@
-/// Writes remote-write 2.0 requests by hand: series whose texts are numbers of symbols.
+/// Writes remote-write 2.0 requests by hand, with strings as references into the symbol table.
 package struct SymbolWriter: Sendable {
-    /// One sample; a start of 0 is not written.
+    /// One sample; a start timestamp of 0 is not written.
     package typealias StartedSample = (time: Int64, value: Double, start: Int64)
 
     private var numbers: [String: UInt64] = [:]
@@ -9,7 +9,7 @@ package struct SymbolWriter: Sendable {
 
     package init() { _ = number(of: "") }
 
-    /// The number of a text, which becomes a symbol where it is none yet.
+    /// Returns the reference of a string, and adds the string to the symbol table if it is new.
     package mutating func number(of text: String) -> UInt64 {
         if let number = numbers[text] { return number }
         let number = UInt64(numbers.count)
@@ -18,12 +18,12 @@ package struct SymbolWriter: Sendable {
         return number
     }
 
-    /// Numbers of labels, names and values in turn.
+    /// The symbol references of labels, alternating between name and value.
     package mutating func numbers(of labels: [(String, String)]) -> [UInt64] {
         labels.flatMap { name, value in [number(of: name), number(of: value)] }
     }
 
-    /// Adds a series whose fields the body writes behind its labels.
+    /// Adds a series; the closure writes the fields that follow the labels.
     package mutating func series(
         _ labels: [(String, String)],
         _ write: (inout WireWriter) -> Void
@@ -60,7 +60,7 @@ package struct SymbolWriter: Sendable {
     /// Symbols first, as senders write them.
     package var bytes: [UInt8] { symbols.bytes + series.bytes }
 
-    /// Series first: as good a message.
+    /// The message with the series before the symbols, which is equally valid.
     package var bytesWithSymbolsLast: [UInt8] { series.bytes + symbols.bytes }
 
     /// The bytes as a snappy block.
@@ -76,7 +76,7 @@ extension WireWriter {
         message(field, packed.bytes)
     }
 
-    /// A sample with a start, which is left out where it is 0.
+    /// A sample with a start timestamp, which is omitted if it is 0.
     package mutating func started(_ timestamp: Int64, _ value: Double, _ start: Int64) {
         message(2) { sample in
             sample.double(1, value)
@@ -97,7 +97,7 @@ extension WireWriter {
         }
     }
 
-    /// An exemplar whose labels are numbers.
+    /// An exemplar whose labels are symbol references.
     package mutating func exemplar(references: [UInt64], _ timestamp: Int64, _ value: Double) {
         message(4) { exemplar in
             exemplar.references(1, references)

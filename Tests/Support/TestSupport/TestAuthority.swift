@@ -1,6 +1,6 @@
 import Foundation
 
-/// An authority that issues certificates for one test, by `openssl`; all of it goes with the object.
+/// A certificate authority for one test, based on `openssl`, whose files are removed with this object.
 package final class TestAuthority: Sendable {
     /// The folder of all files.
     package let path: String

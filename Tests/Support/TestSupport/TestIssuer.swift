@@ -1,6 +1,6 @@
 import Foundation
 
-/// An issuer that signs JSON Web Tokens with one key, by `openssl`; its files go with the object.
+/// An issuer that signs JSON Web Tokens with one key, using `openssl`; its files are removed with this object.
 package final class TestIssuer: Sendable {
     package let algorithm: String
     package let keyID: String
@@ -45,7 +45,7 @@ package final class TestIssuer: Sendable {
 
     /// A token with these claims.
     ///
-    /// - Parameter header: In place of one with `alg` and `kid`.
+    /// - Parameter header: Replaces the default header, which has `alg` and `kid`.
     package func token(_ claims: String, header: String? = nil) throws -> String {
         let header = header ?? #"{"alg":"\#(algorithm)","kid":"\#(keyID)"}"#
         let message = Self.encode(Data(header.utf8)) + "." + Self.encode(Data(claims.utf8))
@@ -94,7 +94,7 @@ package final class TestIssuer: Sendable {
         return #""kty":"EC","crv":"\#(name)","x":"\#(encode(x))","y":"\#(encode(y))""#
     }
 
-    /// The two numbers of a signature, each with so many bytes, from their encoding in DER.
+    /// Converts a DER-encoded ECDSA signature to its two integers, each `size` bytes long.
     private static func numbers(_ signature: Data, size: Int) -> Data {
         var rest = signature.dropFirst(signature[1] < 0x80 ? 2 : 3)
         var numbers = Data()

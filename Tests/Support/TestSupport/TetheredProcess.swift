@@ -6,7 +6,7 @@ import Synchronization
 /// A shell stands between. It waits for the end of its standard input, which comes when this process dies,
 /// stops the server by its process ID, and removes the server's folder.
 package final class TetheredProcess: Sendable {
-    /// Of the server, not of the shell.
+    /// The process ID of the server, not of the shell.
     package let processID: Int32
     private let state: Mutex<State>
 
@@ -77,7 +77,7 @@ extension Process {
     }
 }
 
-/// What a test needs and cannot have.
+/// A failure to provide something that a test needs.
 package struct TestSupportError: Error, CustomStringConvertible {
     package var description: String
 

@@ -1,12 +1,12 @@
 internal import CSnappy
 
-/// Writes protobuf by hand, in good form and in all the bad ones that tests need.
+/// Writes protobuf by hand, either well-formed or malformed as a test requires.
 package struct WireWriter: Sendable {
     package private(set) var bytes: [UInt8] = []
 
     package init() {}
 
-    /// Goes on behind bytes.
+    /// Starts with the given bytes and appends to them.
     package init(_ bytes: [UInt8]) { self.bytes = bytes }
 
     package mutating func varint(_ value: UInt64, extraBytes: Int = 0) {
@@ -149,7 +149,7 @@ extension WireWriter {
 
     /// Metadata of a request.
     ///
-    /// - Parameter kind: The number of remote write.
+    /// - Parameter kind: The metric type, as numbered in the remote-write protocol.
     package mutating func metadata(
         kind: UInt64,
         name: String,

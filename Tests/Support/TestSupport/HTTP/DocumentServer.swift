@@ -60,7 +60,7 @@ package final class DocumentServer: Sendable {
     /// The headers of the last request, with names in lower case.
     package var lastHeaders: [String: String] { state.last.withLock { $0.headers } }
 
-    /// - Returns: The number of requests that got an earlier answer.
+    /// - Returns: The number of requests that were served before this change of the response.
     @discardableResult
     package func answer(_ body: String, status: Int = 200) -> Int {
         state.answer.withLock { answer in

@@ -13,10 +13,10 @@ package struct HTTPAnswer: Sendable {
 
     package var text: String { String(decoding: body, as: UTF8.self) }
 
-    /// Whether the server took the request as done.
+    /// Whether the status is 2xx.
     package var isSuccess: Bool { (200..<300).contains(status) }
 
-    /// What remote write says about the samples it stored.
+    /// The number of stored samples, from the remote-write response header.
     package var samplesWritten: Int? {
         headers["x-prometheus-remote-write-samples-written"].flatMap { Int($0) }
     }

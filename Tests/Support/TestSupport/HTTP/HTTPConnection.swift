@@ -47,7 +47,7 @@ package final class HTTPConnection {
         return try readAnswer()
     }
 
-    /// - Throws: where the other end has closed the connection.
+    /// - Throws: If the other end has closed the connection.
     package func write(_ bytes: [UInt8]) throws {
         var offset = 0
         while offset < bytes.count {

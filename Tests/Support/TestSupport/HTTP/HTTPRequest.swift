@@ -1,11 +1,11 @@
 /// A request as the tests send it.
 package struct HTTPRequest: Sendable {
     package var method = "GET"
-    /// With the query.
+    /// The path and the query string.
     package var target: String
     package var headers: [(name: String, value: String)] = []
     package var body: [UInt8]?
-    /// In place of the size of the body.
+    /// A `Content-Length` to send instead of the real size of the body.
     package var claimedLength: String?
 
     package init(

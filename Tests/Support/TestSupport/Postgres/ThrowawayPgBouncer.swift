@@ -1,21 +1,21 @@
 import Foundation
 
-/// A pgbouncer in transaction mode before a ``ThrowawayPostgres``.
+/// A pgbouncer in transaction mode in front of a ``ThrowawayPostgres``.
 ///
-/// It has fewer connections to the server than a store has to it, so that transactions of one client run on
-/// changing connections.
+/// Its server pool is smaller than the connection pool of a store, so that the transactions of one client run on
+/// different server connections.
 package final class ThrowawayPgBouncer: Sendable {
     package let port: Int
     private let process: TetheredProcess
 
-    /// Why no test can have a pgbouncer here; nil where one can.
+    /// Why pgbouncer is unavailable on this machine; nil if it is available.
     package static var unavailableReason: String? {
         if let reason = ThrowawayPostgres.unavailableReason { return reason }
         return Command.find("pgbouncer") == nil ? "pgbouncer is not installed" : nil
     }
 
     /// - Parameters:
-    ///   - databaseURL: of a ``ThrowawayPostgres``.
+    ///   - databaseURL: The URL of a database on a ``ThrowawayPostgres``.
     ///   - identity: If given, clients have to use TLS, and get records of up to 16 KiB.
     package init(databaseURL: String, identity: TestAuthority.Issued? = nil) throws {
         guard let program = Command.find("pgbouncer"),

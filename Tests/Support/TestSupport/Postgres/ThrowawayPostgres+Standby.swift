@@ -1,6 +1,6 @@
 import Foundation
 
-/// Standbys and base backups; only for clusters of one's own.
+/// Standbys and base backups, which work only for a server that the tests started.
 extension ThrowawayPostgres {
     /// Starts an asynchronous standby of this server, from a base backup.
     ///

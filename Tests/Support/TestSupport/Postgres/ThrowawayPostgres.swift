@@ -7,20 +7,20 @@ import Synchronization
 /// tests, or the server that the environment variable `ENGRAM_TEST_POSTGRES_URL` names (its role must be able to
 /// create databases, and `psql` must be installed).
 package final class ThrowawayPostgres: Sendable {
-    /// The one that the tests of a process share, unless they need to stop it.
+    /// The server that the tests of a process share, unless they need to stop it.
     package static let shared = Result { try ThrowawayPostgres.forThisRun() }
 
-    /// Why no test can have a PostgreSQL here; nil where one can.
+    /// Why PostgreSQL is unavailable on this machine; nil if it is available.
     package static let unavailableReason: String? = {
         if environmentURL != nil { return nil }
         return binaries == nil
             ? "PostgreSQL is not installed (no /usr/lib/postgresql/*/bin/initdb)" : nil
     }()
 
-    /// An ordinary role, so that row-level security binds it; it owns the databases.
+    /// The role that owns the databases; it is unprivileged, so that row-level security applies to it.
     package static let role = "engram"
 
-    /// With the database `postgres`.
+    /// The URL of the database `postgres`.
     private let baseURL: String
     private let cluster: Cluster?
     private let databaseCount = Mutex(0)
@@ -39,7 +39,7 @@ package final class ThrowawayPostgres: Sendable {
     /// Starts a cluster of its own, which a test may stop and start.
     ///
     /// - Parameters:
-    ///   - settings: `name=value` each, instead of those that make tests fast and a crash of the machine deadly.
+    ///   - settings: `name=value` pairs that override the defaults, which trade crash safety for speed.
     ///   - host: Where the server runs; nil for this machine.
     package static func start(
         settings: [String] = [],
@@ -96,10 +96,10 @@ package final class ThrowawayPostgres: Sendable {
         if let cluster { try? FileManager.default.removeItem(at: cluster.folder) }
     }
 
-    /// Of the server; nil where the environment chose it.
+    /// The port of the server; nil if the environment names an external server.
     package var port: Int? { cluster?.port }
 
-    /// Host and port of the server; nil where the environment chose it.
+    /// The host and port of the server; nil if the environment names an external server.
     package var address: String? { cluster.map { "\($0.address):\($0.port)" } }
 
     /// Makes a database.
@@ -112,7 +112,7 @@ package final class ThrowawayPostgres: Sendable {
             return count
         }
         let name = "engram_test_\(getpid())_\(number)"
-        // A server that stays may have one of an earlier process with our number.
+        // An external server may still have this database from an earlier process with the same process ID.
         if cluster == nil { try query("drop database if exists \(name)", url: baseURL) }
         let source = template.flatMap { URL(string: $0)?.lastPathComponent } ?? "template1"
         try query("create database \(name) template \(source)", url: baseURL)
@@ -125,7 +125,7 @@ package final class ThrowawayPostgres: Sendable {
         try Command.run(command(sql, url: url)).trimmingCharacters(in: .newlines)
     }
 
-    /// Runs SQL as a superuser in the database `postgres`; only for a cluster of one's own.
+    /// Runs SQL as a superuser in the database `postgres`; only for a server that the tests started.
     @discardableResult
     package func queryAsSuperuser(_ sql: String) throws -> String {
         try query(sql, url: try superuserURL())
@@ -144,7 +144,7 @@ package final class ThrowawayPostgres: Sendable {
 
     /// Ends the server at once, as a crash would.
     ///
-    /// Only for a cluster of one's own.
+    /// This works only for a server that the tests started.
     package func stopImmediately() {
         cluster?.server.stop(signal: SIGQUIT, keepingFolder: true)
     }
@@ -176,7 +176,7 @@ package final class ThrowawayPostgres: Sendable {
     private func waitUntilReady(_ cluster: Cluster, binaries: String) throws {
         let deadline = ContinuousClock.now + .seconds(30)
         while ContinuousClock.now < deadline {
-            // At the socket in its folder too, because the server of another test may have taken the port.
+            // Probes the Unix socket too, because the server of another test may have taken the port.
             let isReady = [cluster.folder.path, cluster.address].allSatisfy { host in
                 let command = [binaries + "/pg_isready", "-q", "-h", host, "-p", "\(cluster.port)"]
                 return (try? Command.run(command)) != nil

@@ -16,7 +16,7 @@ package final class ThrowawayS3: Sendable {
                 ? [.minio, .radosgw] : [.minio]
         }
 
-        /// Why no test can have this server here; nil if one can.
+        /// Why this server is unavailable on this machine; nil if it is available.
         package var unavailableReason: String? {
             let programs = self == .minio ? ["minio"] : ThrowawayCeph.programs
             return (programs + ["curl"]).first { ThrowawayS3.find($0) == nil }
@@ -93,12 +93,12 @@ package final class ThrowawayS3: Sendable {
         ]
     }
 
-    /// The first 1000 keys of a bucket as XML writes them, read by another client than ours.
+    /// The first 1000 keys of a bucket, still XML-escaped, read without our own S3 client.
     package func keys(in bucket: String) throws -> [String] {
         try request("GET", "/" + bucket).matches(of: /<Key>(.*?)<\/Key>/).map { String($0.1) }
     }
 
-    /// - Parameter key: Needs no escapes in a URL.
+    /// - Parameter key: A key that needs no URL escaping.
     package func remove(_ key: String, from bucket: String) throws {
         try request("DELETE", "/\(bucket)/\(key)")
     }
