@@ -10,7 +10,7 @@ internal import Glibc
         discussion: "The exit status is 1 if a check failed."
     )
 
-    /// Failed seeds after which no more seeds run: one is enough to work on.
+    /// The run stops after this many failed seeds, because a single failure is enough to work on.
     private static let maximumFailures = 3
 
     @Option(help: ArgumentHelp("How many seeds to run.", valueName: "n"))
