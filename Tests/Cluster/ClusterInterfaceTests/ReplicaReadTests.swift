@@ -9,7 +9,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// Reads with digests from real ingesters, beside reads in which all send everything.
+/// Compares reads that use digests from real ingesters with reads in which every ingester sends all series.
 @Suite(.timeLimit(.minutes(3))) struct ReplicaReadTests {
     private static let now = SmallCluster.now
 
@@ -17,7 +17,7 @@ import Testing
     private final class Watched: ForwardingIngesterClient {
         enum Way {
             case well
-            /// As an ingester of an earlier version.
+            /// It behaves like an ingester of an earlier version.
             case plain
             /// It sends digests, but no series.
             case hanging

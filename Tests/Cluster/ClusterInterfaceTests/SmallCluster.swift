@@ -23,7 +23,7 @@ struct SmallCluster: Sendable {
     static let now: Int64 = 1_700_000_000_000
 
     let ingesters: [Ingester]
-    /// Of the ingesters, in the same order.
+    /// One client for each ingester, in the same order.
     let clients: [any IngesterClient]
     let store: EmbeddedStore
     let writer: any SampleWriter
@@ -31,7 +31,7 @@ struct SmallCluster: Sendable {
 
     /// Runs the body with a new cluster, and removes it afterwards.
     ///
-    /// - Parameter settings: Of the ingesters.
+    /// - Parameter settings: The settings of the ingesters.
     static func run(
         _ way: Way,
         settings: IngestionSettings = IngestionSettings(),
