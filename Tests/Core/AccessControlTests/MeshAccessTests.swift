@@ -21,7 +21,7 @@ import Testing
         ("URI=spiffe://c/a;URI=spiffe://c/b", nil), ("", nil), ("URI", nil), ("=a", nil),
         ("URI=spiffe://c/a,", nil), ("URI=spiffe://c/a;", nil), (#"URI="spiffe://c/a"#, nil),
         (#"URI="spiffe://c/a"b"#, nil), (#"URI=spiffe://c/a"b""#, nil),
-        // As characters, U+0600 and the comma behind it would be one.
+        // Swift would treat U+0600 and the following comma as one character.
         ("URI=spiffe://c/first;X=\u{600},URI=spiffe://c/last", "spiffe://c/last"),
         // A client opens a quote, so that what the proxy adds becomes a part of its own element.
         (#"URI=spiffe://c/admin;Subject=",\#(hash);Subject="";URI=spiffe://c/a"#, nil),

@@ -163,7 +163,7 @@ import Testing
                 }
             }
         }
-        // The rest says that a row has no summary, overstates a distance, or changes bits that fill a byte.
+        // Unnoticed damage marks a row as having no summary, overstates a distance, or changes padding bits.
         #expect(noticed > tried * 95 / 100, "\(noticed) of \(tried)")
     }
 

@@ -100,7 +100,7 @@ import Testing
         DeadMembers(heartbeatTimeout: 60_000, quorum: Quorum(replicationFactor: 3))
     }
 
-    /// Three members, of which the first is dead, the others with something unstored for so many minutes.
+    /// Three members: the first is dead, and the others have had unflushed samples for `unstored` minutes.
     private func ring(unstored: Int64) -> [RingMember] {
         ["a", "b", "c"].map { name in
             RingMember(

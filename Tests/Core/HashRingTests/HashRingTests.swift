@@ -33,10 +33,10 @@ import Testing
         #expect(share(three, [true, true, true]) == 1)
         #expect(share(three, [true, false, true]) == 1)
         #expect(share(three, [false, false, true]) == 0)
-        // Half of the series have only one of the two.
+        // Half of the series are on only one of the two reachable members.
         let four = Self.ring((0..<4).map { ("\($0)", "", [UInt32($0) << 30]) })
         #expect(share(four, [false, false, true, true]) == 0.5)
-        // Two in one zone count once.
+        // Two members in the same zone count as one.
         let zoned = Self.ring([("a", "a", [1]), ("b", "b", [2]), ("c", "c", [3]), ("d", "c", [4])])
         #expect(share(zoned, [false, false, true, true]) == 0)
         #expect(share(zoned, [false, true, true, false]) > 0)

@@ -47,7 +47,7 @@ import Testing
             departures.update((left..<count).map { member("m\($0)") }, at: 100 + Int64(left))
         }
         #expect(departures.knownSince == 100 + Int64(count))
-        // Those that left first cannot take back their time, those that left last can.
+        // All members return. The earliest departures still count, because their names have been forgotten.
         departures.update((0..<count).map { member("m\($0)") }, at: 9000)
         #expect(departures.knownSince == 110)
     }

@@ -12,7 +12,7 @@ import Testing
     {
         var history = RingHistory(lag: Self.lag)
         let names = ShuffleShardTests.members(6, zones: 0).map(\.instance)
-        // Seen first at 1000, with samples of before then.
+        // The ring is first read at 1000, when its members already hold older samples.
         history.update(Self.members(unstoredAge: 500), at: 1000)
         #expect(Self.readers(history, size: 3) == names)
         history.update(Self.members(unstoredAge: 500), at: 1500)
@@ -52,7 +52,7 @@ import Testing
         let both = Set(former).union(shard).sorted()
         #expect(both.count == 4)
         #expect(Self.readers(history, all, size: 3) == both)
-        // What they took until then is stored, but others may have known the old ring for longer.
+        // The samples accepted so far are stored, but other processes may still use the old ring.
         history.update(Self.stored(all), at: 6000 + Self.lag - 1)
         #expect(Self.readers(history, all, size: 3) == both)
         history.update(Self.stored(all), at: 6000 + Self.lag)
@@ -76,7 +76,7 @@ import Testing
         #expect(
             Set(Self.readers(history, changed, size: 3)) == Set(successors).union([shard[0]])
         )
-        // It takes writes again: its successor has what came meanwhile.
+        // The member accepts writes again, but its successor has the samples that arrived in between.
         history.update(all, at: 7000)
         #expect(Set(Self.readers(history, all, size: 3)) == Set(successors).union([shard[0]]))
         history.update(all, at: 7000 + Self.lag)
@@ -113,7 +113,7 @@ import Testing
         var run = RandomRing(seed: seed, lag: Self.lag)
         for _ in 0..<200 { run.step() }
         #expect(run.missed.isEmpty, "\(run.missed.prefix(3))")
-        // The rule is worth something.
+        // The reader does not simply ask every member.
         #expect(run.askedCount < run.memberCount, "\(run.askedCount) of \(run.memberCount)")
     }
 
@@ -163,14 +163,14 @@ import Testing
 
 /// A ring that changes, writers that learn of it late, and one reader.
 private struct RandomRing {
-    /// After which writers go by a new size.
+    /// The time until writers use a new shard size.
     private static let delay: Int64 = 30
 
     private var random: SeededGenerator
     private var now: Int64 = 0
     private var members: [RingMember]
     private var size = 3
-    /// All rings and sizes there were, with the time from which on.
+    /// Every ring and shard size so far, with the time at which it took effect.
     private var past: [(time: Int64, members: [RingMember], size: Int)] = []
     private var history: RingHistory
     private var sizes = ShardSizes()
@@ -212,7 +212,7 @@ private struct RandomRing {
         case 3:
             members[index].state = members[index].state == .active ? .leaving : .active
         case 4:
-            // Gone, all is stored.
+            // A member leaves after it has stored all its samples.
             guard members.count > 6 else { return }
             unstored[members[index].instance] = nil
             storedThrough[members[index].instance] = nil
@@ -225,7 +225,7 @@ private struct RandomRing {
         }
     }
 
-    /// By a ring of up to 40 ago, and a size of as long ago before the delay.
+    /// Writes with a ring that is up to 40 ms old, and a shard size that is `delay` plus up to 40 ms old.
     private mutating func write() {
         let ringTime = now - Int64.random(in: 0...40, using: &random)
         let sizeTime = now - Self.delay - Int64.random(in: 0...40, using: &random)

@@ -159,7 +159,7 @@ import Testing
         #expect(life.member.deletionsSeen == 7)
         let replayed = life.handle(.logReplayed, at: 2)
         #expect(life.phase == .restoring)
-        // Queriers ask none that is joining.
+        // Queriers do not ask a member that is joining.
         #expect(life.member.state == .joining)
         #expect(
             replayed == [
@@ -187,7 +187,7 @@ import Testing
                 .flushEverything,
             ]
         )
-        // Once more, while it stores: no second flush.
+        // Being forgotten again during the flush does not start a second flush.
         _ = life.handle(.forgotten, at: 7)
         let again = life.handle(.registered(row, others: []), at: 8)
         #expect(again == [.heartbeat(life.member)])

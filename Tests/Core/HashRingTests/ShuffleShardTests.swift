@@ -159,7 +159,7 @@ import Testing
                 let used = Set(replicas.map { $0.zone.isEmpty ? $0.instance : $0.zone })
                 #expect(used.count == min(zones.count, replicas.count))
             }
-            // What fails together, and nothing else, does so on the whole ring.
+            // Members share a failure domain in the shard exactly if they share one on the whole ring.
             let domains = positions.indices.map { ring.failureDomain(of: $0, replicationFactor: 3) }
             let wholes = positions.map { whole.failureDomain(of: $0, replicationFactor: 3) }
             for (one, other) in zip(positions.indices, positions.indices.dropFirst()) {
@@ -181,7 +181,7 @@ import Testing
         }
         // 2000 each; a standard deviation of 40.
         #expect(load.allSatisfy { (1840...2160).contains($0) }, "\(load)")
-        // Of 45³ = 91,125 equally likely ones.
+        // There are 45³ = 91,125 equally likely shards.
         #expect(shards.count > 9_000, "\(shards.count)")
         #expect(shards.values.max() ?? 0 <= 5)
     }
@@ -260,7 +260,7 @@ import Testing
                     after.replicas(for: token, replicationFactor: 3)
                         .map { after.members[$0].instance }
                 )
-                // A series moves to the successor at most, and others keep all of their members but one.
+                // At most one copy of a series moves, and none if the removed member was outside the shard.
                 #expect(old.subtracting(new).count <= 1)
                 if !with.contains(where: { large.members[$0].instance == gone }) {
                     #expect(old == new)

@@ -32,11 +32,11 @@ import Testing
             return history.countsByZone
         }
         #expect(!isZoned([0, 40_000, 0], at: 1000))
-        // A minute more, less than which some go by the ring before.
+        // The switch takes an extra minute, during which other processes may still use the previous ring.
         #expect(!isZoned([0, 40_000, 0], at: 101_000))
         #expect(!isZoned([0, nil, 0], at: 101_001))
         #expect(isZoned([0, 40_000, 0], at: 101_001))
-        // Once is enough: older samples do not come.
+        // The condition has to hold only once, because no more samples are written with the previous ring.
         #expect(isZoned([nil, 90_000, 0], at: 101_002))
         history.update(Self.members([0, 0]), hasZones: false, at: 102_000)
         #expect(!history.countsByZone)

@@ -26,9 +26,9 @@ extension HeadSettings {
 /// A head in a class, because test macros cannot call methods of noncopyable types.
 final class TestHead {
     var head: Head
-    /// Kept results of label searches by label; nil is the search for label names.
+    /// Cached results of label searches by label; nil is the search for label names.
     var labelAnswers: [String?: LabelAnswer] = [:]
-    /// How many times a kept result could be used again.
+    /// How many times a cached result could be reused.
     var labelAnswersHeld = 0
     /// Series that left the heads before this one.
     private var removedBefore: UInt64 = 0

@@ -3,7 +3,7 @@ import PromQL
 import Synchronization
 import Testing
 
-/// Blocks have a shared value once, so an evaluation makes far more bytes of labels than were fetched.
+/// Blocks store a shared label value only once, so labels take far more bytes in an evaluation than were fetched.
 @Suite struct LabelMemoryTests {
     private final class Source: SeriesSource {
         let count = 1000

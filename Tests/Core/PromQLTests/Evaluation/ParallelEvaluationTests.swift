@@ -78,7 +78,7 @@ import Testing
                 #expect(throws: EvaluationError.cancelled) {
                     try run(text, source, workers, control)
                 }
-                // Each thread looks after some dozen series.
+                // Each thread checks for cancellation once every few dozen series.
                 #expect((50...50 + 64 * workers.count).contains(source.readCount))
             }
         }
