@@ -88,7 +88,7 @@ import Testing
             if line.hasSuffix(">:") {
                 function = line.drop { $0 != "<" }.dropFirst().dropLast(2)
             } else if !function.hasSuffix("TW") {
-                // Those with this ending are what the compiler writes for an enum with raw values.
+                // Names that end in `TW` are skipped: the compiler generates them for enums with raw values.
                 found.insert(function)
             }
         }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import AccessControl
 
-/// Damages what says who sends a request.
+/// Damages the credentials that identify the sender of a request.
 @Suite struct AccessFuzzTests {
     private static let claims =
         #"{"sub":"ann","exp":4e9,"tenants":["a","b"],"scope":"read write","x":{"y":[null,1.5e3,"\u00e9"]}}"#

@@ -37,7 +37,7 @@ import Testing
                 }
             }
             let segment = segments[mutator.pick(below: segments.count)]
-            // Also with frames of other segments in it, which are whole but not of this one.
+            // The damage may also insert intact frames that belong to other segments.
             let damaged = mutator.mutate(segment.bytes, withPartsOf: segments.map(\.bytes))
             segment.check(damaged)
             return true

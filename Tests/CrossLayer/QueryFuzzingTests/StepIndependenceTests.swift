@@ -6,7 +6,7 @@ import Testing
 
 /// Evaluates random queries once for all steps and once in parts.
 ///
-/// Queriers keep the results of parts, so each step must have the same bits whatever the other steps are.
+/// Queriers cache the results of parts, so each step must have the same bits whatever the other steps are.
 @Suite struct StepIndependenceTests {
     @Test func `a step has the same bits whatever the other steps are`() throws {
         let settings = FuzzSettings.current(seed: 5)

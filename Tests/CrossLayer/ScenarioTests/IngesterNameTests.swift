@@ -65,7 +65,7 @@ import Testing
     @Test func `a fresh copy of a disk ends, and its original goes on`() throws {
         try Scenario.play { scenario in
             let (original, copy) = (scenario.ingesters[0], scenario.cluster.addMachine())
-            // This leaves a log, which gets the identity of the other one.
+            // This run leaves a log on the disk, which is then given the original's identity.
             copy.start()
             try scenario.waitUntilReady()
             copy.terminate()

@@ -23,7 +23,7 @@ import Testing
             machine.crash()
             machine.start()
             try scenario.waitUntilReady()
-            // Blocks count before the memory of the others.
+            // Samples in blocks take precedence over those in the memory of the other ingesters.
             try scenario.restart(machine)
             try scenario.expectAllSamples()
             #expect(scenario.flush())
