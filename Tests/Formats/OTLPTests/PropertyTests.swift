@@ -17,7 +17,7 @@ import Testing
         let parts = try single.map { try Translated(OTLPField.protobuf($0), options: options) }
         #expect(whole.counts.dataPoints == single.count)
         #expect(whole.counts.refusedPoints == parts.count { $0.reason != nil })
-        // It alone depends on the times of other points.
+        // Only `target_info` depends on the times of other points.
         let isOfPoint = { (row: Translated.Row) in row.labels.value(of: "__name__") != "target_info"
         }
         #expect(

@@ -14,7 +14,7 @@ import Testing
         #expect(buffer.bytes.isEmpty)
     }
 
-    /// A library compresses them, so that both sides of the format are not ours.
+    /// A library compresses the bytes, so that our decoder is tested against an independent encoder.
     @Test(arguments: Effort.seeds(0..<200))
     func `bytes with repetitions of every distance and length return`(
         seed: Int
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test func `copies from before the start and beyond the end are refused`() {
-        // 200 bytes: a literal of 4 and then a copy, with enough behind it for the quick way.
+        // 200 bytes: a literal of 4 and then a copy, followed by enough input for the fast path.
         let rest = [UInt8](repeating: 0, count: 100)
         var buffer = ReusableBuffer()
         for copy in [
