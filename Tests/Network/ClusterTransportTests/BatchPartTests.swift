@@ -58,7 +58,7 @@ import Testing
         return batch
     }
 
-    /// Refuses what has an odd time or name, and knows no row without a key; sorted by number.
+    /// Refuses items with an odd timestamp or name, in order, and reports rows without a key as unknown.
     private static func answer(to batch: WriteBatch) -> WriteAnswer {
         var answer = WriteAnswer()
         var number: UInt32 = 0

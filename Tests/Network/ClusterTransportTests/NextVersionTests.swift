@@ -6,7 +6,7 @@ import Testing
 @testable import ClusterTransport
 @testable import NetworkFixtures
 
-/// Whole calls between this version and a peer of the next one, and of one too far away.
+/// Complete calls between this version and peers of the next version or of an incompatible one.
 @Suite(.timeLimit(.minutes(3))) struct NextVersionTests {
     @Test func `an ingester of the next version is written to and read`() async throws {
         let peer = PeerOfVersion(WireHeader.version + 1)
@@ -88,7 +88,7 @@ import Testing
     }
 
     @Test func `a call that the ingester does not know is told, or done by another`() async throws {
-        // It knows but the two calls of this test.
+        // The peer supports only the two calls that these tests need.
         let peer = PeerOfVersion(WireHeader.version)
         try await peer.run { address in
             try await Loopback.withClient(of: address) { client in
@@ -101,7 +101,7 @@ import Testing
                     }
                     return true
                 }
-                // Counted from label sets, which it does know.
+                // The client falls back to counting label sets, which the peer can return.
                 let counted = try await client.countedSeries(request)
                 #expect(counted.map(\.columns.seriesCount) == [1])
             }
@@ -109,13 +109,13 @@ import Testing
     }
 }
 
-/// An ingester that speaks the bytes of some version and knows a few calls only.
+/// An ingester that uses the wire format of a given version and supports only a few calls.
 private struct PeerOfVersion {
     let version: UInt8
 
     init(_ version: UInt8) { self.version = version }
 
-    /// Runs a server of it while the body runs.
+    /// Serves this ingester while the body runs.
     func run(_ body: (_ address: String) async throws -> Void) async throws {
         let server = ForeignServer(
             headers: [ProtocolVersion.header: "\(version)"],
@@ -143,7 +143,7 @@ private struct PeerOfVersion {
     }
 }
 
-/// A caller that says what it is told to.
+/// A client that sends any given message and version header.
 private enum Caller {
     static func call(
         _ method: IngesterMethod,

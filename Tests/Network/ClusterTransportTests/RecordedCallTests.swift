@@ -156,7 +156,7 @@ private struct FrameLog {
     private(set) var streams: [UInt32: Stream] = [:]
     /// Number of headers and bytes, which only grows.
     private(set) var size = 0
-    /// The headers that clients have got since the recording; the recorded server ignores them.
+    /// The headers that clients did not yet send at the time of the recording; the recorded server ignores them.
     var addedToWrites: [String] = []
     private var rest: [UInt8] = []
     private var hasBegun = false

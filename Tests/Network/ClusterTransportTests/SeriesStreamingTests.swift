@@ -37,7 +37,7 @@ import Testing
     }
 
     @Test func `an ingester waits while its client takes nothing`() async throws {
-        // Of 512 KiB each; the windows of both ends hold 8 MiB.
+        // Each piece has 512 KiB; the flow-control windows of both ends hold 8 MiB.
         let piece = Self.piece(1, size: 512 << 10)
         let count = 200
         let made = Tally()
@@ -59,7 +59,7 @@ import Testing
                 }
             }
             await first.wait()
-            // Meanwhile, a client that does read gets twice as many pieces as this one may.
+            // Meanwhile, a reading client receives twice as many pieces as may be produced for the stalled one.
             let other = StreamingIngester { take in
                 for _ in 0..<120 { try await take(piece) }
             }
@@ -168,7 +168,7 @@ import Testing
             }
         }
         #expect(throws: RPCMessageError.self) { try SeriesPieceMessage(decoding: bytes + [0]) }
-        // Each byte before the items, in turn: refused, or a message that can be gone through.
+        // Damages each byte from offset 4 on in turn: the message must be refused or be safe to iterate over.
         for offset in 4..<bytes.count {
             var damaged = bytes
             damaged[offset] ^= 0xff

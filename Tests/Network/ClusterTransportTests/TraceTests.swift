@@ -29,7 +29,7 @@ import Tracing
 
     /// Makes two writes and two reads, of which one each is sampled; returns the spans of both ends.
     ///
-    /// - Parameter isTracing: Whether the server is.
+    /// - Parameter isTracing: Whether the server has tracing enabled.
     private static func spans(
         serverIsTracing isTracing: Bool
     ) async throws -> (client: [FinishedSpan], server: [FinishedSpan]) {
@@ -46,7 +46,7 @@ import Tracing
             defer { group.cancelAll() }
             try await Loopback.withClient(of: try await server.listeningAddress) { client in
                 try await withTracer(ours) {
-                    // After its answer, the client knows what the server takes.
+                    // The first response tells the client whether the server accepts traces.
                     _ = try await client.write(WriteBatch(tenant: .anonymous))
                     try await traced(.job("job", of: "a", isRare: true)) { _ in
                         _ = try await client.write(WriteBatch(tenant: .anonymous))

@@ -15,7 +15,7 @@ import Testing
             // Calls wait for the first attempt, and for the first one after a loss.
             ([], "wait", "wait"), ([.connected], "use", "use"),
             ([.connected, .lost], "wait", "wait"),
-            // After a failed attempt only those wait that want to.
+            // After a failed attempt, a call waits only if it has asked to.
             ([.failed], "fail", "wait"), ([.connected, .lost, .failed, .failed], "fail", "wait"),
             ([.failed, .connected], "use", "use"),
             // Nothing follows the end.

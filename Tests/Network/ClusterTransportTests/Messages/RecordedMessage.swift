@@ -6,13 +6,13 @@ import Testing
 @testable import ClusterTransport
 @testable import NetworkFixtures
 
-/// A message whose bytes are kept in a file, with what it says.
+/// A message whose bytes are recorded in a file, with its expected content.
 struct RecordedMessage: Sendable, CustomTestStringConvertible {
-    /// Of the file, without its ending.
+    /// The name of the file, without its extension.
     let name: String
     /// What this program writes.
     let bytes: [UInt8]
-    /// Reads bytes; whether they say what the message says.
+    /// Decodes bytes, and returns whether they have the expected content.
     let isRead: @Sendable ([UInt8]) throws -> Bool
 
     var testDescription: String { name }

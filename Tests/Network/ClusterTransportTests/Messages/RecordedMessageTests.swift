@@ -3,8 +3,7 @@ import Testing
 
 @testable import ClusterTransport
 
-/// Messages as processes of a version sent them, in `Recorded`: what was sent once is understood for ever, and what the
-/// next version sends is understood by this one.
+/// Checks that the messages in `Recorded` stay readable forever, and that this version can read those of the next.
 ///
 /// With `ENGRAM_RECORD_RPC=1` files that are missing are written, and no others.
 @Suite struct RecordedMessageTests {
@@ -156,9 +155,9 @@ import Testing
     }
 }
 
-/// What the version after this one may make of a message.
+/// Simulates how the next version may encode a message.
 enum NextVersion {
-    /// The same with the next version's byte, and with fields behind those that this version knows.
+    /// The same message with the next version number, and with unknown fields appended.
     static func form(of bytes: [UInt8]) -> [UInt8] {
         var bytes = bytes
         bytes[0] = WireHeader.version + 1

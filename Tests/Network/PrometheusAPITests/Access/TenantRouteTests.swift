@@ -130,7 +130,7 @@ import Testing
                         == "tenant team-b is ignored, as auth.mode is none: all data belong to anonymous"
                 )
             }
-            // In a path too, with several, and if the request fails.
+            // The warning also appears for a tenant in the path, for several tenants, and if the request fails.
             #expect(try await client.get("/t/team-a/api/v1/labels").headers[warning] != nil)
             let failed = try await client.get("/api/v1/query", tenant: "team-a|team-c")
             #expect(failed.status == 400 && failed.headers[warning] != nil)

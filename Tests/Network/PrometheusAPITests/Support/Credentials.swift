@@ -17,7 +17,7 @@ struct Credentials {
     let authentication: Authentication
     /// What a client with the scope sends.
     let fields: [Scope: HTTPField]
-    /// What nobody should be known by.
+    /// A header that must not authenticate any client.
     let wrong: HTTPField
 
     init(_ kind: Kind) throws {

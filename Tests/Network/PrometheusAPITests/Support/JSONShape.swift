@@ -3,13 +3,13 @@ import Foundation
 /// What a client expects of a part of an answer.
 indirect enum JSONShape: Sendable {
     case text
-    /// A text that is this.
+    /// Exactly this string.
     case exactly(String)
     case number
     case flag
     /// A list, all elements of which have the shape.
     case list(JSONShape)
-    /// The same, with so many elements.
+    /// A list of the given length, all elements of which have the shape.
     case elements(Int, JSONShape)
     /// An object with any keys.
     case map(JSONShape)

@@ -2,7 +2,7 @@ import AccessControl
 import MetricsModel
 import PrometheusAPI
 
-/// Takes every token for the names of its tenants, with dots between them.
+/// Accepts any token, and reads it as a dot-separated list of tenant names.
 struct TokenOfTenants: AccessTokenDirectory {
     static var authentication: Authentication { .token(TokenAuthentication(Self())) }
 

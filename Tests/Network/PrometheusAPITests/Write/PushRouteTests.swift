@@ -21,7 +21,7 @@ import Testing
                 let answer = try await client.push(series, to: path)
                 #expect(answer.status == 204)
                 #expect(answer.body == "")
-                // Prometheus would report whatever is missing in them as failed.
+                // If the count headers were sent, Prometheus would report everything not counted in them as failed.
                 #expect(Self.counts(answer) == ["absent", "absent", "absent"])
             }
         }
