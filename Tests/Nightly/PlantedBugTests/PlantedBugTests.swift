@@ -3,7 +3,7 @@ import Testing
 
 /// Proves that the simulation finds bugs.
 @Suite(.timeLimit(.minutes(30))) struct PlantedBugTests {
-    /// A bug, the faults that expose it, and the seeds of which one has to find it, best the first.
+    /// A bug, the faults that expose it, and the seeds to try; one seed must find it, ideally the first.
     struct Case: Sendable, CustomTestStringConvertible {
         var bug: PlantedBug
         var faults = FaultKinds.all

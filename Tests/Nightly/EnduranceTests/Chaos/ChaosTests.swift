@@ -75,7 +75,7 @@ extension EnduranceTests.ChaosTests {
         var refusal = ChaosReader.Outcome()
         var ownReads = ChaosReader.Outcome()
         var outage = try load.run(recent: Self.recentCount) {
-            // A refusal names a time only if the ingesters tell theirs within half a second.
+            // A refusal names a time only if the ingesters report their times within half a second.
             try eventually(within: 60, "refusal that names a time", every: 0.1) {
                 refusal = ChaosReader.Outcome()
                 load.reader.ask(

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 extension EnduranceTests {
-    /// The database is on another host, because a cut of the loopback shows at once.
+    /// The database is on another host, because a broken loopback connection is noticed at once.
     @Suite(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
     struct DatabaseCutTests {}
 }
@@ -74,7 +74,7 @@ extension EnduranceTests.DatabaseCutTests {
         }
         let postgres = try ThrowawayPostgres.start(on: host)
         let near = try postgres.freshDatabase()
-        // Over the long line, the migrations would use up the time that a start may take.
+        // Over the high-latency link, the migrations would exceed the startup timeout.
         let migrated = try CommandRun(["migrate", "--store-url", near])
         try #require(migrated.status == 0, "\(migrated.text)")
         let server = try #require(postgres.port)

@@ -1,7 +1,7 @@
 import ProcessSupport
 import TestSupport
 
-/// A port on another host whose connections lead to a server there, with the delay of a long line in both directions.
+/// A port on another host that forwards connections to a server there, and adds latency in both directions.
 final class DelayedPort {
     let port: Int
     private let folder: ScratchFolder

@@ -61,7 +61,7 @@ extension EnduranceTests.RuleShareTests {
         let engram = try Self.server(folder)
         let port = engram.port
         let stop = StopFlag()
-        // More panels than there are places for queries.
+        // There are more panels than the limit on concurrent queries.
         let panels = (0..<6).map { _ in
             Background {
                 var count = 0

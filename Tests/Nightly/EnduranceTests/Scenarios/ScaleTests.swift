@@ -30,7 +30,7 @@ extension EnduranceTests.ScaleTests {
         #expect(older.log.contains("another process has taken"), "\(older.log)")
         try cluster.awaitRing()
         try load.check("the newer serves")
-        // A supervisor restarts the older one, which is then the newer one.
+        // A supervisor restarts the older process, which then takes the identity back.
         try load.run {
             try older.start()
             #expect(try newer.exitStatus(within: 30) == 1)
