@@ -260,7 +260,7 @@ final class RestoredDatabaseTests {
         #expect(try await numbers(in: guarded).isEmpty == losingBlock)
         #expect(follower.warning?.hasSuffix("their blocks yet: a") == true)
 
-        // The doubt lasts into another term.
+        // The warning persists into the next term.
         try backUp()
         try restore()
         #expect(try await follower.look().isNewTerm)
