@@ -12,7 +12,7 @@ import Testing
 @testable import Querying
 @testable import StorageFixtures
 
-/// Results are kept while most of their samples are in the memory of ingesters.
+/// Results are cached while most of their samples are in the memory of ingesters.
 @Suite struct RecentResultTests {
     private static let minute: Int64 = 60_000
     private static let queries = [

@@ -11,7 +11,7 @@ import Testing
 @testable import Querying
 @testable import StorageFixtures
 
-/// Results are kept while blocks come, merge and go.
+/// Results are cached while blocks are added, merged and removed.
 @Suite struct ResultsCacheCompactionTests {
     private static let queries = [
         "sum by (Zone) (rate(metric_1[5m]))", "metric_2", "avg(metric_3 + on (instance) metric_3)",

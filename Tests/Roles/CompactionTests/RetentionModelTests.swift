@@ -113,7 +113,7 @@ import Testing
             )
             #expect(Set(counted) == Set(expected.keys))
 
-            // At the longest period, as at the start of any range, lists go by whole blocks.
+            // At the cutoff of the longest period, as at the start of any range, listings include whole blocks.
             let most = kept(slack: Self.day).keys
             func check(_ found: [String], _ texts: (Labels) -> [String]) {
                 #expect(Set(found).isSuperset(of: expected.keys.flatMap(texts)), "\(selector)")

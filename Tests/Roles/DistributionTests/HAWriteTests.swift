@@ -545,7 +545,7 @@ import Testing
         for series in 0..<3 {
             let samples = await replicas.samples(series: series)
             for (one, next) in zip(samples, samples.dropFirst()) {
-                // At the failover, the distance is that between the scrapes of the replicas.
+                // At the failover, the interval equals the offset between the two replicas' scrapes.
                 let isHandover = one.0 == last
                 #expect(next.0 - one.0 == (isHandover ? 4000 : 15_000))
             }

@@ -7,7 +7,7 @@ import Testing
 
 private let now = TestCluster.now
 
-/// Timestamps that no clock says.
+/// Timestamps that cannot come from a working clock.
 @Suite struct TimestampFaultTests {
     @Test(
         arguments: [

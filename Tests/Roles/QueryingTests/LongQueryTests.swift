@@ -73,7 +73,7 @@ import Testing
             step: Self.hour
         )
         _ = try await querier().query(request)
-        // Directories and labels of one day, and these and the samples of two times 16 days.
+        // Two reads for one day (directories, labels), then three (also samples) for each of two 16-day parts.
         #expect(calls.all.count { $0 == "read" } <= 8)
     }
 

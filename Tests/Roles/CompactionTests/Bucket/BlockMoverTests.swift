@@ -182,7 +182,7 @@ import Testing
         }
     }
 
-    /// - Parameter location: That of the first bucket stands for a wrong endpoint.
+    /// - Parameter location: The new bucket's location; reusing the first bucket's simulates a wrong endpoint.
     @Test(arguments: ["s3://memory", "s3://half"])
     func `no block moves into a bucket that lacks the earlier ones`(location: String) async throws {
         try await StoreFixture.with { place async throws in

@@ -26,8 +26,8 @@ import Testing
         let notes = setup.notes.all
         #expect(notes.count == 1)
         #expect(notes[0].hasPrefix("the store does not answer: connection refused; the answer is "))
-        // The ingester is asked after its answer, because samples may leave memory in the meantime.
-        // Its first answer is that it knows no digests.
+        // `wholeSince` is called after each response, because samples may leave memory in the meantime. The ingester's
+        // first response says that it does not support digests.
         let calls = setup.calls.all.filter { $0.hasPrefix("i0") }
         #expect(
             calls == Array(repeating: ["i0 whole", "i0", "i0 whole"], count: 4).flatMap(\.self)
@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test(arguments: [
-        // As many ingesters may lack samples or be missing as an answer tolerates.
+        // Ingesters that lack samples count as missing, and a query tolerates only a limited number of those.
         (whole: [100_000, 100_000, 100_001], missing: [String](), answered: true),
         ([.max, 100_000, 100_000], [], true),
         ([100_001, 100_001, 100_000], [], false),

@@ -65,7 +65,7 @@ import Testing
     @Test func `a store that refuses to tell its losses is a warning`() async {
         store.failure.withLock { $0 = .refused("permission denied") }
         #expect(await warnings() == ["cannot read whether samples are lost: permission denied"])
-        // A failover is not, once the losses are known.
+        // Once the losses are known, a failover causes no warning.
         store.failure.withLock { $0 = nil }
         #expect(await warnings() == [])
         store.failure.withLock { $0 = .refused("closed for writes") }

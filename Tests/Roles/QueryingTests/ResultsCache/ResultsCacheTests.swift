@@ -7,7 +7,7 @@ import Testing
 @testable import PromQL
 @testable import Querying
 
-/// When results are kept, and how they are joined.
+/// When results are cached, and how they are joined.
 @Suite struct ResultsCacheTests {
     private static let minute: Int64 = 60_000
     private static let start = SampleChange(range: .all, number: 1)

@@ -181,7 +181,7 @@ import Testing
             )
             var tasks: [Task<Void, any Error>] = []
             for tenant in tenants {
-                // Of this tenant alone: its query may end one of the other tenant.
+                // Counts only this tenant's queries, because the new one may abort a query of the other tenant.
                 let before = querier.readyCount(of: tenant)
                 tasks.append(Task { _ = try await querier.query(ask(tenant)) })
                 try await eventually { querier.readyCount(of: tenant) > before }

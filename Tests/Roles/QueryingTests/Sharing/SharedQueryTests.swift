@@ -8,7 +8,7 @@ import Testing
 
 @testable import Querying
 
-/// Queries that several queriers compute together, beside the same on one.
+/// Compares queries that several queriers compute together with the same queries on a single querier.
 @Suite(.timeLimit(.minutes(3))) struct SharedQueryTests {
     private static let day: Int64 = 86_400_000
 
@@ -48,7 +48,7 @@ import Testing
         /// The clock of the first querier; a peer is late only if the test advances it.
         let clock = ManualClock()
 
-        /// - Parameter moods: Of the other queriers.
+        /// - Parameter moods: How each of the other queriers responds.
         init(
             _ store: MemoryStore,
             _ moods: [MemoryIngester.Mood] = [.well, .well, .well],

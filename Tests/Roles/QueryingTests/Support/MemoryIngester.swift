@@ -31,7 +31,7 @@ struct MemoryIngester: IngesterClient {
     var waitsFor: String?
     /// Samples before this time may be in blocks only.
     var wholeSince = Int64.min
-    /// None, like an ingester that does not record them.
+    /// Empty by default, as for an ingester that does not record changes.
     var changes: [SampleChange] = []
 
     func write(_ batch: WriteBatch) async throws -> WriteAnswer {

@@ -12,7 +12,7 @@ import Testing
 
     /// Processes that follow each other on one store.
     ///
-    /// A death is played by putting the store back to the moment of a query.
+    /// A crash is simulated by resetting the store to its state at the time of a query.
     private final class World: ExpressionEvaluator, SampleWriter {
         struct Away: RetryableError { let isTemporary = true }
 
@@ -32,7 +32,7 @@ import Testing
 
         /// Starts a process, after the leases of the one before have ended.
         ///
-        /// - Parameter expressions: That of each group, by its name.
+        /// - Parameter expressions: The expression of each group, by group name.
         func start(_ expressions: [String: String]) async throws -> Ruler {
             wait()
             let leases = WorkerLeases(worker: "\(now)", holder: "", store: store) { self.now }

@@ -403,7 +403,7 @@ import Testing
         }
     }
 
-    /// As for a file, and for a querier that has not read yet that the groups are gone.
+    /// The group stays loaded, as it does if it comes from a file or if a querier has not yet seen its removal.
     @Test func `a group stops when its tenant is deleted, until it changes`() async throws {
         try await withStore { store in
             let tenant = Tenant()
