@@ -179,7 +179,7 @@ import Testing
         let period = try Self.read("creation_grace_period: 30d")
         #expect(period.limits?.creationGracePeriodMilliseconds == Int64(7 * 86_400_000))
         #expect(period.warnings.count == 1)
-        // Whoever uses our names knows our limits.
+        // Under Engram's own key, a value that is too large is refused instead of clamped.
         #expect(throws: ConfigurationError.self) { try Self.read("maxMetadataLength: 4096") }
     }
 

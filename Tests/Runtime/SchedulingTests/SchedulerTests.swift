@@ -24,7 +24,7 @@ import Testing
         }
     }
 
-    /// - Parameter size: Of the work that begins while long queries of the tenant `a` compute.
+    /// - Parameter size: The size of the work that begins while long queries of the tenant `a` are running.
     private func expectTurns(for tenant: TenantID, size: Int) async throws {
         let scheduler = scheduler(cores: 2)
         let done = Flag()
@@ -34,7 +34,7 @@ import Testing
                 group.addTask { try await compute(query, until: done) }
             }
             try await eventually { scheduler.waitingCount == 2 }
-            // Without a turn between those of the long queries, this never ends.
+            // Unless this work gets a time slice between those of the long queries, it never ends.
             for _ in 0..<20 {
                 let query = scheduler.query(of: tenant, helpers: SerialWorkers())
                 try await query.run(on: threads, size: size) {}
