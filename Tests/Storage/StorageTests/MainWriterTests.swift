@@ -5,7 +5,7 @@ import MetricsModel
 import StorageSchema
 import Testing
 
-/// The process that stores blocks in a file for long, and others beside it.
+/// A long-running process that stores blocks in a file, and other processes that open the same file.
 @Suite struct MainWriterTests {
     private func withFile(_ body: (String) async throws -> Void) async throws {
         try await StoreKind.sqlite.withPlace { place in

@@ -53,7 +53,7 @@ import Testing
             // A repeated flush.
             #expect(try await !store.publish(block))
 
-            // So a process of an earlier version reads.
+            // This is how a process of an earlier version reads the block.
             let whole = [BlockRead(block.record, ranges: [0..<100_000])]
             await #expect(throws: StoreError.missing("slab 0 of block \(moved.id)")) {
                 try await catalog.readFromDatabase(whole)

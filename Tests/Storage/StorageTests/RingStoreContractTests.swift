@@ -77,7 +77,7 @@ import Testing
             current.state = between
             try await store.heartbeat(current)
             let row = try await store.register(member(tokens: [1]))
-            // The place is read after the row's age, so it is not younger unless it was given up.
+            // `placedAge` is read after `registeredAge`, so it is smaller only if the member gave up its place.
             let (placed, registered) = (
                 try #require(row.placedAge), try #require(row.registeredAge)
             )
@@ -182,7 +182,7 @@ import Testing
             try await store.unregister(member)
             member = try await store.register(self.member())
             #expect(member.deletionsSeen == before.number)
-            // It crashes before it has flushed, so the next process learns it too, also after another departure.
+            // After a crash before the flush, the next process gets the same number, even after another departure.
             try await store.heartbeat(member)
             member = try await store.register(self.member())
             #expect(member.deletionsSeen == before.number)
