@@ -49,7 +49,7 @@ extension IntegrationTests.MigrationProxyTests {
         let folder = try ScratchFolder("gateway")
         try folder.write("\(cluster.tenant):{PLAIN}secret\n", to: "teams")
         let path = IntegrationTests.LimitsTests.cortexFile("nginx.conf")
-        // Only the addresses are others.
+        // Only the addresses and the path of the password file are replaced.
         let distributor = "127.0.0.1:\(cluster.distributors[0].port)"
         let querier = "127.0.0.1:\(cluster.queriers[0].port)"
         let text = try String(contentsOfFile: path, encoding: .utf8)

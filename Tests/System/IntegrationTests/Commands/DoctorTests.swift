@@ -17,7 +17,7 @@ extension IntegrationTests.DoctorTests {
         let cluster = try LocalCluster(ownsPostgres: true)
         let arguments = [
             "doctor", "--store-url", cluster.storeURL,
-            // Nothing is asked there, because the ring is not empty.
+            // The doctor does not contact this address, because the ring is not empty.
             "--http-listen", "127.0.0.1:\(try LoopbackPort.free())",
         ]
         func awaitText(_ part: String, status: Int32 = 1) throws {
@@ -86,7 +86,7 @@ extension IntegrationTests.DoctorTests {
         ]
         let ingester = try EngramProcess(.ingester, store + own)
         try ingester.start()
-        // Nothing is asked there, because the ring is not empty.
+        // The doctor does not contact this address, because the ring is not empty.
         let doctor = ["doctor", "--http-listen", "127.0.0.1:\(try LoopbackPort.free())"] + store
         let asked = try CommandRun(doctor).text
         #expect(asked.contains("No distributor runs") && !asked.contains("Too few"), "\(asked)")

@@ -39,7 +39,7 @@ extension IntegrationTests.BucketKillTests {
                 == "\(count) objects, \(count - 1) unnamed, 0 removed, 0 missing\n"
         )
 
-        // The backup names an object that is unnamed by now, and does not know the newest one.
+        // The backup refers to an object that is no longer referenced, and does not know the newest object.
         scene.url = backup
         try scene.verify()
         #expect(try scene.run("restore").contains("1 object released"))
@@ -48,7 +48,7 @@ extension IntegrationTests.BucketKillTests {
         try scene.sql(
             "update released_objects set released_at = released_at - interval '36 days'"
         )
-        // The owner mark, the name of the last sweep, its own, the list, and one of the deletions.
+        // The requests are for the owner mark, the last sweep's name, this sweep's name, the listing, and one deletion.
         try scene.kill("sweep", atRequests: 1...6)
         try scene.run("blocks", "sweep")
         #expect(try scene.objectCount() == 1)

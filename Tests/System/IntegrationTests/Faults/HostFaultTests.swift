@@ -61,7 +61,7 @@ extension IntegrationTests.HostFaultTests {
         let doctor = try CommandRun.doctor(["--store-url", cluster.storeURL])
         #expect(doctor.text.contains("ingester-b came back with a new, damaged or outdated log"))
 
-        // It remembers.
+        // The ingester remembers the gap across a restart.
         b.killNow()
         try b.start()
         #expect(try b.metric("engram_ingester_log_gap") == 1)

@@ -71,7 +71,7 @@ final class HoldingProxy {
         }
     }
 
-    /// - Parameter number: Of the request, from 1 for the next one.
+    /// - Parameter number: Which request to hold; 1 is the next one.
     func hold(request number: Int, _ moment: Moment) throws {
         try? FileManager.default.removeItem(atPath: folder.file("held"))
         try folder.write("\(number) \(moment)", to: "plan")

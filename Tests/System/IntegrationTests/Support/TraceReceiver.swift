@@ -46,7 +46,7 @@ final class TraceReceiver: Sendable {
 
     var spans: [Span] { received.all.withLock { $0 } }
 
-    /// Waits for a span whose ancestors have these names, the first of its trace first.
+    /// Waits for a span whose path has these names, from the root span down to the span itself.
     ///
     /// - Parameter trace: nil for any.
     @discardableResult

@@ -161,7 +161,7 @@ import Testing
             try await Task.sleep(for: .milliseconds(500))
             sender.sink.send(try await rule.evaluate(at: Self.start + 100_000), of: .example)
             try await Self.wait { servers.map(\.requests) == [2, 2, 0] }
-            // What the second one has not taken is for the server that comes in its place.
+            // Alerts that the second server has not accepted go to the server that replaces it.
             servers[1].answer("", status: 503)
             sender.sink.send(try await rule.evaluate(at: Self.start + 200_000), of: .example)
             try await Self.wait { servers[0].requests == 3 && servers[1].requests > 2 }

@@ -81,7 +81,7 @@ import Testing
                 server.answer(body, status: status)
                 let before = server.requests
                 _ = Self.isAccepted(second, by: watch)
-                // A failed read is repeated without a reason.
+                // A failed read is retried even if no further token triggers it.
                 try await Self.wait { server.requests > before + 2 }
                 #expect(Self.isAccepted(first, by: watch), "\(status)")
                 #expect(!Self.isAccepted(second, by: watch), "\(status)")

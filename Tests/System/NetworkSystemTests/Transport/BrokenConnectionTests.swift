@@ -54,7 +54,7 @@ import Testing
         }
     }
 
-    /// A server that drops a connection which is on its way to it takes the whole process down.
+    /// If a server drops a connection that is still being established, the whole process crashes.
     @Test func `a server can be killed again and again while clients connect`() async throws {
         var settings = Loopback.settings
         settings.shortestReconnectDelay = .milliseconds(1)
@@ -69,7 +69,7 @@ import Testing
             for client in clients { group.addTask { await client.run() } }
             for round in 0..<8 {
                 try await Loopback.withServer(FakeIngester(), address: address) { _, _ in
-                    // Not always after all have come: some are to be on their way.
+                    // Waits for only one client, so that others may still be connecting when the server stops.
                     try await Self.untilAnswered {
                         _ = try await clients[round % clients.count].write(batch)
                     }

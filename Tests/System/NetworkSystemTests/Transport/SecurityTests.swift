@@ -140,7 +140,7 @@ struct SecurityTests {
             }
             try await caller.call(address) { client in _ = try await client.write(batch) }
             try await stranger.expectRefusal(address)
-            // Who looks whether the port is open leaves nothing behind.
+            // A client that only checks whether the port is open leaves nothing behind.
             _ = try HTTPConnection(port: try #require(Int(address.split(separator: ":")[1])))
         }
     }
@@ -223,7 +223,7 @@ struct SecurityTests {
                 var bad = good
                 change(&bad)
                 try bad.write(to: files)
-                // Of two files one is replaced first, so it may be that they fit each other at the next look.
+                // The two files are replaced one after the other, so a mismatch is tolerated until the next check.
                 if message.contains("does not belong") { #expect(ingester.look() == .unchanged) }
                 guard case .refused(let error) = ingester.look() else {
                     Issue.record("\(message): taken")
@@ -280,8 +280,9 @@ struct SecurityTests {
         _ = try TransportIdentity(caller.files, now: Identity.now)
     }
 
-    /// With the usual frames of 16 KiB the frame decoder copies what waits behind each, which TLS delivers in large
-    /// pieces: 31 MB/s were left of more than 370.
+    /// With the default 16 KiB frames, throughput drops from over 370 MB/s to 31 MB/s.
+    ///
+    /// TLS delivers data in large pieces, and the frame decoder copies the remaining bytes after each frame.
     @Test func `frames are larger than those that make TLS slow`() {
         #expect(TransportSettings.frameSize >= 64 << 10)
     }
@@ -321,7 +322,7 @@ struct SecurityTests {
     }
 }
 
-/// One end of a connection with its files, which each have a copy of their own.
+/// One end of a connection, with its own copy of each file.
 private final class Identity: Sendable {
     let name: String
     let issued: TestAuthority.Issued
@@ -362,7 +363,7 @@ private final class Identity: Sendable {
         transport = try TransportIdentity(
             files,
             serverName: serverName,
-            // Who wants to show a certificate that has ended has to have read it in time.
+            // To present an expired certificate, this end has to load it at a time before the expiry.
             now: hasEnded ? 0 : Self.now,
             onRefusal: refused.add
         )
@@ -442,7 +443,7 @@ private struct IdentityText {
 
 /// `openssl` as a client that is not ours.
 private enum OpenSSL {
-    /// What it says of a connection, its errors included.
+    /// Connects, and returns the output of `openssl`, including errors.
     static func connect(
         _ address: String,
         _ trustRoots: String,

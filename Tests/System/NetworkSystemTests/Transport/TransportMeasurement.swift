@@ -20,7 +20,7 @@ import Testing
     )
 )
 struct TransportMeasurement {
-    /// Writes on their way at the same time.
+    /// The number of concurrent writes.
     private static let inFlight = 16
     private static let time = Duration.seconds(5)
 
@@ -98,6 +98,6 @@ struct TransportMeasurement {
         }
     }
 
-    /// Of both ends, and of the tests themselves.
+    /// The CPU time of both ends and of the tests themselves.
     private static var cpuSeconds: Double { Double(clock()) / 1e6 }
 }

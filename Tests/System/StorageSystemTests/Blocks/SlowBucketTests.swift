@@ -15,7 +15,7 @@ import Testing
 struct SlowBucketTests {
     private let bucket = MemoryBucket()
 
-    /// With 30 ms for each, twenty round trips leave 400 ms of a second.
+    /// Twenty round trips of 30 ms each leave 400 ms of a one-second budget for other work.
     @Test(.timeLimit(.minutes(2)), arguments: [0, 1000])
     func `a month of one service takes few round trips in a row`(seriesLimit: Int) async throws {
         try await StoreFixture.with { place async throws in

@@ -55,7 +55,7 @@ struct PgBouncerTests {
         await #expect(throws: StoreError.self) { try await store.wallClock() }
         try await Task.sleep(for: .seconds(5))
         let clients = try bouncer.console("SHOW CLIENTS", databaseURL: databaseURL)
-        // The one from before, one that has found the outage, and one that waits.
+        // Up to three connections wait: one from before the pause, one that detected the outage, and a new one.
         #expect((1...3).contains(clients.split(separator: "\n").count { $0.contains("|waiting|") }))
         try bouncer.console("RESUME", databaseURL: databaseURL)
         try await waitForAnswer()

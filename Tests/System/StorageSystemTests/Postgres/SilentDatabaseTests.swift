@@ -8,7 +8,7 @@ import Testing
 
 @testable import StorageFixtures
 
-/// A database on another host, because a cut of the loopback shows at once.
+/// The database is on another host, because a broken loopback connection is noticed at once.
 @Suite(
     .sideBySide,
     .disabled(if: TestDatabase.isMissing, TestDatabase.skipReason),
