@@ -70,7 +70,7 @@ enum ConfigurationReference {
             \(key.documentation)
 
             - Accepts: \(key.expectation)
-            - Default: \(defaults(of: key))
+            - Default: \(defaults(of: key))\(defaultWithUnit(of: key))
             - Flag `\(key.flag)`, variable `\(key.environmentVariable)`
             - Used by: \(users)
             \(override(of: key))
@@ -102,6 +102,15 @@ enum ConfigurationReference {
         return groups.map { group in
             "\(shown(group.text)) (" + group.executables.map(\.name).joined(separator: ", ") + ")"
         }.joined(separator: ", ")
+    }
+
+    /// The default in a binary unit, for a size that `/config` shows in bytes; empty for other keys.
+    private static func defaultWithUnit(of key: ConfigurationKey) -> String {
+        guard key.expectation.hasPrefix("a size"),
+            let bytes = Int(key.defaultText(for: key.executables[0])), bytes > 0,
+            bytes.isMultiple(of: 1024)
+        else { return "" }
+        return " (\(ByteCount(bytes: bytes)))"
     }
 
     private static func shown(_ text: String) -> String {

@@ -66,7 +66,7 @@ extension SettingType where Value == Int {
     package static func bytes(_ range: ClosedRange<Int>) -> Self {
         Self(
             "SIZE",
-            "a size such as 4GiB, from \(range.lowerBound) to \(range.upperBound) bytes",
+            "a size such as 4GiB, from \(ByteCount(bytes: range.lowerBound)) to \(ByteCount(bytes: range.upperBound))",
             .number,
             read: { text in
                 (WholeNumber.parse(text) ?? ByteCount(text)?.bytes).flatMap {
