@@ -71,6 +71,11 @@ import Testing
         if seed == 1 { #expect(SimulatedRules(seed: seed).run().traceHash == report.traceHash) }
     }
 
+    @Test func `slow departures do not scale the ring below its quorum`() {
+        let report = SimulatedCluster(seed: 350_063).run()
+        #expect(report.isGood, "\(report.text)")
+    }
+
     @Test func `a failure report says how to repeat the run`() {
         var report = SimulationReport(seed: 42)
         report.failures = ["3 acknowledged samples are missing"]

@@ -180,7 +180,7 @@ final class FaultDirector: @unchecked Sendable {
         case 0 where members.count < 8:
             let machine = cluster.addMachine()
             machine.start()
-        case 1 where members.count > Self.minimumMembers:
+        case 1 where members.count(where: { !$0.hasToLeave }) > Self.minimumMembers:
             guard members.allSatisfy(\.isRunning) else { return }
             simulator.chance.pick(running)?.leave()
         default:

@@ -23,6 +23,8 @@ final class IngesterMachine: @unchecked Sendable {
     private var pendingReadOnly: Bool?
     /// Whether it has flushed everything and left the ring.
     private(set) var hasLeft = false
+    /// Whether its last process was told to leave the ring; leaving takes minutes if messages are lost.
+    private(set) var hasToLeave = false
 
     init(_ name: String, zone: String, clockError: Int64, in cluster: SimulatedCluster) {
         self.name = name
@@ -74,7 +76,7 @@ final class IngesterMachine: @unchecked Sendable {
                 member: member,
                 readiness: server.assembly.readiness
             )
-            (self.node, hasLeft) = (node, false)
+            (self.node, hasLeft, hasToLeave) = (node, false, false)
             process.atEnd { [self] in self.node = nil }
             if let mode = pendingReadOnly.take() { setReadOnly(mode) }
             let served = ServedIngester(
@@ -103,6 +105,7 @@ final class IngesterMachine: @unchecked Sendable {
     func leave() {
         guard let server, let node else { return }
         server.process.note("has to leave")
+        hasToLeave = true
         server.process.spawn { [self] in
             let isGone = await node.control.leave()
             guard server.process.isAlive else { return }
