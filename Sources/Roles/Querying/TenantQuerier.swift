@@ -79,9 +79,7 @@ public struct TenantQuerier: ExpressionEvaluator {
         _ sources: [TenantID],
         _ time: Int64
     ) throws -> QueryRequest {
-        let tenants =
-            sources.isEmpty
-            ? TenantSet(tenant) : try TenantSet(labelling: sources, forRuleOf: tenant)
+        let tenants = try Self.tenants(tenant, sources)
         var request = QueryRequest(
             tenants: tenants,
             text: expression,
@@ -92,6 +90,43 @@ public struct TenantQuerier: ExpressionEvaluator {
         )
         request.isForRule = true
         return request
+    }
+
+    private static func tenants(_ tenant: TenantID, _ sources: [TenantID]) throws -> TenantSet {
+        sources.isEmpty ? TenantSet(tenant) : try TenantSet(labelling: sources, forRuleOf: tenant)
+    }
+}
+
+extension TenantQuerier: StalenessReader {
+    package func hasValueOrMarker(
+        matching matchers: [LabelMatcher],
+        of tenant: TenantID,
+        reading sources: [TenantID],
+        at time: Int64
+    ) async throws -> Bool {
+        let range = TimeRange(start: time + 1 - querier.gate.settings.lookbackDelta, end: time + 1)
+        var subject = QuerySubject(
+            .series,
+            try Self.tenants(tenant, sources),
+            matching: [matchers],
+            in: range
+        )
+        subject.isForRule = true
+        return try await querier.gate.run(subject) { read in
+            let source = try await read.selections(matchers, in: range).samples(
+                read.fetchOptions,
+                memory: read.memory
+            )
+            return try await read.compute(size: source.size) {
+                var samples = SampleColumns()
+                return try (0..<source.count).contains { series in
+                    try read.giveWay()
+                    try source.read(series, into: &samples)
+                    return samples.timestamps.contains(where: range.contains)
+                        || samples.histograms.timestamps.contains(where: range.contains)
+                }
+            }
+        }.value
     }
 }
 

@@ -101,6 +101,18 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
     }
 }
 
+extension MemoryTenant: StalenessReader {
+    package func hasValueOrMarker(
+        matching matchers: [LabelMatcher],
+        of tenant: TenantID,
+        reading sources: [TenantID],
+        at time: Int64
+    ) -> Bool {
+        let start = time + 1 - QueryParameters.standardLookbackDelta
+        return hasUnflushedSamples(of: [matchers], in: TimeRange(start: start, end: time + 1))
+    }
+}
+
 extension SampleColumns {
     /// Appends the single sample of `other`.
     ///

@@ -76,6 +76,11 @@ import Testing
         #expect(report.isGood, "\(report.text)")
     }
 
+    @Test func `an alert is held although the last samples of its recording were flushed`() {
+        let report = SimulatedRules(seed: 350_058).run()
+        #expect(report.isGood, "\(report.text)")
+    }
+
     @Test func `a failure report says how to repeat the run`() {
         var report = SimulationReport(seed: 42)
         report.failures = ["3 acknowledged samples are missing"]

@@ -12,8 +12,17 @@ import Testing
     private static let minute: Int64 = 60_000
 
     /// Counts samples outside of a query's range as read, as an ingester does if their chunk overlaps it.
-    private struct ChunkReader: ExpressionEvaluator {
+    private struct ChunkReader: ExpressionEvaluator, StalenessReader {
         let tenant: MemoryTenant
+
+        func hasValueOrMarker(
+            matching matchers: [LabelMatcher],
+            of id: TenantID,
+            reading sources: [TenantID],
+            at time: Int64
+        ) -> Bool {
+            tenant.hasValueOrMarker(matching: matchers, of: id, reading: sources, at: time)
+        }
 
         func evaluate(
             _ expression: String,
@@ -38,11 +47,20 @@ import Testing
     }
 
     /// Gets the samples only after its first query.
-    private final class LateReader: ExpressionEvaluator {
+    private final class LateReader: ExpressionEvaluator, StalenessReader {
         private let tenant: MemoryTenant
         private let isFirst = Atomic(true)
 
         init(_ tenant: MemoryTenant) { self.tenant = tenant }
+
+        func hasValueOrMarker(
+            matching matchers: [LabelMatcher],
+            of id: TenantID,
+            reading sources: [TenantID],
+            at time: Int64
+        ) -> Bool {
+            tenant.hasValueOrMarker(matching: matchers, of: id, reading: sources, at: time)
+        }
 
         func evaluate(
             _ expression: String,
@@ -232,7 +250,7 @@ import Testing
         #expect(texts == [isHeld ? "A0: an outage has stopped the recording of up" : "A1", "A2"])
     }
 
-    @Test(arguments: [("0x3 _x8 0", 0), ("0x3 stale _x7 0", 1)])
+    @Test(arguments: [("0x3", 0), ("0x3 stale", 1), ("0x3 _x8 0", 0), ("0x3 stale _x7 0", 1)])
     func `a late evaluation tells a gap of a recording from its end`(
         points: String,
         ends: Int

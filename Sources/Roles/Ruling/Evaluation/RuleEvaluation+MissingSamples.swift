@@ -34,7 +34,7 @@ extension RuleEvaluation {
         guard let mayLackRecording = options.mayLackRecording else { return nil }
         for selector in rule.selectors {
             guard let name = selector.metric, mayLackRecording(name),
-                await hasStopped(selector.selectorText, state)
+                await hasStopped(selector, state)
             else { continue }
             state.lackedRecordingAt = slot
             return MissingSamples(reason: "an outage has stopped the recording of \(name)")
@@ -53,35 +53,22 @@ extension RuleEvaluation {
     }
 
     /// Whether a selector's series have recently disappeared without a staleness marker, and are still gone.
-    ///
-    /// A staleness marker would count in `samplesRead`.
-    private func hasStopped(_ selector: String, _ state: RuleState) async -> Bool {
-        // During a store outage this query can fail although the rule's own query succeeded, so fall back to its sample
+    private func hasStopped(_ selector: [LabelMatcher], _ state: RuleState) async -> Bool {
+        guard let reader = context.evaluator as? any StalenessReader else { return false }
+        let isWritten = try? await reader.hasValueOrMarker(
+            matching: selector,
+            of: tenant,
+            reading: sources,
+            at: sampleTime
+        )
+        // During a store outage this read can fail although the rule's own query succeeded, so fall back to its sample
         // count.
-        guard let found = try? await result(of: selector, at: sampleTime) else {
-            return state.samplesRead == 0
-        }
+        guard let isWritten else { return state.samplesRead == 0 }
+        guard !isWritten else { return false }
         let step = 2 * max(interval, Self.silence)
-        if found.samplesRead != 0 {
-            guard found.elements.isEmpty, await isInGap(selector, longerThan: step) else {
-                return false
-            }
-        }
         if let last = state.lackedRecordingAt, slot - last <= step { return true }
-        return (try? await result(of: selector, at: sampleTime - step))?.elements.isEmpty != true
-    }
-
-    /// Whether series have had no sample for some time, but have later ones.
-    ///
-    /// A late evaluation then reads the chunk around the gap, whose samples must not be mistaken for a staleness
-    /// marker.
-    private func isInGap(_ selector: String, longerThan length: Int64) async -> Bool {
-        let later = max(sampleTime, options.newestSent ?? sampleTime) + interval
-        guard (try? await result(of: selector, at: later))?.elements.isEmpty == false else {
-            return false
-        }
-        let recent = "timestamp(\(selector)) > \((sampleTime - length) / 1000)"
-        return (try? await result(of: recent, at: sampleTime - interval))?.elements.isEmpty != false
+        let earlier = try? await result(of: selector.selectorText, at: sampleTime - step)
+        return earlier?.elements.isEmpty != true
     }
 
     private func missingOfSender() async throws -> MissingSamples? {
