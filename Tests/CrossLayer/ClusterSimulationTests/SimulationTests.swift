@@ -81,6 +81,11 @@ import Testing
         #expect(report.isGood, "\(report.text)")
     }
 
+    @Test func `a deletion right after a failover applies to blocks that are stored again`() {
+        let report = SimulatedCluster(seed: 360_033).run()
+        #expect(report.isGood, "\(report.text)")
+    }
+
     @Test func `a failure report says how to repeat the run`() {
         var report = SimulationReport(seed: 42)
         report.failures = ["3 acknowledged samples are missing"]

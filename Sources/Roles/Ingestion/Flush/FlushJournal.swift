@@ -157,7 +157,7 @@ struct FlushJournal {
 
     /// Remembers deletion requests, except the oldest ones if there are too many.
     mutating func remember(_ deletions: [SeriesDeletion]) {
-        let new = deletions.filter { one in !notes.deletions.contains { Self.isSame($0, one) } }
+        let new = unknown(among: deletions)
         guard !new.isEmpty else { return }
         var size = 0
         notes.deletions = (notes.deletions + new).sorted { $0.requestedAt > $1.requestedAt }
@@ -166,6 +166,11 @@ struct FlushJournal {
                 size += deletion.selectors.reduce(0) { $0 + $1.utf8.count }
                 return size <= Self.maximumDeletionsSize
             }.reversed()
+    }
+
+    /// The deletion requests that the notes do not have.
+    func unknown(among deletions: [SeriesDeletion]) -> [SeriesDeletion] {
+        deletions.filter { one in !notes.deletions.contains { Self.isSame($0, one) } }
     }
 
     /// Merges losses into the shortest list that covers at least the same tenants and times.

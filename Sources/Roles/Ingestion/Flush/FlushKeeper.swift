@@ -178,11 +178,16 @@ public final class FlushKeeper: BlockStore {
         try await ring?.listForgottenIngesters(in: term)
         if let known, known.term != term { try await review(since: known) }
         let doubtful = state.withLock { $0.journal.doubtful(in: term) }
-        if !doubtful.isEmpty { try await storeAgain(doubtful, in: term) }
         let deletions = try await history.deletions(
             requestedSince: (known ?? status.mark).progress - Self.deletionOverlap,
             limit: FlushJournal.maximumDeletions
         )
+        if !doubtful.isEmpty {
+            // A database that went back may reuse numbers, so a block's number does not prove that it has seen a request.
+            let unknown = state.withLock { $0.journal.unknown(among: deletions) }
+            let seen = unknown.reduce(status.deletionsSeen) { min($0, $1.number - 1) }
+            try await storeAgain(doubtful, in: term, seenAtMost: seen)
+        }
         // If the term has changed, some of the results above may have come from another server.
         guard history.currentTerm == term else {
             throw StoreError.unavailable("its server has changed")
@@ -235,13 +240,24 @@ public final class FlushKeeper: BlockStore {
     }
 
     /// Stores those of the blocks that the database lacks.
-    private func storeAgain(_ entries: [FlushJournal.Entry], in term: String) async throws {
+    ///
+    /// - Parameter seen: The highest number of a deletion request in this database that the blocks can have seen.
+    private func storeAgain(
+        _ entries: [FlushJournal.Entry],
+        in term: String,
+        seenAtMost seen: Int64
+    ) async throws {
         var lost: [FlushJournal.Entry] = []
         for (index, entry) in try await absent(entries).enumerated() {
             if index % Self.blocksPerNotice == 0 { try await noteWentBack() }
-            guard let block = try await read(entry) else {
+            guard var block = try await read(entry) else {
                 lost.append(entry)
                 continue
+            }
+            if block.deletionsSeen ?? 0 > seen {
+                block.deletionsSeen = seen
+                // The copy needs the lower number too, in case the database loses the block again.
+                await useArchive { [block] in try $0.write(block, number: entry.number) }
             }
             try await store.publish(block)
             storedAgain.increment()
