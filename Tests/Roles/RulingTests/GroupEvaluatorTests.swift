@@ -265,6 +265,23 @@ import Testing
         #expect(Set(sent.filter(\.isResolved).map(\.endsAt)).count == ends)
     }
 
+    @Test(arguments: [(delay: 0, isHeld: false), (delay: 60_000, isHeld: true)] as [(Int64, Bool)])
+    func `a rule with a short window is held if the sender has stayed silent since`(
+        delay: Int64,
+        isHeld: Bool
+    ) async throws {
+        let expression = "max_over_time(up[50s]) == 0"
+        var bench = try Bench(
+            up: "0",
+            "  - {alert: A, expr: '\(expression)'}\n  - {record: a, expr: '\(expression)'}\n"
+        )
+        _ = try await bench.evaluate(0)
+        (bench.options.newestSent, bench.options.delay) = (40_000, delay)
+        _ = try await bench.evaluate(1)
+        #expect(bench.alerts.count == (isHeld ? 1 : 0))
+        #expect(try await bench.values("a", at: 1) == (isHeld ? [0] : []))
+    }
+
     @Test func `an alert goes on if its recording catches up during the evaluation`() async throws {
         var bench = try Bench(up: "0x3", "  - {alert: A, expr: up == 0}\n")
         bench.options.mayLackRecording = { _ in true }

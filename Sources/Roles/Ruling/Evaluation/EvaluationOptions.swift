@@ -5,6 +5,8 @@ internal import Scheduling
 package struct EvaluationOptions: Sendable {
     /// Whether a later evaluation follows at once; firing alerts are then not sent yet.
     package var isCatchUp = false
+    /// How many milliseconds this evaluation time lies before the newest one that is due.
+    package var delay: Int64 = 0
     /// Whether the results may be stored already, by an evaluation that was interrupted.
     package var mayBeRepeated = false
     /// Whether a rule that cannot read or write now fails alone, instead of postponing its group.

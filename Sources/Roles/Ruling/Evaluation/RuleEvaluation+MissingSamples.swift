@@ -73,7 +73,9 @@ extension RuleEvaluation {
 
     private func missingOfSender() async throws -> MissingSamples? {
         guard let newest = options.newestSent,
-            (Self.silence..<Self.maximumSilence).contains(sampleTime - newest),
+            (1..<Self.maximumSilence).contains(sampleTime - newest),
+            // A short range selector is empty sooner than a sender counts as down, but the group has waited meanwhile.
+            sampleTime + options.delay - newest >= Self.silence,
             try await hadSeries(at: newest)
         else { return nil }
         let elements = try await result(of: rule.expression, at: newest).elements

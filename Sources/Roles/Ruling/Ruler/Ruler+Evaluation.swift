@@ -129,6 +129,7 @@ extension Ruler {
         }
         options.namespace = due.key.namespace
         options.isCatchUp = slot != due.times.last
+        options.delay = (due.times.last ?? slot) - slot
         // Without the store, another process may evaluate the group too.
         options.mayBeRepeated =
             slot <= due.interruptedAt || conditions.isStoreAway || isBorrowed(due.partition)
