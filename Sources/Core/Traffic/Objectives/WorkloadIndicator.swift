@@ -9,6 +9,9 @@ struct WorkloadIndicator: Sendable {
     /// Requests that take longer than this many seconds are bad; nil if failed requests are bad instead.
     let latency: Double?
 
+    private static let unattributed: ByteString =
+        "Some failed requests to the workload's hosts name no workload, but may have reached a pod. They are uncertain, because that pod may have reported them too, or belong to another workload."
+
     private var selection: TrafficSelection {
         let labels =
             isCaller
@@ -39,7 +42,16 @@ struct WorkloadIndicator: Sendable {
         if let remark = kind.remark { events.doubts.insert(ByteString(remark)) }
         if let unrouted = try unrouted(to: flows.map { $0.labels.first(of: "host") }) {
             let lost = try await count(unrouted, slots)
-            flows += lost.flows.filter { ResponseCode($0.labels.first(of: "code")).neverArrived }
+            for flow in lost.flows {
+                if ResponseCode(flow.labels.first(of: "code")).neverArrived {
+                    flows.append(flow)
+                } else if flow.labels.first(of: "outcome") == Flow.Outcome.failure.rawValue,
+                    flow.values.sum > 0
+                {
+                    try events.add(flow.values, as: .uncertain)
+                    events.doubts.insert(Self.unattributed)
+                }
+            }
             events.addDoubts(of: lost)
         }
         for flow in flows {
