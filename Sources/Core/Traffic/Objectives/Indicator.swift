@@ -79,6 +79,7 @@ package struct Indicator: Sendable {
     ///
     /// - Parameter total: nil if `part` is the share of bad events.
     package init(total: Expression?, part: Expression, isGood: Bool) throws {
+        let (total, part) = (total?.withoutFallback, isGood ? part.withoutFallback : part)
         if let total, let counters = try CounterIndicator(total: total, part: part, isGood: isGood)
         {
             self.init(counters)
@@ -185,6 +186,18 @@ package struct Indicator: Sendable {
             }
         try EventCounts.checkSize(of: counts)
         return counts
+    }
+}
+
+extension Expression {
+    /// The expression without a final `or vector(1)`, which avoids a division by zero but would invent events.
+    fileprivate var withoutFallback: Expression {
+        switch self {
+        case .parenthesized(let inner): inner.expression.withoutFallback
+        case .binary(let union)
+        where union.operation == .or && union.right.description == "vector(1)": union.left
+        default: self
+        }
     }
 }
 

@@ -159,6 +159,48 @@ import Traffic
         }
     }
 
+    private static let (allRate, badRate) = (
+        "sum(rate(requests[{{.window}}]))", "sum(rate(requests{code=\"500\"}[{{.window}}]))"
+    )
+
+    @Test(arguments: ["ALL > 0", "(ALL > 0) or vector(1)", "(ALL OR on() vector(1))"])
+    func `a guard against a division by zero changes no count`(form: String) async throws {
+        let fields = "total: '\(form.replacing("ALL", with: Self.allRate))', bad: '\(Self.badRate)'"
+        let row = try await Bench(fields, Bench.requests(0...60) { _ in 1 }).rows(at: day)[0]
+        #expect(row.counts == [60_000, 60, 0] && !row.warnings.contains("PromQL"))
+    }
+
+    @Test func `a default value counts only while the selectors have samples`() async throws {
+        let fields = "error_ratio: '\(Self.badRate) / \(Self.allRate) or vector(0)'"
+        let row = try await Bench(fields, Bench.requests(1...60) { _ in 2 }).rows(at: day)[0]
+        #expect(row.counts[0] == 12 && row.percent() == -100)
+        #expect(row.warnings.contains("PromQL") && row.warnings.contains("cover only"))
+    }
+
+    @Test(arguments: [("UH", [6600.0, 600, 0]), ("UT", [6000, 0, 600]), ("-", [6000, 0, 600])])
+    func `failures without a workload are bad if they found no pod, and otherwise uncertain`(
+        flag: String,
+        expected: [Double?]
+    ) async throws {
+        let series = [("cart", "200", "-", 100.0), ("unknown", "503", flag, 10)].map {
+            workload,
+            code,
+            flag,
+            count in
+            let labels: Labels = [
+                "__name__": "istio_requests_total", "reporter": "source", "source_workload": "web",
+                "destination_workload": workload, "destination_workload_namespace": "shop",
+                "destination_service": "cart.shop",
+                "response_code": code, "response_flags": flag,
+            ]
+            return Bench.counter(labels, 0...60) { _ in count }
+        }
+        let row = try await Bench("workload: shop/cart", series).rows(at: 60)[0]
+        #expect(
+            row.counts == expected && row.warnings.contains("name no workload") == (flag != "UH")
+        )
+    }
+
     @Test func `impossible counts and too many budgets are named`() async throws {
         let swapped = try Bench(
             "bad: requests, total: 'requests{code=\"500\"}'",
