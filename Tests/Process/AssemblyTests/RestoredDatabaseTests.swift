@@ -425,6 +425,29 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    @Test(arguments: [false, true])
+    func `a deletion that reuses a lost number applies to a block that comes back`(
+        isProcessed: Bool
+    ) async throws {
+        let keeper = try keeper()
+        _ = try await keeper.check()
+        try backUp()
+        let lost = try await store.order(["up"], of: .anonymous, in: .all)
+        #expect(try await store.advance(lost, to: .done))
+        _ = try await keeper.check()
+        _ = try await keeper.publish(Self.block(1))
+        try restore()
+        let deletion = try await store.order(["new"], of: .anonymous, in: .all)
+        try #require(deletion.number == lost.number)
+        if isProcessed { #expect(try await store.advance(deletion, to: .done)) }
+        #expect(try await keeper.check().blocksStoredAgain == 1)
+        let blocks = try await store.blocks(of: .anonymous, overlapping: .all)
+        #expect(blocks.map(\.deletionsSeen) == [deletion.number - 1])
+        let inForce = try await store.deletionsInForce(of: .anonymous, overlapping: .all)
+        #expect(inForce.map(\.selectors) == [["new"], ["up"]])
+        await store.close()
+    }
+
     private final class Uptime: Sendable {
         let now = Atomic<Int64>(0)
     }
