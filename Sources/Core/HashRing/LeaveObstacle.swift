@@ -7,9 +7,9 @@ package enum LeaveObstacle: Sendable, Equatable, CustomStringConvertible {
 
     /// Returns nil if the member may leave.
     ///
-    /// Members of one zone may leave together. If there are fewer zones than a write needs, each member counts by itself.
+    /// Members of one zone may leave together. If there are fewer zones than a write needs, each member is its own zone.
     ///
-    /// - Parameter silence: A member whose heartbeat is older than this may be dead, in milliseconds.
+    /// - Parameter silence: The age of a heartbeat, in milliseconds, above which its member may be dead.
     package init?(for instance: String, among members: [RingMember], quorum: Quorum, silence: Int64)
     {
         guard let own = members.first(where: { $0.instance == instance }), own.state.takesWrites

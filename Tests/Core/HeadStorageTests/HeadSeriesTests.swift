@@ -57,7 +57,7 @@ import Testing
         for (index, labels) in all.enumerated() {
             #expect((head.reference(of: labels) != nil) == (index % 10 == 0))
         }
-        // Numbers are used again, and the strings of removed series are freed.
+        // New series reuse the freed series numbers, and the label values of removed series are no longer listed.
         for labels in all.prefix(1000) { _ = try head.add(9000, 1, to: labels) }
         #expect(head.statistics.seriesCount == 1400)
         let matcher = try LabelMatcher(name: "id", operation: .matches, value: "99.|10")

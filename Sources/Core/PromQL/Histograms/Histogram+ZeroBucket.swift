@@ -60,7 +60,7 @@ extension Histogram {
         negative.dropFirst(negative.count(below: bucket.threshold, schema: schema))
     }
 
-    /// The lowest common threshold at which no bucket of either histogram is cut, unless it is empty.
+    /// The lowest zero threshold to which both histograms can be widened without splitting a non-empty bucket.
     func commonZeroThreshold(with other: Histogram) -> Double {
         var threshold = max(zeroThreshold, other.zeroThreshold)
         // This ends, because the threshold only rises, and only to bounds of buckets that are not empty.

@@ -21,7 +21,7 @@ package struct Removals: Sendable {
         return expiredUntil > range.start || deleted.contains(where: range.overlaps)
     }
 
-    /// Whether series may begin in or just before an hour because their earlier samples have expired.
+    /// Whether a retention cutoff lies near an hour, where old series look new because their earlier samples have expired.
     func hasCutoff(near hour: ClosedRange<Int64>) -> Bool {
         cutoffs.contains {
             hour.lowerBound - Slots.hour...hour.upperBound + Recording.interval ~= $0

@@ -79,7 +79,7 @@ struct BackupScene {
         url.replacing("//\(ThrowawayPostgres.role)@", with: "//postgres@")
     }
 
-    /// The lines of a page of the manual that begin with one of some words, without their indentation.
+    /// A manual page's trimmed lines that start with any of the given words.
     static func lines(of page: String, beginning words: String...) throws -> [String] {
         try String(contentsOf: Checkout.file("docs/operation/" + page), encoding: .utf8).split(
             separator: "\n"

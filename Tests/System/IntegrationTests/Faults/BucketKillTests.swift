@@ -113,7 +113,7 @@ private struct Scene {
         }
     }
 
-    /// Kills a command within the transaction that moves the bytes, which waits for a table.
+    /// Locks a table, runs a command that moves blocks, and kills it while its transaction waits for the lock.
     func kill(_ command: String, whileLocking table: String) throws {
         let statement = "begin; lock table \(table) in exclusive mode; select pg_sleep(120)"
         let locker = try RunningProgram(
