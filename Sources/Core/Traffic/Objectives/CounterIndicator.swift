@@ -120,18 +120,3 @@ extension CounterIndicator {
         )
     }
 }
-
-extension Expression {
-    /// The expression without parentheses, `or vector(0)` and `> 0`, none of which changes a number of events.
-    fileprivate var bare: Expression {
-        switch self {
-        case .parenthesized(let inner): inner.expression.bare
-        case .binary(let union)
-        where union.operation == .or && union.right.description == "vector(0)": union.left.bare
-        case .binary(let filter)
-        where filter.operation == .greater && !filter.returnsBool && filter.right.description == "0":
-            filter.left.bare
-        default: self
-        }
-    }
-}

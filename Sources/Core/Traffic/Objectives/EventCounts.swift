@@ -12,8 +12,27 @@ enum EventKind: String {
     case good
     /// These events are not counted as bad, but may be.
     case uncertain
+    /// All events of the intervals without samples that count as outages; see ``SampleGaps``.
+    case allInGap = "all_in_gap"
+    /// The bad part of ``allInGap``.
+    case badInGap = "bad_in_gap"
 
     static let label = "engram_events"
+
+    init?(of flow: FlowCounts) { self.init(rawValue: flow.labels.first(of: Self.label)) }
+
+    var isInGap: Bool { self == .allInGap || self == .badInGap }
+
+    /// The amounts that one event of this kind adds to a budget.
+    var weights: Events {
+        switch self {
+        case .all, .allInGap: Events(all: 1)
+        case .bad, .badInGap: Events(bad: 1)
+        case .tested: Events(all: 1, bad: 1)
+        case .good: Events(bad: -1)
+        case .uncertain: Events(uncertain: 1)
+        }
+    }
 
     func labels(of budget: Labels) -> Labels { budget.setting(Self.label, to: rawValue) }
 }
@@ -50,7 +69,7 @@ struct EventCounts: Sendable {
     static let maximumBudgets = 1000
 
     let slots: Slots
-    let doubts: Set<ByteString>
+    private(set) var doubts: Set<ByteString>
     private(set) var budgets: [Labels: Budget] = [:]
     /// The memory size of the counts in bytes.
     private(set) var size = 0
@@ -61,9 +80,7 @@ struct EventCounts: Sendable {
         try Self.checkSize(of: counts)
         (slots, doubts, self.memory) = (counts.slots, counts.doubts, memory.part())
         for flow in counts.flows {
-            guard let kind = EventKind(rawValue: flow.labels.first(of: EventKind.label)) else {
-                continue
-            }
+            guard let kind = EventKind(of: flow) else { continue }
             let labels = flow.labels.setting(EventKind.label, to: "")
             if budgets[labels] == nil {
                 let added = MemoryLayout<Events>.stride * slots.edges.count + labels.key.count + 256
@@ -73,13 +90,14 @@ struct EventCounts: Sendable {
             var budget =
                 budgets.removeValue(forKey: labels)
                 ?? Budget(sums: slots.edges.map { _ in Events() })
-            let one = Self.weights(of: kind)
-            if one.all > 0 { budget.coverage.add(flow.coverage) }
+            let one = kind.weights
+            if one.all > 0, !kind.isInGap { budget.coverage.add(flow.coverage) }
             var sum = 0.0
             for (slot, value) in flow.values.enumerated() {
                 sum += value
                 budget.sums[slot + 1] = budget.sums[slot + 1].adding(one, times: sum)
             }
+            if kind.isInGap, sum > 0 { doubts.insert(SampleGaps.warning) }
             budgets[labels] = budget
         }
         // Drop empty budgets, such as the one without labels that `or vector(0)` creates in a query of bad events.
@@ -110,16 +128,6 @@ struct EventCounts: Sendable {
         }
         return sum(upTo: span.upperBound).adding(sum(upTo: span.lowerBound), times: -1)
     }
-
-    private static func weights(of kind: EventKind) -> Events {
-        switch kind {
-        case .all: Events(all: 1)
-        case .bad: Events(bad: 1)
-        case .tested: Events(all: 1, bad: 1)
-        case .good: Events(bad: -1)
-        case .uncertain: Events(uncertain: 1)
-        }
-    }
 }
 
 extension TrafficCounts {
@@ -131,6 +139,14 @@ extension TrafficCounts {
     ) throws {
         let flow = try flow(kind.labels(of: budget), covering: coverage)
         try add(values, to: flow)
+    }
+
+    /// Adds samples that each hold the events of the ``Recording/interval`` before them.
+    mutating func add(intervals: SampleColumns, as kind: EventKind, of budget: Labels) throws {
+        let (slots, length) = (slots, Recording.interval)
+        let sampled = kind.isInGap ? [] : intervals.timestamps.map { $0 - length...$0 }
+        let flow = try flow(kind.labels(of: budget), covering: Coverage(sampled))
+        try change(flow, .whole) { slots.spread(intervals, length: length, into: &$0) }
     }
 
     /// Notes that a bound lies inside a bucket with events.

@@ -19,19 +19,21 @@ package struct Indicator: Sendable {
     /// The placeholder that queries use for the duration of a range selector.
     package static let window = "{{.window}}"
     /// How far back a new indicator is recorded, in milliseconds; older events are counted from the raw series.
-    private static let reach = 400 * Slots.day
+    static let reach = 400 * Slots.day
+    private static let metric = Recording.prefix + "events"
 
     private init(_ source: Source, identity: [String], sources: [[LabelMatcher]]) {
         let bytes = Array(identity.map { Array($0.utf8) }.joined(separator: [0xFF]))
         let hash = bytes.withUnsafeBytes { Fingerprint(seed: TenantSeed(.anonymous), key: $0) }
         (self.source, textSize) = (source, bytes.count)
+        let id = String(hash.low, radix: 16)
         recording = Recording(
-            id: String(hash.low, radix: 16),
-            metric: Recording.prefix + "events",
+            id: id,
+            metric: Self.metric,
             sources: sources,
             reach: Self.reach
         ) {
-            try await Self.count(source, in: $0, from: $1, usesMeshRecordings: false)
+            try await Self.count(source, id: id, in: $0, from: $1, usesMeshRecordings: false)
         }
     }
 
@@ -79,7 +81,12 @@ package struct Indicator: Sendable {
     ///
     /// - Parameter total: nil if `part` is the share of bad events.
     package init(total: Expression?, part: Expression, isGood: Bool) throws {
-        let (total, part) = (total?.withoutFallback, isGood ? part.withoutFallback : part)
+        var (total, part) = (total, total == nil ? try part.asErrorRatio() : part)
+        // If the bad events have a default too, the defaults are not guards: they say that missing samples are bad.
+        if total?.calls(QueryIndicator.counterFunctions) == true, isGood || !part.hasNonzeroDefault
+        {
+            (total, part) = (total?.withoutDivisionGuard, isGood ? part.withoutDivisionGuard : part)
+        }
         if let total, let counters = try CounterIndicator(total: total, part: part, isGood: isGood)
         {
             self.init(counters)
@@ -147,7 +154,13 @@ package struct Indicator: Sendable {
         let reader = RecordingReader(recording: recording, storage: storage)
         let counts = try await reader.count(try await reader.times(within: slots.range), of: slots)
         {
-            try await Self.count(source, in: $0, from: storage, usesMeshRecordings: true)
+            try await Self.count(
+                source,
+                id: recording.id,
+                in: $0,
+                from: storage,
+                usesMeshRecordings: true
+            )
         }
         return try EventCounts(counts, in: storage.memory)
     }
@@ -169,6 +182,7 @@ package struct Indicator: Sendable {
     /// Each flow has the labels of its budget, and its ``EventKind``.
     private static func count(
         _ source: Source,
+        id: String,
         in slots: Slots,
         from storage: any TrafficStorage,
         usesMeshRecordings: Bool
@@ -182,22 +196,15 @@ package struct Indicator: Sendable {
                     usesRecordings: usesMeshRecordings
                 )
             case .counters(let counters): try await counters.count(in: slots, from: storage)
-            case .queries(let queries): try await queries.count(in: slots, from: storage)
+            case .queries(let queries):
+                try await queries.count(
+                    in: slots,
+                    from: storage,
+                    recordedAs: Recording.selector(metric, id: id)
+                )
             }
         try EventCounts.checkSize(of: counts)
         return counts
-    }
-}
-
-extension Expression {
-    /// The expression without a final `or vector(1)`, which avoids a division by zero but would invent events.
-    fileprivate var withoutFallback: Expression {
-        switch self {
-        case .parenthesized(let inner): inner.expression.withoutFallback
-        case .binary(let union)
-        where union.operation == .or && union.right.description == "vector(1)": union.left
-        default: self
-        }
     }
 }
 

@@ -8,94 +8,121 @@ struct QueryIndicator: Sendable {
     let part: Expression
     let partKind: EventKind
 
-    private static let inexact: ByteString =
-        "The queries are not plain sums of counters, so PromQL computes them. It misses the first value of a new series, and an empty result counts as no events."
+    static let counterFunctions: [Function] = [.rate, .irate, .increase]
+
+    private var queries: [Expression] { [total, part].compactMap(\.self) }
 
     func sources() throws -> [[LabelMatcher]] {
-        try ((total?.selectors ?? []) + part.selectors).flatMap {
+        try queries.flatMap(\.selectors).flatMap {
             try TrafficMetric($0)?.selection().sources() ?? [$0]
         }
     }
 
-    func count(in slots: Slots, from storage: any TrafficStorage) async throws -> TrafficCounts {
-        var counts = TrafficCounts(slots, in: storage.memory)
-        try await counts.addInParts(slots.range, from: storage, sources: try sources()) {
-            slots,
-            memory in
-            var counts = TrafficCounts(slots, in: memory)
-            if let total {
-                try await add(
-                    total,
-                    as: partKind == .good ? .tested : .all,
-                    to: &counts,
-                    storage,
-                    memory
-                )
+    /// - Parameter recorded: The selector of the recorded counts, which show that expired samples have existed.
+    func count(
+        in slots: Slots,
+        from storage: any TrafficStorage,
+        recordedAs recorded: [LabelMatcher]
+    ) async throws -> TrafficCounts {
+        var (counts, span) = (TrafficCounts(slots, in: storage.memory), slots.range)
+        let sources = try sources()
+        // Only these functions have results while no series exists.
+        guard queries.contains(where: { $0.calls([.vector, .absent, .absentOverTime]) }) else {
+            try await counts.addInParts(span, from: storage, sources: sources) {
+                try await count(in: $0, gaps: nil, storage, $1)
             }
-            try await add(part, as: partKind, to: &counts, storage, memory)
             return counts
+        }
+        var hasBegun = try await Self.hasSamples(
+            sources + [recorded],
+            upTo: span.lowerBound,
+            storage
+        )
+        if !hasBegun {
+            guard let first = try await storage.firstHour(of: sources, in: span) else {
+                return counts
+            }
+            span = (first.roundedDown(to: Slots.day)...span.upperBound).clamped(to: span)
+        }
+        try await counts.addInParts(span, from: storage) { slots, memory in
+            let sampled = try await sampledTimes(in: slots, storage, memory)
+            let gaps = SampleGaps(sampled: sampled, hasBegun: hasBegun, in: memory)
+            hasBegun = hasBegun || !sampled.isEmpty
+            return try await count(in: slots, gaps: gaps, storage, memory)
         }
         return counts
     }
 
-    private func add(
-        _ query: Expression,
-        as kind: EventKind,
-        to counts: inout TrafficCounts,
+    /// Looks at recent times first, because they usually have samples and are cheap to read.
+    private static func hasSamples(
+        _ selectors: [[LabelMatcher]],
+        upTo time: Int64,
+        _ storage: any TrafficStorage
+    ) async throws -> Bool {
+        for length in [Slots.hour, 7 * Slots.day, Indicator.reach]
+        where try await storage.hasSamples(selectors, in: time - length...time) {
+            return true
+        }
+        return false
+    }
+
+    private func count(
+        in slots: Slots,
+        gaps: SampleGaps?,
         _ storage: any TrafficStorage,
         _ memory: MemoryAccount
-    ) async throws {
-        let (slots, step) = (counts.slots, Recording.interval)
-        let matrix = try await Self.evaluate(query, in: slots, storage, memory)
-        // These functions have results even where no series exists.
-        let sampled =
-            query.calls([.vector, .absent, .absentOverTime])
-            ? try await sampledTimes(in: slots, storage, memory) : nil
-        let isRate = total?.calls([.rate, .irate]) == true
-        let isInexact =
-            query.calls([.rate, .irate, .increase])
-            && query.selectors.contains { TrafficMetric($0) == nil }
-        for series in matrix {
-            var (samples, coverage) = (SampleColumns(), Coverage())
-            for (time, value) in zip(series.timestamps, series.values)
-            where value.isFinite && sampled?.contains(time) != false {
-                samples.append(
-                    timestamp: time,
-                    value: isRate ? value * Double(step / 1000) : value,
-                    start: 0
-                )
-                coverage.add(time - step...time)
+    ) async throws -> TrafficCounts {
+        var (counts, gaps) = (TrafficCounts(slots, in: memory), gaps)
+        func add(_ events: SampleColumns, as kind: EventKind, of budget: Labels) throws {
+            let events = try gaps?.take(from: events, as: kind, of: budget) ?? events
+            guard gaps == nil || !events.isEmpty else { return }
+            try counts.add(intervals: events, as: kind, of: budget)
+        }
+        let scale = total?.calls([.rate, .irate]) == true ? Double(Recording.interval / 1000) : 1
+        let totalKind: EventKind = partKind == .good ? .tested : .all
+        for (query, kind) in zip(queries, [totalKind, partKind].suffix(queries.count)) {
+            for series in try await Self.evaluate(query, in: slots, storage, memory) {
+                var events = SampleColumns()
+                for (time, value) in zip(series.timestamps, series.values) where value.isFinite {
+                    events.append(timestamp: time, value: max(0, value) * scale, start: 0)
+                }
+                if !series.histograms.isEmpty
+                    || series.values.contains(where: { $0 < -1e-6 || $0.isInfinite })
+                {
+                    counts.doubts.insert(
+                        "A query gives histograms, or negative or infinite numbers. These are left out."
+                    )
+                }
+                let budget = series.labels.setting(Labels.metricName, to: "")
+                try add(events, as: kind, of: budget)
+                guard total == nil else { continue }
+                events.values = events.values.map { _ in 1 }
+                try add(events, as: .all, of: budget)
             }
-            if sampled != nil, samples.isEmpty { continue }
-            if isInexact { counts.doubts.insert(Self.inexact) }
-            if !series.histograms.isEmpty
-                || series.values.contains(where: { $0 < -1e-6 || $0.isInfinite })
-            {
-                counts.doubts.insert(
-                    "A query gives histograms, or negative or infinite numbers. These are left out."
-                )
-                samples.values = samples.values.map { max(0, $0) }
-            }
-            func add(_ samples: SampleColumns, as kind: EventKind) throws {
-                let flow = try counts.flow(
-                    kind.labels(of: series.labels.setting(Labels.metricName, to: "")),
-                    covering: coverage
-                )
-                try counts.change(flow, .whole) { slots.spread(samples, length: step, into: &$0) }
-            }
-            try add(samples, as: kind)
-            guard total == nil else { continue }
-            try add(
-                SampleColumns(
-                    timestamps: samples.timestamps,
-                    values: samples.values.map { _ in 1 }
-                ),
-                as: .all
-            )
-            counts.doubts.insert(
-                "A ratio does not tell the number of events, so each five minutes count as one event."
+        }
+        try gaps?.addOutages(to: &counts)
+        if !counts.flows.isEmpty { counts.doubts.formUnion(warnings) }
+        return counts
+    }
+
+    /// The reasons why the results of the queries may differ from the numbers of real events.
+    private var warnings: [ByteString] {
+        var texts: [ByteString] = []
+        if queries.contains(where: {
+            $0.calls(Self.counterFunctions) && $0.selectors.contains { TrafficMetric($0) == nil }
+        }) {
+            texts.append(
+                "The queries are not plain sums of counters, so PromQL computes them. It misses the first value of a new series, and an empty result counts as no events."
             )
         }
+        if total == nil {
+            texts.append(
+                "A ratio does not tell the number of events, so each five minutes with a result count as one event."
+            )
+        } else if queries.contains(where: \.hasNonzeroDefault) {
+            texts.append("A query has a default value, which counts as events whenever it applies.")
+        }
+        return texts
     }
 
     /// The ends of the intervals in which any selector has samples.
@@ -136,14 +163,5 @@ struct QueryIndicator: Sendable {
         )
         guard case .matrix(let matrix) = result.value else { return [] }
         return matrix
-    }
-}
-
-extension Expression {
-    /// Whether the expression calls any of the functions.
-    fileprivate func calls(_ functions: [Function]) -> Bool {
-        contains {
-            if case .call(let call) = $0 { functions.contains(call.function) } else { false }
-        }
     }
 }

@@ -64,7 +64,9 @@ package struct Recording: Sendable {
     }
 
     /// Selects the series of a metric that belong to this recording.
-    func selector(_ metric: String) -> [LabelMatcher] {
+    func selector(_ metric: String) -> [LabelMatcher] { Self.selector(metric, id: id) }
+
+    static func selector(_ metric: String, id: String) -> [LabelMatcher] {
         [.metric(metric), LabelMatcher(name: Self.idLabel, equals: id)]
     }
 }

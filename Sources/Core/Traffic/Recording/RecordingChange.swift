@@ -76,7 +76,9 @@ struct RecordingChange {
     }
 
     private func isNew(_ flow: FlowCounts, in hour: SourceHour) -> Bool {
-        subjects[Self.subject(of: flow)]?.length(within: hour.span) ?? 0 == 0
+        // A gap in a protected hour may be due to removed samples, and is then no outage.
+        EventKind(of: flow)?.isInGap != true
+            && subjects[Self.subject(of: flow)]?.length(within: hour.span) ?? 0 == 0
     }
 
     private static func subject(of flow: FlowCounts) -> Labels {

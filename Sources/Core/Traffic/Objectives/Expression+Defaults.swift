@@ -1,0 +1,62 @@
+internal import PromQL
+
+/// Recognises the default values and guards that the queries of indicators often have.
+extension Expression {
+    /// Whether the expression calls any of the functions.
+    func calls(_ functions: [Function]) -> Bool {
+        contains {
+            if case .call(let call) = $0 { functions.contains(call.function) } else { false }
+        }
+    }
+
+    /// Whether the expression uses a function that can give a value other than 0 without any series.
+    var hasNonzeroDefault: Bool {
+        calls([.absent, .absentOverTime])
+            || contains {
+                guard case .call(let call) = $0, call.function == .vector else { return false }
+                return call.arguments[0].description != "0"
+            }
+    }
+
+    /// The expression without parentheses, `or vector(0)` and `> 0`, none of which changes a number of events.
+    var bare: Expression {
+        switch self {
+        case .parenthesized(let inner): inner.expression.bare
+        case .binary(let union)
+        where union.operation == .or && union.right.description == "vector(0)": union.left.bare
+        case .binary(let filter)
+        where filter.operation == .greater && !filter.returnsBool && filter.right.description == "0":
+            filter.left.bare
+        default: self
+        }
+    }
+
+    /// The expression without an outer `or vector(…)`, `clamp_min(…)` or added constant.
+    ///
+    /// Around a rate, these guards avoid a division by zero, but they would invent events.
+    var withoutDivisionGuard: Expression {
+        switch self {
+        case .parenthesized(let inner): return inner.expression.withoutDivisionGuard
+        case .call(let call)
+        where call.function == .clampMin && call.arguments[1].description != "0":
+            if case .number = call.arguments[1] { return call.arguments[0].withoutDivisionGuard }
+        case .binary(let sum) where sum.operation == .add:
+            if case .number = sum.right { return sum.left.withoutDivisionGuard }
+        case .binary(let union) where union.operation == .or:
+            if case .call(let call) = union.right.bare, call.function == .vector,
+                case .number = call.arguments[0]
+            {
+                return union.left.withoutDivisionGuard
+            }
+        default: break
+        }
+        return self
+    }
+
+    /// Turns a plain call of `absent` into one series that is 0 while there are samples, so that good times count too.
+    func asErrorRatio() throws -> Expression {
+        guard case .call(let call) = bare, [.absent, .absentOverTime].contains(call.function)
+        else { return self }
+        return try Parser.parse("sum(\(bare)) or vector(0)", features: .all)
+    }
+}

@@ -1,0 +1,58 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Collects the results that queries have in intervals without samples, which come from `absent` or a default value.
+///
+/// Such an interval counts only if it has bad events, so that outages count but silence does not dilute a budget. The
+/// time before the first sample is not an outage.
+struct SampleGaps {
+    /// The ends of the intervals in which any selector has samples.
+    private let sampled: Set<Int64>
+    /// Only gaps after this time count.
+    private let start: Int64
+    private let memory: MemoryAccount
+    /// The events by budget and by the end of their interval.
+    private var events: [Labels: [Int64: Events]] = [:]
+
+    static let warning: ByteString =
+        "The queries count times without samples as bad. These include times whose samples were deleted or have not arrived yet."
+
+    /// - Parameter hasBegun: Whether the selectors had samples before all of the intervals.
+    init(sampled: Set<Int64>, hasBegun: Bool, in memory: MemoryAccount) {
+        (self.sampled, self.memory) = (sampled, memory)
+        start = hasBegun ? .min : sampled.min() ?? .max
+    }
+
+    /// Keeps the results that lie in gaps, and returns the others.
+    mutating func take(
+        from results: SampleColumns,
+        as kind: EventKind,
+        of budget: Labels
+    ) throws -> SampleColumns {
+        var others = SampleColumns()
+        for (time, value) in zip(results.timestamps, results.values) {
+            if sampled.contains(time) {
+                others.append(timestamp: time, value: value, start: 0)
+            } else if time > start, value > 0 {
+                try memory.charge(96)
+                let known = events[budget]?[time] ?? Events()
+                events[budget, default: [:]][time] = known.adding(kind.weights, times: value)
+            }
+        }
+        return others
+    }
+
+    func addOutages(to counts: inout TrafficCounts) throws {
+        for (budget, events) in events {
+            let outages = events.filter { $1.bad > TrafficCounts.roundingError }.sorted {
+                $0.key < $1.key
+            }
+            guard !outages.isEmpty else { continue }
+            let times = outages.map(\.key)
+            let all = SampleColumns(timestamps: times, values: outages.map(\.value.all))
+            let bad = SampleColumns(timestamps: times, values: outages.map(\.value.bad))
+            try counts.add(intervals: all, as: .allInGap, of: budget)
+            try counts.add(intervals: bad, as: .badInGap, of: budget)
+        }
+    }
+}
