@@ -23,6 +23,16 @@ struct BudgetWarnings {
         {
             common += try await Self.misspellings(in: counters, span, storage)
         }
+        if case .counters(let counters) = indicator.source, !counts.budgets.isEmpty,
+            let name = counters.grouping.first(where: { name in
+                !Instrument.replicaLabels.contains(name)
+                    && counts.budgets.keys.allSatisfy { $0.value(of: name) == nil }
+            })
+        {
+            common.append(
+                "The events are grouped by the label \(name.prefix(300)), but no series has it."
+            )
+        }
     }
 
     func texts(of budget: Labels) -> [String] {
@@ -68,6 +78,11 @@ struct BudgetWarnings {
         guard try await storage.hasSamples([counters.total.matchers], in: span) else { return [] }
         for matcher in metric + (counters.partFilter ?? counters.part.matchers)
         where !matcher.matchesEmpty {
+            if matcher.operation == .equal, matcher.value.contains(/\.[.*+]|[|\[\\]/) {
+                return [
+                    "No event is bad. If the value of \(matcher.name.prefix(300)) is a regular expression, write =~ instead of =."
+                ]
+            }
             guard
                 try await storage.values(
                     of: matcher.name,

@@ -163,14 +163,17 @@ import Traffic
         "sum(rate(requests[{{.window}}]))", "sum(rate(requests{code=\"500\"}[{{.window}}]))"
     )
 
-    @Test(arguments: ["ALL > 0", "(ALL > 0) or vector(1)", "(ALL OR on() vector(1))"])
+    @Test(arguments: [
+        "ALL > 0", "(ALL > 0) or vector(1)", "(ALL OR on() vector(1))", "ALL or vector(1e-9)",
+        "clamp_min(ALL, 1)", "(ALL or vector(0)) + 0.001",
+    ])
     func `a guard against a division by zero changes no count`(form: String) async throws {
         let fields = "total: '\(form.replacing("ALL", with: Self.allRate))', bad: '\(Self.badRate)'"
         let row = try await Bench(fields, Bench.requests(0...60) { _ in 1 }).rows(at: day)[0]
         #expect(row.counts == [60_000, 60, 0] && !row.warnings.contains("PromQL"))
     }
 
-    @Test func `a default value counts only while the selectors have samples`() async throws {
+    @Test func `a good default value counts only while the selectors have samples`() async throws {
         let fields = "error_ratio: '\(Self.badRate) / \(Self.allRate) or vector(0)'"
         let row = try await Bench(fields, Bench.requests(1...60) { _ in 2 }).rows(at: day)[0]
         #expect(row.counts[0] == 12 && row.percent() == -100)
@@ -234,6 +237,8 @@ import Traffic
         ("total: requests, bad: erors", "the name erors"),
         ("total: requests, bad: 'requests{status=\"500\"}'", "the label status"),
         ("total: requests, bad: errors, by: [code]", "belong to no budget"),
+        ("total: requests, bad: 'requests{code=\"5..\"}'", "write =~"),
+        (ObjectiveBench.counters + ", by: [pood]", "the label pood"),
         ("histogram: t, at_most: 1", "ends in _bucket"),
     ])
     func `a selector that is probably wrong gets a hint`(fields: String, hint: String) async throws
@@ -243,5 +248,20 @@ import Traffic
                 Bench.counter(["__name__": "errors"], 0...10) { _ in 1 }
             ]
         #expect(try await Bench(fields, series).rows(at: 10)[0].warnings.contains(hint))
+    }
+
+    @Test func `missing samples fire alerts if the query calls them bad`() async throws {
+        let fields = "error_ratio: 'absent_over_time(requests[{{.window}}])'"
+        var bench = try Bench(fields, Bench.requests(1...day) { _ in 0 })
+        for (minute, count) in [(0, 0), (day, 0), (day + 30, 2), (9 * day, 2)] {
+            #expect(try await bench.alerts(at: minute).count == count, "at \(minute)")
+        }
+    }
+
+    @Test func `defaults of both the total and the bad events count, with a warning`() async throws
+    {
+        let fields = "total: '\(Self.allRate) or vector(1)', bad: '\(Self.badRate) or vector(1)'"
+        let row = try await Bench(fields, Bench.requests(1...60) { _ in 0 }).rows(at: 70)[0]
+        #expect(row.counts == [59_600, 600, 0] && row.warnings.contains("default value"))
     }
 }
