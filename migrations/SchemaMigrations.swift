@@ -37,6 +37,7 @@ public enum SchemaMigrations {
         ("space", Files._021_space_postgres_sql, Files._021_space_sqlite_sql),
         ("settings", Files._022_settings_postgres_sql, Files._022_settings_sqlite_sql),
         ("timelines", Files._023_timelines_postgres_sql, Files._023_timelines_sqlite_sql),
+        ("numbers", Files._024_numbers_postgres_sql, Files._024_numbers_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

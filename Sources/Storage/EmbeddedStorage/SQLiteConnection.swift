@@ -82,6 +82,9 @@ package final class SQLiteConnection {
 extension SQLiteConnection: SQLConnection {
     package var dialect: SQLDialect { .sqlite }
 
+    /// Does nothing, because SQLite keeps its counters in tables.
+    package func raiseSequences() {}
+
     @discardableResult
     package func query<Value>(
         _ statement: SQLStatement,

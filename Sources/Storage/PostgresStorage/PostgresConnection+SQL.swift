@@ -4,6 +4,21 @@ package import StorageSchema
 extension PostgresConnection: SQLConnection {
     package var dialect: SQLDialect { .postgres }
 
+    package func raiseSequences() throws {
+        // Logical replication copies rows without their sequences.
+        try execute("select raise_sequences()")
+        try execute("select skip_known_numbers() where \(hasUnrecordedFailover)")
+    }
+
+    /// The condition that this term may have begun with a failover, and is not recorded yet.
+    ///
+    /// If the server reports no timeline, any restart may be a failover.
+    var hasUnrecordedFailover: SQLStatement {
+        timeline == nil
+            ? "(select bool_and(term <> \(term)) from store_terms)"
+            : "exists (select 1 from store_terms where timeline <> \(timeline))"
+    }
+
     @discardableResult
     package func query<Value>(
         _ statement: SQLStatement,

@@ -168,13 +168,13 @@ extension PostgresStore: StoreHistory {
             on conflict (instance) do nothing
             """
         )
+        try connection.execute(
+            "update unchecked_ingesters set is_doubtful = true where \(connection.hasUnrecordedFailover)"
+        )
         // Clearing former timelines makes each change count once, without ordering terms by the clocks of two servers.
-        let formerTerms = try connection.execute(
+        try connection.execute(
             "update store_terms set timeline = null where timeline <> \(connection.timeline)"
         )
-        if formerTerms > 0 {
-            try connection.execute("update unchecked_ingesters set is_doubtful = true")
-        }
         try connection.execute(
             """
             insert into store_terms (term, progress, timeline)

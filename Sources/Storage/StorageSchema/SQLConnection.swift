@@ -20,6 +20,9 @@ package protocol SQLConnection {
 
     /// Runs any number of statements without parameters.
     func run(_ script: String) throws
+
+    /// Raises all sequences above the numbers that are stored, or that a failover may have lost.
+    func raiseSequences() throws
 }
 
 /// A row of a result.

@@ -103,11 +103,6 @@ extension SQLConnection {
         }
     }
 
-    /// Raises all sequences above the numbers that are stored, which logical replication does not do.
-    package func raiseSequences() throws {
-        if dialect == .postgres { try execute("select raise_sequences()") }
-    }
-
     /// Waits for the lock of this name and keeps it until the transaction ends.
     ///
     /// SQLite needs no lock, because it has only one writer at a time.

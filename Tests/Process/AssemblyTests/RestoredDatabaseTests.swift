@@ -239,6 +239,25 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    @Test func `without a timeline each new term counts as a failover`() async throws {
+        _ = try postgres.query(
+            "revoke execute on function pg_control_system() from public",
+            url: url.replacing("//engram@", with: "//postgres@")
+        )
+        // This also ends the connections that know the timeline.
+        try backUp()
+        try restore()
+        _ = try await keeper().check()
+        try backUp()
+        let lost = try await store.order(["a"], of: .anonymous, in: .all)
+        try restore()
+        #expect(try await store.order(["b"], of: .anonymous, in: .all).number > lost.number)
+        let (follower, _) = follower()
+        _ = try await follower.look()
+        #expect(follower.warning?.hasSuffix("their blocks yet: a") == true)
+        await store.close()
+    }
+
     /// Flushes a block, and replaces the database by a copy from another timeline that has every mark.
     private func failOver(losingBlock: Bool) async throws {
         let keeper = try keeper()

@@ -33,8 +33,8 @@ extension SimulatedDatabase {
         recordTerm()
         if terms[term]?.wentBackAt == nil {
             terms[term]?.wentBackAt = now
-            leaseEpoch += 1_000_000
-            deletionNumber += 1_000_000
+            leaseEpoch = max(leaseEpoch + 1000, now)
+            deletionNumber = max(deletionNumber + 1000, now)
         }
         for index in unchecked.indices {
             unchecked[index].wentBack = true

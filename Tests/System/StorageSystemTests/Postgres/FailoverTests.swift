@@ -171,6 +171,28 @@ struct FailoverTests {
         await store.close()
     }
 
+    /// The second standby lacks everything that the first one did as the primary.
+    @Test(arguments: [false, true])
+    func `numbers grow across two failovers`(isLossNoticed: Bool) async throws {
+        let first = try store(on: [primary])
+        _ = try await first.status(advancing: .always)
+        await first.close()
+        let standbys = [try standby(), try standby()]
+        for standby in standbys { try standby.cutOff() }
+        var numbers: [Int64] = []
+        for (index, server) in ([primary] + standbys).enumerated() {
+            // Each skip may put the numbers a second ahead of the clock.
+            if index > 1 { try await Task.sleep(for: .seconds(2)) }
+            if index > 0 { try server.promote() }
+            let store = try store(on: [server])
+            if index > 0, isLossNoticed { try await store.noteWentBack() }
+            numbers.append(try await store.order(["up"], of: .anonymous, in: .all).number)
+            await store.close()
+            server.stopImmediately()
+        }
+        #expect(numbers[0] == 1 && numbers[0] < numbers[1] && numbers[1] < numbers[2])
+    }
+
     @Test func `a server without room is not said to be silent`() async throws {
         let store = try store(on: [primary])
         let error = await #expect(throws: StoreError.self) {
