@@ -40,7 +40,7 @@ struct HTTP2Connections: ServerChildChannel {
             configuration: HTTP2Channel.Configuration(
                 idleTimeout: Duration(HTTPServer.idleTimeout),
                 streamConfiguration: .init(
-                    additionalChannelHandlers: [StreamWatch()],
+                    additionalChannelHandlers: [StreamWatch(), StalledResponses()],
                     idleTimeout: HTTPServer.idleTimeout
                 )
             )

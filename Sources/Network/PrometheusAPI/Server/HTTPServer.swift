@@ -98,7 +98,7 @@ package final class HTTPServer: Service {
         }
     }
 
-    /// A connection without traffic for this long is closed, even during a request.
+    /// A connection without traffic for this long is closed, even while a request is being received.
     static let idleTimeout = TimeAmount.seconds(120)
     /// The maximum size in bytes of the URL and the headers of a request.
     ///
@@ -107,7 +107,7 @@ package final class HTTPServer: Service {
 
     private static var connections: HTTP1Channel.Configuration {
         HTTP1Channel.Configuration(
-            additionalChannelHandlers: [UnreadableRequests()],
+            additionalChannelHandlers: [UnreadableRequests(), StalledResponses()],
             idleTimeout: idleTimeout,
             httpDecoderConfiguration: .init(
                 maxHeaderFieldSize: maximumHeadSize,
