@@ -139,7 +139,7 @@ public final class Querier: Sendable {
     /// - Throws: ``QueryError``.
     public func explain(_ request: QueryRequest) async throws -> PlanTree {
         try await gate.run(QuerySubject(request), timeout: request.timeout) { read in
-            try await Self.estimatedTree(of: try self.admission.plan(request, read), read)
+            try await self.estimatedTree(of: try self.admission.plan(request, read), read)
         }.value
     }
 
@@ -153,23 +153,26 @@ public final class Querier: Sendable {
         if request.isTraced {
             result.trace = read.trace.withLock { $0 }
             // The estimate runs after the query, so that it does not warm the caches for it.
-            result.trace?.tree = try await Self.estimatedTree(of: query.plan, read)
+            result.trace?.tree = try await self.estimatedTree(of: query.plan, read)
         }
         result.warnings += await read.takeWarnings()
         return result
     }
 
     /// The plan with an estimate of what each fetch would read.
-    private static func estimatedTree(
+    private func estimatedTree(
         of plan: QueryPlan,
         _ read: TenantRead
     ) async throws -> PlanTree {
         var tree = plan.tree
+        // An estimate without labels would count the series that a token hides.
+        let limit =
+            read.tenants.visible.isEmpty ? admission.settings.maximumEstimateLabelSize : .max
         for selector in plan.selectors {
             var estimate = FetchEstimate()
             for selection in read.selections(selector.matchers, in: selector.range) {
                 try read.check()
-                estimate = try await estimate + selection.estimate()
+                estimate = try await estimate + selection.estimate(maximumLabelSize: limit)
             }
             tree.estimates.append(estimate)
         }

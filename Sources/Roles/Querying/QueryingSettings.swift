@@ -78,6 +78,8 @@ public struct QueryingSettings: Sendable {
 
     /// The maximum number of series that one request about cardinality may count, with about 40 bytes of memory each.
     public var maximumCountedSeries = 10_000_000
+    /// The maximum stored size in bytes of the label pages that an estimate reads from one block.
+    var maximumEstimateLabelSize = 32 << 20
 
     public init() {}
 }

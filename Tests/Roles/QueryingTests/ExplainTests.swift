@@ -103,4 +103,23 @@ import Testing
                 == statistics.totalQueryableSamples
         )
     }
+
+    @Test(arguments: [false, true])
+    func `an estimate skips large label pages unless a token hides series`(
+        hidesSeries: Bool
+    ) async throws {
+        let store = MemoryStore()
+        try store.add(.anonymous, Self.series(0..<100))
+        let querier = Querier(FixedDirectory(ingesters: [MemoryIngester(data: [:])]), store) {
+            $0.maximumEstimateLabelSize = 0
+        }
+        let tenants = try TenantSet(
+            [.anonymous],
+            visible: hidesSeries ? [LabelMatcher(name: "pod", equals: "1")] : []
+        )
+        let request = QueryRequest("requests_total{pod='1'}", tenants, at: Self.start)
+        #expect(
+            try await querier.explain(request).estimates.map(\.seriesCount) == [hidesSeries ? 1 : 4]
+        )
+    }
 }

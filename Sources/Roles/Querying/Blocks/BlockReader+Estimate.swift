@@ -25,16 +25,18 @@ struct StoredEstimate: Sendable {
 }
 
 extension BlockReader {
-    /// The maximum stored size in bytes of the label pages that are read from one block.
-    private static var maximumLabelSize: Int { 32 << 20 }
     /// The bytes of a fingerprint in a set, including its free space.
     private static var setEntrySize: Int { 40 }
 
     /// Estimates what ``select(_:memory:check:)`` would read.
     ///
-    /// Series are selected by their labels, which the query needs as well and which stay in the cache. If that would
-    /// be too much to read, all series of the metrics are counted.
-    func estimate(_ request: SelectRequest, memory: MemoryAccount) async throws -> StoredEstimate {
+    /// Series are selected by their labels, which the query needs as well and which stay in the cache. If a block
+    /// has more than `maximumLabelSize` bytes of these labels, all of its series of the metrics are counted.
+    func estimate(
+        _ request: SelectRequest,
+        maximumLabelSize: Int,
+        memory: MemoryAccount
+    ) async throws -> StoredEstimate {
         let seed = TenantSeed(request.tenant)
         var estimate = StoredEstimate()
         try await QueryError.translating {
@@ -48,7 +50,7 @@ extension BlockReader {
                     seed: seed
                 )
                 let demand = demand(in: block, selection.neededPages(_:))
-                if demand.size <= Self.maximumLabelSize {
+                if demand.size <= maximumLabelSize {
                     tried.append((demand, selection))
                 } else {
                     estimate.addUntried(selection, in: block)

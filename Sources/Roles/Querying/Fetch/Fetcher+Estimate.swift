@@ -4,13 +4,17 @@ internal import PromQL
 
 extension Fetcher {
     /// Estimates what ``samples(_:memory:rename:check:)`` would read, from labels of ingesters and blocks.
-    func estimate(_ request: SelectRequest) async throws -> FetchEstimate {
+    func estimate(_ request: SelectRequest, maximumLabelSize: Int) async throws -> FetchEstimate {
         let seed = TenantSeed(request.tenant)
         var recent: Set<Fingerprint> = []
         for answer in try await askIngesters(of: request.tenant, { try await $0.series(request) }) {
             for labels in answer { recent.insert(Fingerprint(seed: seed, labels: labels)) }
         }
-        let stored = try await blocks.estimate(request, memory: lists.part())
+        let stored = try await blocks.estimate(
+            request,
+            maximumLabelSize: maximumLabelSize,
+            memory: lists.part()
+        )
         return FetchEstimate(
             seriesCount: stored.series.union(recent).count + stored.untriedSeriesCount,
             isUpperBound: stored.untriedSeriesCount > 0,

@@ -127,8 +127,10 @@ struct TenantSelection: Sendable {
         try await fetcher.addRemovals(of: request, to: &removals)
     }
 
-    func estimate() async throws -> FetchEstimate {
-        request.range.isEmpty ? FetchEstimate() : try await fetcher.estimate(request)
+    func estimate(maximumLabelSize: Int) async throws -> FetchEstimate {
+        request.range.isEmpty
+            ? FetchEstimate()
+            : try await fetcher.estimate(request, maximumLabelSize: maximumLabelSize)
     }
 
     /// The series in blocks, including deleted series, without their samples.
