@@ -97,6 +97,10 @@ extension RecoveryReport {
                 releasedCount > 0,
                 "\(releasedCount.of("object")) \(would)released, to be removed after objects.removeAfter"
             ),
+            (
+                entered.count > 0,
+                "the bucket has no limits: check each tenant's retention within limits.retentionChangeDelay, or it may remove these samples"
+            ),
         ]
         return lines.filter(\.isShown).map(\.text)
     }

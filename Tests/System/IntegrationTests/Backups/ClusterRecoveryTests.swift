@@ -64,7 +64,7 @@ extension IntegrationTests.ClusterRecoveryTests {
             try BackupScene.answer(of: querier).contains("run engram blocks recover")
         }
         #expect(try CommandRun.doctor(scene.flags(url)).text.contains("Run engram blocks recover"))
-        try scene.run(["blocks", "recover"], on: url)
+        #expect(try scene.run(["blocks", "recover"], on: url).contains("each tenant's retention"))
         // The ingester cannot know that the blocks from before its time are back.
         for number in try postgres.query(
             "select number from data_losses where cause <> '\(DataLoss.Cause.objectsUnknown.rawValue)'",
