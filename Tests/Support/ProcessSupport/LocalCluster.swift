@@ -30,7 +30,7 @@ package final class LocalCluster {
     ///   - queriers: Extra arguments for the queriers; `extra` is for the distributors.
     ///   - ingesters: Arguments of the ingesters alone.
     ///   - isPooled: Whether processes reach the database through a pgbouncer in transaction mode.
-    ///   - dataDirectories: By zone, for ingesters whose data is not in their folder.
+    ///   - dataDirectories: Maps a zone to the data directory that its ingesters use instead of the default.
     ///   - ingestersPerZone: The ingesters of zone a come first.
     ///   - databaseHost: Where its own PostgreSQL runs; nil for this machine.
     ///   - heartbeatTimeout: The setting `ring.heartbeatTimeout`.
