@@ -7,11 +7,12 @@ extension TrafficCounts {
 
     /// Counts a span a few days at a time, so that the samples of only one part are in memory.
     ///
-    /// - Parameter sources: If given, times in which these selectors have no samples are skipped.
+    /// - Parameter sources: If given, times in which these selectors have had no samples for `lookback` are skipped.
     mutating func addInParts(
         _ span: ClosedRange<Int64>,
         from storage: any TrafficStorage,
         sources: [[LabelMatcher]]? = nil,
+        lookback: Int64 = 0,
         _ count: (Slots, MemoryAccount) async throws -> TrafficCounts
     ) async throws {
         var (start, days) = (span.lowerBound, Int64(1))
@@ -30,7 +31,12 @@ extension TrafficCounts {
                 ? min(2 * days, 16) : max(1, days / 2)
             start = end
             if part.flows.isEmpty, let sources {
-                guard let next = try await storage.firstHour(of: sources, in: end...span.upperBound)
+                guard
+                    let next = try await storage.firstHour(
+                        of: sources,
+                        in: end...span.upperBound,
+                        lookback: lookback
+                    )
                 else { return }
                 start = max(end, next.roundedDown(to: Slots.day))
             }

@@ -17,13 +17,19 @@ extension TrafficStorage {
     }
 
     /// The start of the first hour with samples, clamped to `span`; nil if there are no samples.
+    ///
+    /// - Parameter lookback: Samples of this many milliseconds before `span` count as samples of its first hour.
     func firstHour(
         of selectors: [[LabelMatcher]],
-        in span: ClosedRange<Int64>
+        in span: ClosedRange<Int64>,
+        lookback: Int64 = 0
     ) async throws -> Int64? {
         var (low, high) = (span.lowerBound.roundedDown(to: Slots.hour), span.upperBound)
         guard span.length > 0 else { return nil }
-        if try await hasSamples(selectors, in: (low...low + Slots.hour).clamped(to: span)) {
+        if try await hasSamples(
+            selectors,
+            in: span.lowerBound - lookback...min(low + Slots.hour, high)
+        ) {
             return span.lowerBound
         }
         guard try await hasSamples(selectors, in: span) else { return nil }

@@ -6,10 +6,13 @@ struct BudgetWarnings {
     private let counts: EventCounts
     /// The warnings that concern all budgets.
     private var common: [String]
+    /// The indicator if it consists of queries, whose coverage also lacks the times without a result.
+    private var queries: QueryIndicator?
 
     init(_ counts: EventCounts, of indicator: Indicator, _ storage: any TrafficStorage) async throws
     {
         (self.counts, common) = (counts, counts.doubts.sorted().map(\.string))
+        if case .queries(let own) = indicator.source { queries = own }
         let span = counts.slots.range
         let totals = counts.budgets.keys.map { counts.events(of: $0, in: span) }
         if counts.budgets.values.allSatisfy(\.coverage.isEmpty) {
@@ -43,8 +46,14 @@ struct BudgetWarnings {
         )
         var texts: [String] = []
         if covered > 0, span.length - covered > CounterReading.longestPause {
+            let share = TrafficText.share(Double(covered) / Double(span.length))
             texts.append(
-                "Samples cover only \(TrafficText.share(Double(covered) / Double(span.length))) of the period."
+                "Samples \(queries == nil ? "" : "with a query result ")cover only \(share) of the period."
+            )
+        }
+        if budget == .empty, counts.budgets.count > 1, queries?.hasDefault == true {
+            texts.append(
+                "This budget may consist only of a default value, which lacks the labels of the other results. Aggregate the series without by before adding the default."
             )
         }
         // Counters that are scraped at different times differ a little at the ends of the period.
@@ -59,6 +68,10 @@ struct BudgetWarnings {
     private static func missing(_ indicator: Indicator) -> String {
         let selector =
             indicator.selectors.first?.filter { $0.name != "le" }.selectorText ?? "the query"
+        if case .queries = indicator.source {
+            return
+                "The period has no samples of \(selector.prefix(300)), or the query gives no result for them."
+        }
         let text = "The period has no samples of \(selector.prefix(300))."
         guard case .counters(let counters) = indicator.source, counters.total.bound != nil,
             !selector.contains("_bucket")

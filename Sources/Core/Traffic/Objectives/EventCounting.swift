@@ -58,7 +58,7 @@ struct EventCounting {
                     times.add(run.lowerBound - margin...run.upperBound + margin)
                 }
             }
-        } else if isGood, parts.isEmpty {
+        } else if isGood, parts.isEmpty, !all.isEmpty {
             counts.doubts.insert(
                 "At times no series of good events exists, so all events count as bad."
             )

@@ -22,7 +22,12 @@ package struct Indicator: Sendable {
     static let reach = 400 * Slots.day
     private static let metric = Recording.prefix + "events"
 
-    private init(_ source: Source, identity: [String], sources: [[LabelMatcher]]) {
+    private init(
+        _ source: Source,
+        identity: [String],
+        sources: [[LabelMatcher]],
+        lookback: Int64 = 0
+    ) {
         let bytes = Array(identity.map { Array($0.utf8) }.joined(separator: [0xFF]))
         let hash = bytes.withUnsafeBytes { Fingerprint(seed: TenantSeed(.anonymous), key: $0) }
         (self.source, textSize) = (source, bytes.count)
@@ -31,7 +36,8 @@ package struct Indicator: Sendable {
             id: id,
             metric: Self.metric,
             sources: sources,
-            reach: Self.reach
+            reach: Self.reach,
+            lookback: lookback
         ) {
             try await Self.count(source, id: id, in: $0, from: $1, usesMeshRecordings: false)
         }
@@ -91,11 +97,16 @@ package struct Indicator: Sendable {
         {
             self.init(counters)
         } else {
-            let queries = QueryIndicator(total: total, part: part, partKind: isGood ? .good : .bad)
+            let queries = try QueryIndicator(
+                total: total,
+                part: part,
+                partKind: isGood ? .good : .bad
+            )
             self.init(
                 .queries(queries),
                 identity: [total?.description ?? "", part.description, "\(isGood)"],
-                sources: try queries.sources()
+                sources: queries.sources,
+                lookback: queries.lookback
             )
         }
     }

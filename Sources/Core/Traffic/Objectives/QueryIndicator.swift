@@ -7,16 +7,27 @@ struct QueryIndicator: Sendable {
     let total: Expression?
     let part: Expression
     let partKind: EventKind
+    private let inputs: [QueryInput]
 
     static let counterFunctions: [Function] = [.rate, .irate, .increase]
 
-    private var queries: [Expression] { [total, part].compactMap(\.self) }
-
-    func sources() throws -> [[LabelMatcher]] {
-        try queries.flatMap(\.selectors).flatMap {
-            try TrafficMetric($0)?.selection().sources() ?? [$0]
-        }
+    init(total: Expression?, part: Expression, partKind: EventKind) throws {
+        (self.total, self.part, self.partKind) = (total, part, partKind)
+        inputs = try [total, part].compactMap(\.self).flatMap(QueryInput.all(of:))
     }
+
+    var sources: [[LabelMatcher]] { inputs.flatMap(\.sources) }
+
+    /// See ``Recording/lookback``.
+    var lookback: Int64 {
+        let beforeInterval = (inputs.map(\.reach).max() ?? 0) - Recording.interval
+        return (beforeInterval + Slots.hour - 1).roundedDown(to: Slots.hour)
+    }
+
+    /// Whether a query may have results while no series exists.
+    var hasDefault: Bool { queries.contains { $0.calls([.vector, .absent, .absentOverTime]) } }
+
+    private var queries: [Expression] { [total, part].compactMap(\.self) }
 
     /// - Parameter recorded: The selector of the recorded counts, which show that expired samples have existed.
     func count(
@@ -25,21 +36,16 @@ struct QueryIndicator: Sendable {
         recordedAs recorded: [LabelMatcher]
     ) async throws -> TrafficCounts {
         var (counts, span) = (TrafficCounts(slots, in: storage.memory), slots.range)
-        let sources = try sources()
-        // Only these functions have results while no series exists.
-        guard queries.contains(where: { $0.calls([.vector, .absent, .absentOverTime]) }) else {
-            try await counts.addInParts(span, from: storage, sources: sources) {
+        guard hasDefault else {
+            try await counts.addInParts(span, from: storage, sources: sources, lookback: lookback) {
                 try await count(in: $0, gaps: nil, storage, $1)
             }
             return counts
         }
-        var hasBegun = try await Self.hasSamples(
-            sources + [recorded],
-            upTo: span.lowerBound,
-            storage
-        )
+        var hasBegun = try await hasSamples(upTo: span.lowerBound, recordedAs: recorded, storage)
         if !hasBegun {
-            guard let first = try await storage.firstHour(of: sources, in: span) else {
+            guard let first = try await storage.firstHour(of: sources, in: span, lookback: lookback)
+            else {
                 return counts
             }
             span = (first.roundedDown(to: Slots.day)...span.upperBound).clamped(to: span)
@@ -54,14 +60,17 @@ struct QueryIndicator: Sendable {
     }
 
     /// Looks at recent times first, because they usually have samples and are cheap to read.
-    private static func hasSamples(
-        _ selectors: [[LabelMatcher]],
+    private func hasSamples(
         upTo time: Int64,
+        recordedAs recorded: [LabelMatcher],
         _ storage: any TrafficStorage
     ) async throws -> Bool {
-        for length in [Slots.hour, 7 * Slots.day, Indicator.reach]
-        where try await storage.hasSamples(selectors, in: time - length...time) {
-            return true
+        let measured = inputs.filter { !$0.isFilter }.map { ($0.sources, time - $0.offset) }
+        for length in [Slots.hour, 7 * Slots.day, Indicator.reach] {
+            for (selectors, end) in measured + [([recorded], time)]
+            where try await storage.hasSamples(selectors, in: end - length...end) {
+                return true
+            }
         }
         return false
     }
@@ -125,18 +134,17 @@ struct QueryIndicator: Sendable {
         return texts
     }
 
-    /// The ends of the intervals in which any selector has samples.
+    /// The ends of the intervals in which any selector other than a filter has samples.
     private func sampledTimes(
         in slots: Slots,
         _ storage: any TrafficStorage,
         _ memory: MemoryAccount
     ) async throws -> Set<Int64> {
         var times: Set<Int64> = []
-        for selector in try sources().map(\.selectorText).distinctByBytes() {
-            let query = try Parser.parse(
-                "count(last_over_time(\(selector)[5m]))",
-                features: .standard
-            )
+        var evaluated: Set<ByteString> = []
+        for query in try inputs.filter({ !$0.isFilter }).flatMap({ try $0.sources.map($0.presence) }
+        )
+        where evaluated.insert(ByteString(query.description)).inserted {
             for series in try await Self.evaluate(query, in: slots, storage, memory) {
                 times.formUnion(series.timestamps)
             }

@@ -13,6 +13,10 @@ package struct Recording: Sendable {
     var hasBuckets = false
     /// How far back the first round goes, in milliseconds.
     var reach = Int64.max
+    /// How long before an hour its counts read samples, as a query with `offset` does; whole hours in milliseconds.
+    ///
+    /// These samples count as samples of the hour, so it is recorded even if it has none of its own.
+    var lookback: Int64 = 0
     /// Counts from the sources, without any recording.
     let countSent: @Sendable (Slots, any TrafficStorage) async throws -> TrafficCounts
 

@@ -68,10 +68,14 @@ struct RecordingReader: Sendable {
 
     /// The times around a span from which samples of the sources may have been removed.
     func removals(around span: ClosedRange<Int64>) async throws -> Removals {
-        try await storage.removals(
+        var removals = try await storage.removals(
             of: recording.sources,
-            in: TimeRange(after: span.lowerBound - Slots.hour...span.upperBound)
+            in: TimeRange(
+                after: span.lowerBound - recording.lookback - Slots.hour...span.upperBound
+            )
         )
+        removals.lookback = recording.lookback
+        return removals
     }
 
     /// The earliest time from which the recording can be written and has not expired, rounded up to a step.

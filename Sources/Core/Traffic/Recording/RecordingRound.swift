@@ -66,7 +66,13 @@ package struct RecordingRound: Sendable {
             return
         }
         guard let rest = pending?.first else { return try await finish(reader, write) }
-        guard let start = try await storage.firstHour(of: recording.sources, in: rest) else {
+        guard
+            let start = try await storage.firstHour(
+                of: recording.sources,
+                in: rest,
+                lookback: recording.lookback
+            )
+        else {
             pending?.removeFirst()
             return
         }
@@ -132,7 +138,9 @@ package struct RecordingRound: Sendable {
         )
         let earliest = try await reader.earliestTime(inStepsOf: Slots.hour, near: bounds)
         bounds = (earliest...Int64.max).clamped(to: bounds)
-        for span in unchecked.spans { spans.add(span) }
+        for span in unchecked.spans {
+            spans.add(span.lowerBound...span.upperBound + recording.lookback)
+        }
         (pending, hasSeries) = (spans.spans.map { $0.clamped(to: bounds) }, last != nil)
     }
 

@@ -7,24 +7,26 @@ package struct Removals: Sendable {
     /// All earlier samples of a single selector have expired, whatever their other labels are.
     package var keptFrom = Int64.min
     package var deleted: [TimeRange] = []
+    /// A removed sample also affects the counts of this many milliseconds after it; see ``Recording/lookback``.
+    var lookback: Int64 = 0
 
     package init() {}
 
-    /// Earlier samples may have expired.
-    var expiredUntil: Int64 { cutoffs.max() ?? .min }
+    /// Counts of earlier times may need samples that have expired.
+    var expiredUntil: Int64 { (cutoffs.max() ?? .min) + lookback }
 
     /// Whether a span may lack samples, or its first samples may repeat the events of removed ones.
     func concern(_ span: ClosedRange<Int64>) -> Bool {
         let range = TimeRange(
-            after: span.lowerBound - CounterReading.longestPause...span.upperBound
+            after: span.lowerBound - lookback - CounterReading.longestPause...span.upperBound
         )
-        return expiredUntil > range.start || deleted.contains(where: range.overlaps)
+        return cutoffs.contains { $0 > range.start } || deleted.contains(where: range.overlaps)
     }
 
     /// Whether a retention cutoff lies near an hour, where old series look new because their earlier samples have expired.
     func hasCutoff(near hour: ClosedRange<Int64>) -> Bool {
         cutoffs.contains {
-            hour.lowerBound - Slots.hour...hour.upperBound + Recording.interval ~= $0
+            hour.lowerBound - lookback - Slots.hour...hour.upperBound + Recording.interval ~= $0
         }
     }
 }

@@ -41,21 +41,23 @@ struct SourceHour: Sendable {
         var hours = Slots(span, length: Slots.hour).edges.dropFirst().map {
             SourceHour(end: $0, mark: marks[$0] ?? 0, recordedSeries: known[$0])
         }
+        let lookback = reader.recording.lookback
         let edges = SummaryUse.Edges(
-            firstEnd: hours[0].end,
+            firstEnd: hours[0].end - lookback,
             lastEnd: span.upperBound,
-            count: hours.count,
+            count: hours.count + Int(lookback / Slots.hour),
             windowLength: Slots.hour
         )
         let (storage, range, use) = (
-            reader.storage, TimeRange(after: span), edges.map { SummaryUse(edges: [$0], needs: []) }
+            reader.storage, TimeRange(after: span.lowerBound - lookback...span.upperBound),
+            edges.map { SummaryUse(edges: [$0], needs: []) }
         )
         for matchers in reader.recording.sources {
             let memory = storage.memory.part()
             defer { withExtendedLifetime(memory) {} }
             let source = try await storage.series(matchers, in: range, use: use, memory: memory)
             hours = try await storage.compute { [hours] in
-                try adding(source, in: range, to: hours, check: $0)
+                try adding(source, in: range, to: hours, lookback: lookback, check: $0)
             }
         }
         return hours
@@ -65,14 +67,15 @@ struct SourceHour: Sendable {
         _ source: any SeriesSource,
         in range: TimeRange,
         to hours: [SourceHour],
+        lookback: Int64,
         check: () throws -> Void
     ) throws -> [SourceHour] {
         var (hours, columns, omitted, hash) = (hours, SampleColumns(), [OmittedSamples](), 0.0)
         let seed = TenantSeed(.anonymous)
+        let earlierHours = Int(lookback / Slots.hour)
+        var counts = [Int](repeating: 0, count: earlierHours + hours.count)
         func add(_ count: Int, at time: Int64) {
-            if range.contains(time) {
-                hours[Int((time - range.start) / Slots.hour)].add(count, of: hash)
-            }
+            if range.contains(time) { counts[Int((time - range.start) / Slots.hour)] += count }
         }
         for series in 0..<source.count {
             try check()
@@ -89,6 +92,14 @@ struct SourceHour: Sendable {
             for time in columns.timestamps { add(1, at: time) }
             for time in columns.histograms.timestamps { add(1, at: time) }
             for run in omitted { add(run.count, at: run.after + 1) }
+            // Each hour gets the sum of its own samples and those of its lookback.
+            var sum = counts[..<earlierHours].reduce(0, +)
+            for index in hours.indices {
+                sum += counts[index + earlierHours]
+                if sum > 0 { hours[index].add(sum, of: hash) }
+                sum -= counts[index]
+            }
+            for index in counts.indices { counts[index] = 0 }
         }
         return hours
     }

@@ -9,14 +9,16 @@ import Testing
 /// A target is scraped every minute, but sometimes disappears for minutes, hours or days.
 @Suite struct SampleGapsTests {
     private static let range = "up{job=\"a\"}[{{.window}}]"
-    /// Indicators that count a missing target as down, each with its events in five minutes.
-    private static let indicators: [(fields: String, events: Int)] = [
-        ("error_ratio: 'absent_over_time(\(range))'", 1),
-        ("error_ratio: 'absent_over_time(\(range)) or on() vector(0)'", 1),
-        ("error_ratio: '1 - (avg(avg_over_time(\(range))) or vector(0))'", 1),
+    /// Indicators that count a missing target as down, each with its events per interval and its offset in intervals.
+    private static let indicators: [(fields: String, events: Int, offset: Int)] = [
+        ("error_ratio: 'absent_over_time(\(range))'", 1, 0),
+        ("error_ratio: 'absent_over_time(\(range) offset 10m) or on() vector(0)'", 1, 2),
+        ("error_ratio: '1 - (avg(avg_over_time(\(range))) or vector(0))'", 1, 0),
+        ("error_ratio: '1 - (avg(avg_over_time(\(range) offset 3h)) or vector(0))'", 1, 36),
+        ("error_ratio: '1 - (avg_over_time(\(range)) or 0 * last_over_time(up[3d]))'", 1, 0),
         (
             "total: 'sum(count_over_time(\(range))) or vector(5)', good: 'sum(sum_over_time(\(range)))'",
-            5
+            5, 0
         ),
     ]
 
@@ -33,7 +35,7 @@ import Testing
         ]
     }
 
-    @Test(arguments: UInt64(0)..<12)
+    @Test(arguments: UInt64(0)..<24)
     func `outages count from the first sample on, also once the series are gone`(
         seed: UInt64
     ) async throws {
@@ -47,11 +49,11 @@ import Testing
                 count: Int.random(in: 1...longest, using: &random)
             )
         }
-        let (fields, events) = Self.indicators[Int(seed) % Self.indicators.count]
+        let (fields, events, offset) = Self.indicators[Int(seed) % Self.indicators.count]
         let (node, onlyRecordings) = (MeshNode(), MeshNode())
         func check(_ node: MeshNode) async throws {
             for hours in [1, 7, 720] {
-                let period = intervals.suffix(12 * hours)
+                let period = intervals.dropLast(offset).suffix(12 * hours)
                 let budget = try await node.budget(
                     of: try MeshNode.objective("\(fields), period: \(hours)h")
                 )
@@ -59,7 +61,7 @@ import Testing
                 #expect(budget["bad"]?.number == Double(events * period.count { !$0 }), "\(hours)h")
                 #expect(
                     budget.text(of: "warnings").contains("without samples")
-                        == period.contains(false)
+                        == (period.contains(false) && !fields.contains("[3d]"))
                 )
             }
         }
@@ -94,5 +96,24 @@ import Testing
         try await reduced.write(scrapes(Array(repeating: true, count: 30)))
         _ = try await reduced.record([recording]) { try await reduced.offer($0) }
         #expect(try await reduced.events(of: objective) == [48, 0])
+    }
+
+    @Test func `an hour keeps its counts if only the samples before it have expired`() async throws
+    {
+        var limits = TenantLimits()
+        // This keeps the last three hours.
+        let period = TestNode.now - MeshNode.end + 3 * MeshNode.hour
+        limits.retentionRules = [
+            RetentionRule(selector: "up", matchers: [.metric("up")], period: period)
+        ]
+        let (node, expired) = (MeshNode(), MeshNode(limits: limits))
+        let objective = try MeshNode.objective(Self.indicators[3].fields)
+        let recording = objective.indicator.recording
+        for target in [node, expired] {
+            try await target.write(scrapes(Array(repeating: true, count: 96)))
+        }
+        try await node.record([recording], alsoIn: expired)
+        _ = try await expired.record([recording]) { try await expired.offer($0) }
+        #expect(try await expired.events(of: objective) == [60, 0])
     }
 }

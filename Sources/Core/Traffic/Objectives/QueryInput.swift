@@ -1,0 +1,77 @@
+internal import MetricsModel
+internal import PromQL
+
+/// The stored samples that one selector of an indicator's query reads.
+struct QueryInput: Sendable {
+    let sources: [[LabelMatcher]]
+    /// The milliseconds from the newest sample that it can read to the evaluation time.
+    private(set) var offset: Int64 = 0
+    /// The milliseconds from the oldest sample that it can read to the evaluation time.
+    private(set) var reach: Int64 = 0
+    /// Whether it is on the right of `and` or `unless`, and so only decides when the other selectors count.
+    private(set) var isFilter = false
+
+    private static let maximumReach = 32 * Slots.day
+
+    /// - Throws: ``TrafficError`` if the result for an interval depends on samples that a recording cannot follow.
+    static func all(of query: Expression) throws -> [QueryInput] {
+        // The plan resolves duration expressions.
+        let steps = QueryParameters(start: 0, end: Recording.interval, step: Recording.interval)
+        return try all(in: try QueryPlan(expression: query, parameters: steps).expression)
+    }
+
+    /// A query that has a result for each interval in which one of the ``sources`` has samples.
+    func presence(of source: [LabelMatcher]) throws -> Expression {
+        let shift = offset == 0 ? "" : " offset \(offset)ms"
+        return try Parser.parse(
+            "count(last_over_time(\(source.selectorText)[5m]\(shift)))",
+            features: .standard
+        )
+    }
+
+    private static func all(in expression: Expression) throws -> [QueryInput] {
+        switch expression {
+        case .number, .string: []
+        case .vectorSelector(let node):
+            [try input(node, range: QueryParameters.standardLookbackDelta)]
+        case .matrixSelector(let node): [try input(node.selector, range: node.range)]
+        case .subquery(let node):
+            try all(in: node.expression).map { try $0.shifted(node.shift, range: node.range) }
+        case .call(let node): try node.arguments.flatMap(all(in:))
+        case .aggregation(let node):
+            try [node.expression, node.parameter].compactMap(\.self).flatMap(all(in:))
+        case .unary(let node): try all(in: node.operand)
+        case .parenthesized(let node): try all(in: node.expression)
+        case .binary(let node): try all(inOperandsOf: node)
+        }
+    }
+
+    private static func all(inOperandsOf node: BinaryOperation) throws -> [QueryInput] {
+        let left = try all(in: node.left)
+        var right = try all(in: node.right)
+        if !left.isEmpty, [.and, .unless].contains(node.operation) {
+            for index in right.indices { right[index].isFilter = true }
+        }
+        return left + right
+    }
+
+    private static func input(_ selector: VectorSelector, range: Int64) throws -> QueryInput {
+        let sources =
+            try TrafficMetric(selector.matchers)?.selection().sources() ?? [selector.matchers]
+        return try QueryInput(sources: sources).shifted(selector.shift, range: range)
+    }
+
+    private func shifted(_ shift: TimeShift, range: Int64) throws -> QueryInput {
+        guard shift.at == nil, shift.offset >= 0 else {
+            throw TrafficError("a query must not use @ or a negative offset")
+        }
+        guard range <= Self.maximumReach - reach - shift.offset else {
+            throw TrafficError(
+                "a query may look back \(Self.maximumReach / Slots.day) days at most"
+            )
+        }
+        var input = self
+        (input.offset, input.reach) = (offset + shift.offset, reach + shift.offset + range)
+        return input
+    }
+}
