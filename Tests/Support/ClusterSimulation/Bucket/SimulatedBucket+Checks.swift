@@ -53,7 +53,7 @@ extension SimulatedBucket {
         }
     }
 
-    /// Checks that in the end all blocks have moved, and that nothing else is left in the bucket.
+    /// Runs the cluster until all blocks have moved to the bucket and it has no other objects, or reports a failure.
     func settle() {
         // A restored database may have been copied while blocks were moved back.
         cluster.database.objects.isMovedBack = false
