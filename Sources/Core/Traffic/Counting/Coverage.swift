@@ -11,6 +11,19 @@ struct Coverage: Sendable {
         for span in spans.sorted(by: { $0.lowerBound < $1.lowerBound }) { add(span) }
     }
 
+    /// Covers the ``Recording/interval`` before each of the ascending times in a range, and short pauses between them.
+    init(intervalEnds times: [Int64], in range: TimeRange = .all) {
+        var run: ClosedRange<Int64>?
+        for time in times where range.contains(time) {
+            if let last = run, time - last.upperBound > CounterReading.longestPause {
+                add(last)
+                run = nil
+            }
+            run = (run?.lowerBound ?? time - Recording.interval)...time
+        }
+        if let run { add(run) }
+    }
+
     var isEmpty: Bool { spans.isEmpty }
 
     mutating func add(_ span: ClosedRange<Int64>) {

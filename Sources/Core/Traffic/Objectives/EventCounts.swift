@@ -144,8 +144,8 @@ extension TrafficCounts {
     /// Adds samples that each hold the events of the ``Recording/interval`` before them.
     mutating func add(intervals: SampleColumns, as kind: EventKind, of budget: Labels) throws {
         let (slots, length) = (slots, Recording.interval)
-        let sampled = kind.isInGap ? [] : intervals.timestamps.map { $0 - length...$0 }
-        let flow = try flow(kind.labels(of: budget), covering: Coverage(sampled))
+        let sampled = Coverage(intervalEnds: kind.isInGap ? [] : intervals.timestamps)
+        let flow = try flow(kind.labels(of: budget), covering: sampled)
         try change(flow, .whole) { slots.spread(intervals, length: length, into: &$0) }
     }
 

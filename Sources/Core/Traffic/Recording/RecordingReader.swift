@@ -193,7 +193,7 @@ struct RecordingReader: Sendable {
                 try check()
                 try source.read(series, into: &columns)
                 let (labels, coverage) = (
-                    source.labels(at: series), Self.coverage(columns.timestamps, in: range)
+                    source.labels(at: series), Coverage(intervalEnds: columns.timestamps, in: range)
                 )
                 guard !coverage.isEmpty,
                     let bucket = recording.hasBuckets ? Self.bucket(labels) : .whole
@@ -244,18 +244,5 @@ struct RecordingReader: Sendable {
             0 <= lower, lower <= upper
         else { return nil }
         return Bucket(lower: lower, upper: upper)
-    }
-
-    private static func coverage(_ times: [Int64], in range: TimeRange) -> Coverage {
-        var (coverage, run) = (Coverage(), ClosedRange<Int64>?.none)
-        for time in times where range.contains(time) {
-            if let last = run, time - last.upperBound > CounterReading.longestPause {
-                coverage.add(last)
-                run = nil
-            }
-            run = (run?.lowerBound ?? time - Recording.interval)...time
-        }
-        if let run { coverage.add(run) }
-        return coverage
     }
 }

@@ -299,4 +299,14 @@ import Traffic
         }
         #expect(String(describing: error).contains(cause))
     }
+
+    @Test func `a probe every ten minutes covers the period`() async throws {
+        let probe = try SeriesNotation.series("up", "1x23", from: Bench.time(10), step: 600_000)
+        let bench = try Bench(
+            "period: 4h, error_ratio: '1 - avg_over_time(up[{{.window}}])'",
+            [probe]
+        )
+        let row = try await bench.rows(at: 240)[0]
+        #expect(row.counts == [24, 0, 0] && !row.warnings.contains("cover only"))
+    }
 }
