@@ -17,8 +17,8 @@ COMPLETIONS = {
     "zsh": "zsh/site-functions/_{}",
     "fish": "fish/vendor_completions.d/{}.fish",
 }
-# An option or a command in a list, and the start of its description.
-ENTRY = re.compile(r"  (-\S+(?: -\S+)?(?: <[^>]+>| [A-Z_]{2,}| \S+\|\S+)?|\S+)(?: +(.*))?")
+# An option or some commands in a list, and the start of its description.
+ENTRY = re.compile(r"  (-\S+(?: -\S+)?(?: <[^>]+>| [A-Z_]{2,}| \S+\|\S+)?|(?:\S+, )*\S+)(?: +(.*))?")
 HEADING = re.compile(r"([A-Z][A-Za-z]+):(?: +(.*))?")
 EXECUTABLES, SHARE = map(Path, sys.argv[1:])
 
@@ -42,7 +42,12 @@ def roff(help_text: str) -> Iterator[str]:
             title, first = heading[1].capitalize(), heading[2]
             lines[:1] = [" " * heading.start(2) + first] if first else []
         if title == "Usage":
-            yield from (f".PP\n.B {escaped(line.strip())}" for line in lines)
+            for line in lines:
+                entry = ENTRY.fullmatch(line)
+                if entry and entry[2]:
+                    yield f".TP\n.B {escaped(entry[1])}\n{escaped(entry[2])}"
+                else:
+                    yield f".PP\n.B {escaped(line.strip())}"
         elif title != "Overview" and (title or lines[0].startswith("  -")):
             if title:
                 yield f".PP\n{title}:"
@@ -62,7 +67,8 @@ def roff(help_text: str) -> Iterator[str]:
 def commands(parent: list[str], help_text: str) -> Iterator[str]:
     """A section for each command that the help lists, and for the commands below these."""
     listed = re.search(r"^(?:Usage: .*|SUBCOMMANDS:)\n((?:.+\n)+)", help_text, re.MULTILINE)
-    for name in re.findall(r"^  (\S+)", listed[1] if listed else "", re.MULTILINE):
+    entries = [ENTRY.fullmatch(line) for line in (listed[1] if listed else "").splitlines()]
+    for name in (name for entry in entries if entry for name in entry[1].split(", ")):
         text = output("engram", "help", *parent, name)
         yield f".SS {escaped(' '.join(['engram', *parent, name]))}"
         yield from roff(text)
