@@ -80,6 +80,8 @@ extension Expression {
         case .call(let node):
             [.absent, .absentOverTime].contains(node.function)
                 || node.arguments.first?.isOnlyAbsence == true
+        case .binary(let union) where union.operation == .or:
+            union.left.isOnlyAbsence && union.right.isOnlyAbsence
         case .binary(let node):
             [.divide, .multiply].contains(node.operation) && node.left.isOnlyAbsence
         default: false

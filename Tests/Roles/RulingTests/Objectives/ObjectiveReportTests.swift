@@ -267,7 +267,8 @@ import Traffic
 
     /// The target is down for one of four hours; `old` ends long before, and `busy` covers the last two hours.
     @Test(arguments: [
-        ("max(absent_over_time(upW))", 48.0, "without samples"),
+        ("absent_over_time(upW) or absent(up{job=\"a\"})", 48.0, "without samples"),
+        ("max(absent_over_time(upW))", 48, "without samples"),
         ("max_over_time(absent_over_time(up[1m])[{{.window}}:1m]) / 1", 48, "without samples"),
         ("absent_over_time(upW) and on() busy", 24, "with a query result"),
         ("absent_over_time(upW) unless on() old", 48, "without samples"),
