@@ -116,7 +116,8 @@ class Release:
         wait_until("the node ports lead to pods", self.load.reaches_servers, 30)
 
     def engram(self, *arguments: str) -> str:
-        pod = self.pods("querier" if self.is_cluster else "single")[0]["metadata"]["name"]
+        # A pod that is not ready may be on a node that is cut off.
+        pod = max(self.pods("querier" if self.is_cluster else "single"), key=is_ready)["metadata"]["name"]
         return self.cluster.kubectl("exec", pod, "--", "engram", *arguments)
 
     def pods(self, role: str | None = None) -> list[Any]:
@@ -189,3 +190,7 @@ def is_rolled_out(workload: Any) -> bool:
         status.get("observedGeneration") == workload["metadata"]["generation"]
         and status.get("updatedReplicas", 0) == status.get("readyReplicas", 0) == wanted
     )
+
+
+def is_ready(pod: Any) -> bool:
+    return any(each["type"] == "Ready" and each["status"] == "True" for each in pod["status"].get("conditions", []))

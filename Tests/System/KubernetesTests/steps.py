@@ -16,7 +16,7 @@ from cluster import password_of, with_password
 from commands import ROOT, Skip, expect, run, say, wait_until
 from images import LAST_RELEASE, check_out
 from load import TENANT
-from release import CHART, PATIENCE_SECONDS, PODS, Release, image_values, selector
+from release import CHART, PATIENCE_SECONDS, PODS, Release, image_values, is_ready, selector
 
 
 @dataclasses.dataclass
@@ -390,7 +390,3 @@ def expect_admission(release: Release, manifests: str) -> None:
     left_out = re.compile(r"^(apiVersion: (cert-manager|gateway|monitoring).*|kind: Pod)$", re.MULTILINE)
     text = "\n---\n".join(part for part in manifests.split("\n---\n") if not left_out.search(part))
     release.cluster.kubectl("create", "--dry-run=server", "--warnings-as-errors", "-f", "-", stdin=text)
-
-
-def is_ready(pod: Any) -> bool:
-    return any(each["type"] == "Ready" and each["status"] == "True" for each in pod["status"]["conditions"])
