@@ -172,6 +172,19 @@ def test_the_server_may_go_and_come_back(engram, open_page):
     drawn(page, "12 series")
 
 
+def test_a_query_is_repeated_only_when_the_server_is_ready(engram, open_page):
+    page = open_page(engram.base + "/ui/explore", {"q": TOTAL})
+    drawn(page, "4 series")
+    page.context.route("**/query_range", lambda route: route.abort())
+    page.context.route("**/ready", lambda route: route.fulfill(status=503, body="ingester: replaying"))
+    page.get_by_role("button", name="response_code").click()
+    page.get_by_text("not ready (ingester: replaying)").wait_for()
+    page.context.unroute("**/query_range")
+    page.context.unroute("**/ready")
+    drawn(page, "12 series")
+    assert not page.get_by_text("Trying again").is_visible()
+
+
 def test_a_second_visit_loads_only_the_document(engram, open_page):
     page = opened(open_page, engram.base, "cluster")
     page.goto("about:blank")

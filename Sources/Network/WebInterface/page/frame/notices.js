@@ -1,35 +1,45 @@
-import { ask } from "../data/client.js";
-import { onConnection } from "../data/connection.js";
+import { ask, ServerError } from "../data/client.js";
+import { note, onConnection } from "../data/connection.js";
 import { fill, h } from "./elements.js";
 import { facts } from "./facts.js";
 import { zone } from "./settings.js";
 import { isoText } from "../text/times.js";
 
 /** Seconds between reconnection attempts; the last value repeats. */
-const pauses = [2, 5, 10, 30];
+const pauses = [2, 2, 5];
 
 /** The banners above every page. */
 export function notices() {
   const away = h("p.notice", { hidden: true });
   const version = h("p.notice", { hidden: true });
-  let tries = 0;
+  let isWaiting = false;
 
-  async function tryAgain() {
-    // On success, `ask` triggers the `onConnection` listener below.
-    await ask("live", {}, { isText: true }).catch(() => setTimeout(tryAgain, nextPause()));
+  /** A server that starts accepts requests before it can answer queries, so pages repeat theirs only once it is ready. */
+  async function waitUntilReady() {
+    isWaiting = true;
+    for (let tries = 0; isWaiting; tries++) {
+      await new Promise((resolve) => setTimeout(resolve, pauses[Math.min(tries, pauses.length - 1)] * 1000));
+      try {
+        await ask("ready", {}, { isText: true });
+        isWaiting = false;
+      } catch (error) {
+        if (!(error instanceof ServerError)) continue;
+        // A proxy may refuse the path, although it passes queries on.
+        isWaiting = error.status >= 500;
+        fill(away, `The server is not ready (${error.message}). Trying again by itself.`);
+      }
+    }
+    note(true);
+    away.hidden = true;
+    dispatchEvent(new Event("reachable"));
+    lookForVersion();
   }
-  const nextPause = () => pauses[Math.min(tries++, pauses.length - 1)] * 1000;
 
   onConnection((since) => {
-    away.hidden = since === undefined;
-    if (since === undefined) {
-      tries = 0;
-      dispatchEvent(new Event("reachable"));
-      lookForVersion();
-      return;
-    }
+    if (since === undefined) return;
+    away.hidden = false;
     fill(away, `The server is not reachable since ${isoText(since / 1000, zone()).slice(11)}. Trying again by itself.`);
-    setTimeout(tryAgain, nextPause());
+    if (!isWaiting) waitUntilReady();
   });
 
   async function lookForVersion() {
