@@ -50,48 +50,11 @@ extension Expression {
         }
         return self
     }
-
-    /// Makes a ratio that would be empty while all is well give 0, so that good times count too.
-    func asErrorRatio() throws -> Expression {
-        try Parser.parse(errorRatioText, features: .all)
-    }
-
-    private var errorRatioText: String {
-        if bare.isOnlyAbsence { return "max(\(bare)) or vector(0)" }
-        switch self {
-        case .parenthesized(let inner): return inner.expression.errorRatioText
-        case .binary(let filter) where filter.dropsZeros: return filter.left.errorRatioText
-        case .binary(let filter)
-        where [.and, .unless].contains(filter.operation) && filter.left.isOnlyAbsence:
-            // The rewritten side has no labels, so the filter must not match any.
-            let rest = " \(filter.operation.rawValue) on () \(filter.right)"
-            return description.hasSuffix(rest)
-                ? "(\(filter.left.errorRatioText))\(rest)" : description
-        default: return description
-        }
-    }
-
-    /// Whether the expression has a result only while series are absent.
-    private var isOnlyAbsence: Bool {
-        switch self {
-        case .parenthesized(let inner): inner.expression.isOnlyAbsence
-        case .aggregation(let node): node.expression.isOnlyAbsence
-        case .subquery(let node): node.expression.isOnlyAbsence
-        case .call(let node):
-            [.absent, .absentOverTime].contains(node.function)
-                || node.arguments.first?.isOnlyAbsence == true
-        case .binary(let union) where union.operation == .or:
-            union.left.isOnlyAbsence && union.right.isOnlyAbsence
-        case .binary(let node):
-            [.divide, .multiply].contains(node.operation) && node.left.isOnlyAbsence
-        default: false
-        }
-    }
 }
 
 extension BinaryOperation {
     /// Whether the operation is the filter `> 0`.
-    fileprivate var dropsZeros: Bool {
+    var dropsZeros: Bool {
         operation == .greater && !returnsBool && right.description == "0"
     }
 }

@@ -274,7 +274,12 @@ import Traffic
         ("absent_over_time(upW) unless on() old", 48, "without samples"),
         ("1 - (avg(avg_over_time(upW)) or vector(0)) > 0", 48, "without samples"),
         ("1 - (avg_over_time(upW) or on() vector(0))", 12, "only of a default value"),
-        ("absent_over_time(upW) == 1", 12, "gives no result"),
+        ("absent_over_time(upW) == 1", 48, "without samples"),
+        (
+            "(max(absent_over_time(upW) > 0) or vector(0)) / (vector(1) > 0) >= 0", 48,
+            "without samples"
+        ),
+        ("(avg(avg_over_time(upW)) or vector(0)) < bool 1", 48, "without samples"),
     ])
     func `a ratio counts its good times, or says why not`(
         query: String,
@@ -289,6 +294,21 @@ import Traffic
         let fields = "error_ratio: '\(query.replacing("W", with: "[{{.window}}]"))'"
         let row = try await Bench(fields, series).rows(at: 240)[0]
         #expect(row.counts == [events, 12, 0] && row.warnings.contains(hint))
+    }
+
+    @Test(arguments: [
+        "(sum(rate(badW)) > 0) / sum(rate(allW))", "rate(badW) / rate(allW) > 0.05",
+        "count(min_over_time(upW) == 0) / count(up)",
+        "1 - count(min_over_time(upW) == 1) / count(up)",
+        "avg_over_time((down != 0)[{{.window}}:])", "0 < avg_over_time(downW) unless maintenance",
+        "1 * absent_over_time(upW)", "absent_over_time(upW) or down == 1",
+        "absent_over_time(upW) unless on(job) maintenance",
+    ])
+    func `a ratio that drops its good or bad times is refused`(query: String) {
+        let error = #expect(throws: (any Error).self) {
+            try Bench("error_ratio: '\(query.replacing("W", with: "[{{.window}}]"))'")
+        }
+        #expect(String(describing: error).contains("would not count"))
     }
 
     @Test(arguments: [
