@@ -11,7 +11,9 @@ struct BudgetWarnings {
 
     init(_ counts: EventCounts, of indicator: Indicator, _ storage: any TrafficStorage) async throws
     {
-        (self.counts, common) = (counts, counts.doubts.sorted().map(\.string))
+        (self.counts, common) = (
+            counts, counts.doubts.subtracting([SampleGaps.warning]).sorted().map(\.string)
+        )
         if case .queries(let own) = indicator.source { queries = own }
         let span = counts.slots.range
         let totals = counts.budgets.keys.map { counts.events(of: $0, in: span) }
@@ -51,9 +53,15 @@ struct BudgetWarnings {
                 "Samples \(queries == nil ? "" : "with a query result ")cover only \(share) of the period."
             )
         }
+        if !texts.isEmpty, let queries, queries.total == nil, !queries.hasDefault {
+            texts.append(
+                "Times without a result do not count. If the ratio has none while all is well, give it a default of 0."
+            )
+        }
+        if counts.budgets[budget]?.countsGaps == true { texts.append(SampleGaps.warning.string) }
         if budget == .empty, counts.budgets.count > 1, queries?.hasDefault == true {
             texts.append(
-                "This budget may consist only of a default value, which lacks the labels of the other results. Aggregate the series without by before adding the default."
+                "This budget may consist only of a default value, which lacks the labels of the other results. Aggregate the results into one series before adding the default."
             )
         }
         // Counters that are scraped at different times differ a little at the ends of the period.

@@ -64,6 +64,8 @@ struct EventCounts: Sendable {
         /// The cumulative event counts at each edge of the slots.
         var sums: [Events]
         var coverage = Coverage()
+        /// Whether some of its events lie in times without samples.
+        var countsGaps = false
     }
 
     static let maximumBudgets = 1000
@@ -97,7 +99,10 @@ struct EventCounts: Sendable {
                 sum += value
                 budget.sums[slot + 1] = budget.sums[slot + 1].adding(one, times: sum)
             }
-            if kind.isInGap, sum > 0 { doubts.insert(SampleGaps.warning) }
+            if kind.isInGap, sum > 0 {
+                budget.countsGaps = true
+                doubts.insert(SampleGaps.warning)
+            }
             budgets[labels] = budget
         }
         // Drop empty budgets, such as the one without labels that `or vector(0)` creates in a query of bad events.

@@ -75,11 +75,13 @@ import Testing
         try await check(onlyRecordings)
     }
 
-    @Test func `late samples take a recorded outage back`() async throws {
+    @Test(arguments: [0, 1, 3])
+    func `late samples take a recorded outage back`(indicator: Int) async throws {
         let (node, onlyRecordings) = (MeshNode(), MeshNode())
-        let objective = try MeshNode.objective(Self.indicators[0].fields)
+        let (fields, _, offset) = Self.indicators[indicator]
+        let objective = try MeshNode.objective(fields)
         for (isLate, bad) in [(false, 30.0), (true, 0)] {
-            try await node.write(scrapes((0..<48).map { (5..<35).contains($0) == isLate }))
+            try await node.write(scrapes((0..<48 + offset).map { (5..<35).contains($0) == isLate }))
             try await node.record([objective.indicator.recording], alsoIn: onlyRecordings)
             #expect(try await onlyRecordings.events(of: objective) == [48, bad])
         }
