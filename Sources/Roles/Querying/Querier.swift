@@ -155,6 +155,7 @@ public final class Querier: Sendable {
             // The estimate runs after the query, so that it does not warm the caches for it.
             result.trace?.tree = try await self.estimatedTree(of: query.plan, read)
         }
+        if let warning = read.lookbackWarning { result.warnings.append(warning) }
         result.warnings += await read.takeWarnings()
         return result
     }

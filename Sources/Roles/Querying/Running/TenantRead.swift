@@ -113,6 +113,20 @@ final class TenantRead: Sendable {
         return await warnings(in: ranges)
     }
 
+    /// Says that `max_query_lookback` hides a part of the noted ranges; read it before ``takeWarnings()``.
+    var lookbackWarning: String? {
+        guard subject.measured != .part,
+            let lookback = tenants.smallest(
+                \.maxQueryLookbackMilliseconds,
+                in: gate.settings.limits
+            )
+        else { return nil }
+        let oldest = gate.settings.now() - lookback
+        guard ranges.withLock({ $0.contains { $0.start < oldest } }) else { return nil }
+        return
+            "max_query_lookback hides the samples before \(CalendarDate.text(milliseconds: oldest))"
+    }
+
     func warnings(in ranges: [TimeRange]) async -> [String] {
         let lost = await gate.lossWarnings(for: tenants, in: ranges)
         return (fetcher.notes?.all ?? []) + (fetcher.partial?.warnings ?? []) + lost

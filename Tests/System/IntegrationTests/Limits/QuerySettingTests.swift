@@ -19,17 +19,18 @@ extension IntegrationTests.QuerySettingTests {
         body.add(["__name__": "up", "job": "old"], timestamp: now - 3 * Self.hour, value: 1)
         body.add(["__name__": "up", "job": "new"], timestamp: now - Self.hour, value: 1)
         #expect(try engram.send(.push(body)).status == 204)
-        func jobs(in process: EngramProcess) throws -> [String?] {
-            try process.queries().samples("up", (now - 4 * Self.hour)...now).map {
-                $0.metric["job"]
-            }
+        let warning = "max_query_lookback hides"
+        func mentions(in process: EngramProcess, range: String = "4h") throws -> [String] {
+            let response = try process.queries().get("/api/v1/query", [("query", "up[\(range)]")])
+            return ["new", "old", warning].filter { response.text.contains($0) }
         }
-        #expect(try jobs(in: engram) == ["new"])
+        #expect(try mentions(in: engram) == ["new", warning])
+        #expect(try mentions(in: engram, range: "90m") == ["new"])
         try engram.flush()
-        #expect(try jobs(in: engram) == ["new"])
+        #expect(try mentions(in: engram) == ["new", warning])
         #expect(try engram.stop() == 0)
         let unlimited = try EngramProcess.single(dataDirectory: engram.folder.file("data"))
-        #expect(try jobs(in: unlimited) == ["new", "old"])
+        #expect(try mentions(in: unlimited) == ["new", "old"])
         #expect(try unlimited.stop() == 0 && !engram.isRunning)
     }
 
