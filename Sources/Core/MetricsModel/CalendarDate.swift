@@ -1,5 +1,10 @@
 /// The civil date and time (UTC, proleptic Gregorian calendar) of a number of seconds.
 package struct CalendarDate {
+    /// 2000-01-01 in milliseconds since the Unix epoch, the earliest plausible time of a sample.
+    ///
+    /// Earlier timestamps are usually in seconds, or were not set.
+    package static let year2000: Int64 = 946_684_800_000
+
     package let year: Int64
     /// The month, starting at 1.
     package let month: Int64

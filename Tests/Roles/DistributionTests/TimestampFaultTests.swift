@@ -20,7 +20,7 @@ private let now = TestCluster.now
                 now / 1000,
                 "is before the year 2000: it is probably in seconds, and has to be in milliseconds"
             ),
-            (TimestampFault.year2000 - 1, "is before the year 2000"),
+            (CalendarDate.year2000 - 1, "is before the year 2000"),
             (
                 now * 1000,
                 "is more than 600s in the future (limits.creationGracePeriod): "
@@ -53,7 +53,7 @@ private let now = TestCluster.now
         async throws
     {
         let cluster = TestCluster(ingesters: 1, replicationFactor: 1)
-        let request = TestCluster.request(series: 0..<1, timestamp: TimestampFault.year2000)
+        let request = TestCluster.request(series: 0..<1, timestamp: CalendarDate.year2000)
         #expect(try await cluster.push(request).samplesWritten == 1)
         var limits = TenantLimits()
         limits.maxSampleAgeMilliseconds = 1000

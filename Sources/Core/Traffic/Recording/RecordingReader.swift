@@ -10,8 +10,6 @@ struct RecordingReader: Sendable {
     ///
     /// Late samples are common in this span, and are recorded only after their flush.
     private static let provisionalTime = 26 * Slots.hour
-    /// Distributors refuse earlier samples, although an import can bring some.
-    private static let year2000: Int64 = 946_684_800_000
     /// The maximum number of recorded warnings that one read returns.
     private static let maximumDoubts = 20
 
@@ -83,7 +81,8 @@ struct RecordingReader: Sendable {
     /// If it is before `span`, any earlier time may be returned.
     func earliestTime(inStepsOf step: Int64, near span: ClosedRange<Int64>) async throws -> Int64 {
         let keptFrom = try await ownRemovals(in: span).keptFrom
-        return (max(Self.year2000, keptFrom) + step - 1).roundedDown(to: step)
+        // Distributors refuse samples before the year 2000, although an import can bring some.
+        return (max(CalendarDate.year2000, keptFrom) + step - 1).roundedDown(to: step)
     }
 
     /// The times in a span from which recorded counts were deleted without their sources.

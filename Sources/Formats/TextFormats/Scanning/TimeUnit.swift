@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The unit of a Unix timestamp, which can be inferred from its magnitude.
 enum TimeUnit {
     case seconds
@@ -23,7 +25,7 @@ enum TimeUnit {
     }
 
     /// The years 2000 to 2099, in milliseconds.
-    static var century: Range<Int64> { 946_684_800_000..<4_102_444_800_000 }
+    static var century: Range<Int64> { CalendarDate.year2000..<4_102_444_800_000 }
 
     /// Converts a timestamp in this unit to whole milliseconds, truncating; nil on overflow.
     func milliseconds(_ number: Int64) -> Int64? {

@@ -1,13 +1,8 @@
 internal import ClusterInterface
+internal import MetricsModel
 
 /// Why the timestamp of a sample or exemplar is not accepted.
 struct TimestampFault {
-    /// 2000-01-01 in milliseconds since the Unix epoch.
-    ///
-    /// No system had samples then. Earlier timestamps are seconds, which as milliseconds are in January 1970, or were not
-    /// set.
-    static let year2000: Int64 = 946_684_800_000
-
     private let timestamp: Int64
     private let accepted: ClosedRange<Int64>
 
@@ -47,11 +42,11 @@ struct TimestampFault {
         return "timestamp \(timestamp) \(fault)\(guess)"
     }
 
-    private var isBefore2000: Bool { timestamp < Self.year2000 }
+    private var isBefore2000: Bool { timestamp < CalendarDate.year2000 }
 
     /// The probable cause, if the timestamp is plausible in another unit or was not set.
     private var guess: String {
-        let plausible = Self.year2000...max(Self.year2000, accepted.upperBound)
+        let plausible = CalendarDate.year2000...max(CalendarDate.year2000, accepted.upperBound)
         let (asSeconds, isTooLarge) = timestamp.multipliedReportingOverflow(by: 1000)
         let unit: String? =
             if !isTooLarge, plausible.contains(asSeconds) {

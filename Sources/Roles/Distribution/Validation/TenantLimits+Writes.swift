@@ -41,7 +41,7 @@ extension TenantLimits {
     /// The earliest and latest timestamps that are accepted, both included.
     func acceptedTimestamps(now: Int64) -> ClosedRange<Int64> {
         let (latest, isTooLate) = now.addingReportingOverflow(creationGracePeriodMilliseconds)
-        var earliest = TimestampFault.year2000
+        var earliest = CalendarDate.year2000
         if maxSampleAgeMilliseconds > 0 {
             let (oldest, isTooEarly) = now.subtractingReportingOverflow(maxSampleAgeMilliseconds)
             if !isTooEarly { earliest = max(earliest, oldest) }
