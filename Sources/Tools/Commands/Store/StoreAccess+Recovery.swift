@@ -99,7 +99,7 @@ extension RecoveryReport {
             ),
             (
                 entered.count > 0,
-                "the bucket has no limits: check each tenant's retention within limits.retentionChangeDelay, or it may remove these samples"
+                "limits are not recovered: check each tenant's retention within limits.retentionChangeDelay, or these samples may expire"
             ),
         ]
         return lines.filter(\.isShown).map(\.text)
