@@ -35,7 +35,7 @@ extension PostgresStore: StoreHistory {
     }
 
     package func noteWentBack() async throws {
-        try await write(.cluster) { try Self.noteWentBack($0) }
+        try await write(.allTenants) { try Self.noteWentBack($0) }
     }
 
     static func noteWentBack(_ connection: PostgresConnection) throws {
@@ -47,7 +47,10 @@ extension PostgresStore: StoreHistory {
             where term = \(connection.term) and went_back_at is null
             """
         )
-        if isFirst == 1 { try connection.execute("select skip_known_numbers()") }
+        if isFirst == 1 {
+            try connection.execute("select skip_known_numbers()")
+            try recordInterruptedDeletions(connection)
+        }
         try connection.execute("update unchecked_ingesters set went_back = true, since = \(now)")
     }
 
@@ -104,7 +107,7 @@ extension PostgresStore: StoreHistory {
             try connection.lock(Self.historyLock)
             // Take the same lock as a new deletion request does.
             try connection.lock("deletions/\(tenant.name)")
-            return try connection.execute(
+            let inserted = try connection.execute(
                 """
                 insert into deletions
                     (tenant_id, number, selectors, start_time, end_time, requested_at, is_repeated)
@@ -116,7 +119,10 @@ extension PostgresStore: StoreHistory {
                             and start_time = \(range.start) and end_time = \(range.end)
                             and \(.milliseconds(of: "requested_at")) = \(time))
                 """
-            ) == 1
+            )
+            guard inserted == 1 else { return false }
+            try Self.record(DataLoss(repeatingDeletionOf: tenant, in: range), connection)
+            return true
         }
     }
 
@@ -134,10 +140,38 @@ extension PostgresStore: StoreHistory {
             )
             // The operator knows that the database was rolled back, and the restore deals with absent ingesters.
             try connection.execute("update unchecked_ingesters set is_doubtful = false")
+            // A request that is withdrawn has removed nothing.
+            try connection.execute(
+                """
+                update data_losses loss set acknowledged_at = now()
+                where cause = \(DataLoss.Cause.deletionRepeated.rawValue) and acknowledged_at is null
+                    and (select bool_and(is_repeated and phase = 'ordered') from deletions
+                        where tenant_id = loss.tenant and end_time > loss.start_time and start_time < loss.end_time
+                            and coalesce(finished_at, 'infinity') >= loss.noticed_at)
+                """
+            )
             return try connection.execute(
                 "delete from deletions where is_repeated and phase = 'ordered'"
             )
         }
+    }
+
+    /// Records a possible loss for each deletion request whose progress may be among the lost commits.
+    ///
+    /// Samples that were written after its flush cannot be told from older ones any more. Blocks that are stored again
+    /// have seen no request from the oldest pending one on, so those requests count too.
+    private static func recordInterruptedDeletions(_ connection: PostgresConnection) throws {
+        let losses = try connection.query(
+            """
+            select tenant_id, start_time, end_time from deletions
+            where finished_at is null
+                or number > (select min(number) from deletions where phase = 'ordered')
+                or \(.milliseconds(of: "finished_at")) >=
+                    (select max(progress) from store_terms where term <> \(connection.term))
+            order by number
+            """
+        ) { DataLoss(repeatingDeletionOf: try $0.tenant(0), in: try $0.range(1, 2)) }
+        for loss in losses { try record(loss, connection) }
     }
 
     /// Adds the row of the current term, and lists the ingesters that were on the ring at the end of the previous term.

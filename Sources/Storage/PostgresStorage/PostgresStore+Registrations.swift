@@ -21,7 +21,7 @@ extension PostgresStore: RegistrationHistory {
 
     package func noteLost(_ registrations: [LostRegistration]) async throws {
         let margin = LostRegistration.margin
-        try await write(.cluster) { connection in
+        try await write(.allTenants) { connection in
             try Self.noteWentBack(connection)
             for lost in registrations {
                 // Without `left_at`, an instance that is not on the ring counts as just departed.

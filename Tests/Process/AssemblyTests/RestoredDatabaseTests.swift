@@ -407,7 +407,8 @@ final class RestoredDatabaseTests {
         async throws
     {
         let keeper = try keeper()
-        _ = try await store.order(["old"], of: .anonymous, in: TimeRange(start: 0, end: 1))
+        let old = try await store.order(["old"], of: .anonymous, in: TimeRange(start: 0, end: 1))
+        #expect(try await store.advance(old, to: .done))
         _ = try await keeper.check()
         try backUp()
         let lost = try await store.order(["up"], of: .anonymous, in: .all)
@@ -422,10 +423,29 @@ final class RestoredDatabaseTests {
             repeated.selectors == ["up"] && repeated.number > max(lost.number, block.deletionsSeen)
         )
         #expect(try await store.orderAgain(lost) == false)
+        #expect(try await store.unacknowledgedLosses().map(\.cause) == [.deletionRepeated])
 
         #expect(try await store.acceptAsRestored() == 1)
+        #expect(try await store.unacknowledgedLosses().isEmpty)
         #expect(try await store.orderAgain(lost) == false)
         #expect(try await store.deletions(of: .anonymous, limit: 9).map(\.selectors) == [["old"]])
+        await store.close()
+    }
+
+    @Test func `a deletion that becomes pending again is a possible loss`() async throws {
+        let keeper = try keeper()
+        let range = TimeRange(start: 5, end: 9)
+        let deletion = try await store.order(["up"], of: .anonymous, in: range)
+        _ = try await keeper.check()
+        try backUp()
+        #expect(try await store.advance(deletion, to: .done))
+        _ = try await keeper.publish(Self.block(1))
+        _ = try await keeper.check()
+        try restore()
+        #expect(try await keeper.check().deletionsOrderedAgain.isEmpty)
+        #expect(try await store.acceptAsRestored() == 0)
+        let losses = try await store.unacknowledgedLosses()
+        #expect(losses.map(\.range) == [range] && losses.map(\.cause) == [.deletionRepeated])
         await store.close()
     }
 

@@ -134,6 +134,9 @@ package protocol ObjectCatalog: Sendable {
     /// Adopts other object keys for this store, together with their ownership record.
     func setKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws
 
+    /// Records a possible loss if a deletion request that is about to be repeated overlaps blocks stored after it.
+    func noteRepeating(_ deletion: SeriesDeletion) async throws
+
     /// Records a deletion request from the bucket that affects no live block; blocks in its range get new descriptions.
     ///
     /// A request that is left undone has the phase `ordered`, and keeps it.

@@ -22,6 +22,8 @@ public struct DataLoss: Sendable, Hashable {
         package static let catalogIncomplete = Cause(rawValue: "catalog_incomplete")
         /// The bucket has blocks that the catalog lacks; the record ends when a recovery has added them.
         package static let objectsUnknown = Cause(rawValue: "objects_unknown")
+        /// A deletion ran again after the database went back, so it also removed samples written since its first run.
+        package static let deletionRepeated = Cause(rawValue: "deletion_repeated")
 
         /// The cause as a clause for use in messages.
         public var text: String {
@@ -33,6 +35,8 @@ public struct DataLoss: Sendable, Hashable {
             case .catalogIncomplete: "the catalog has lost rows"
             case .objectsUnknown:
                 "the catalog lacks blocks or deletions that are in the bucket; run engram blocks recover"
+            case .deletionRepeated:
+                "a deletion was repeated, which also removes matching samples that were written after it"
             default: rawValue
             }
         }
@@ -67,6 +71,12 @@ public struct DataLoss: Sendable, Hashable {
     /// Creates the loss that removing dead ingesters causes.
     public init(removing gap: LogGap, at wallClock: Int64) {
         self.init(arrivedIn: gap.times(at: wallClock, margin: 0), cause: .ingestersRemoved)
+    }
+
+    /// Creates the loss that repeating a deletion in a time range may cause.
+    package init(repeatingDeletionOf tenant: TenantID, in times: TimeRange) {
+        let range = TimeRange(start: max(0, times.start), end: max(0, times.end))
+        self.init(tenant: tenant, range: range, cause: .deletionRepeated)
     }
 
     /// Whether a query of a tenant and a time range may lack samples because of it.

@@ -13,6 +13,27 @@ extension SQLObjectCatalog {
         }
     }
 
+    func noteRepeating(_ deletion: SeriesDeletion) async throws {
+        let (tenant, range) = (deletion.tenant, deletion.range)
+        try await store.write(.tenant(tenant)) { connection in
+            let later = try connection.query(
+                """
+                select min(start_time), max(end_time) from blocks
+                where tenant_id = \(tenant) and state = 'live'
+                    and end_time > \(range.start) and start_time < \(range.end)
+                    and \(.milliseconds(of: "created_at")) > \(deletion.requestedAt)
+                group by tenant_id
+                """
+            ) { try $0.range(0, 1) }
+            guard let blocks = later.first else { return }
+            let times = TimeRange(
+                start: max(range.start, blocks.start),
+                end: min(range.end, blocks.end)
+            )
+            try Store.record(DataLoss(repeatingDeletionOf: tenant, in: times), connection)
+        }
+    }
+
     func noteRecovered(_ deletion: SeriesDeletion) async throws {
         let (tenant, range) = (deletion.tenant, deletion.range)
         try await store.write(.tenant(tenant)) { connection in

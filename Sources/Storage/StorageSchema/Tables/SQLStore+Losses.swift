@@ -6,7 +6,7 @@ extension SQLStore {
         try await write(.cluster) { try Self.record(loss, $0) }
     }
 
-    static func record(_ loss: DataLoss, _ connection: Connection) throws {
+    package static func record(_ loss: DataLoss, _ connection: Connection) throws {
         guard !loss.range.isEmpty else { return }
         let (tenant, start, end) = (loss.tenant?.name ?? "", loss.range.start, loss.range.end)
         let alike: SQLStatement = "tenant = \(tenant) and cause = \(loss.cause.rawValue)"

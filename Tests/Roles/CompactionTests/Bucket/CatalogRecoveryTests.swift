@@ -271,6 +271,26 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func `a repeated deletion is a loss only if blocks were stored after it`(
+        isWritten: Bool
+    ) async throws {
+        try await BucketScene.with { scene async throws in
+            try await scene.write(0...3)
+            try await scene.settle()
+            let backup = try scene.backUp()
+            try await scene.delete(1)
+            try await scene.settle()
+            try await scene.withSuccessor(backup) { second async throws in
+                if isWritten { try await second.write(0...3, day: 1) }
+                try await second.recover()
+                let losses = try await second.place.store.unacknowledgedLosses()
+                #expect(losses.map(\.cause) == (isWritten ? [.deletionRepeated] : []))
+                #expect(losses.allSatisfy { $0.range.start >= DayFixture.day + Self.day })
+            }
+        }
+    }
+
     @Test func `the retention of a backup counts as a change for recovered days`() async throws {
         try await BucketScene.with { scene async throws in
             try await scene.place.store.write(.allTenants) {

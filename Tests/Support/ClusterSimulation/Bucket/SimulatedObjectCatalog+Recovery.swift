@@ -79,6 +79,9 @@ extension SimulatedObjectCatalog {
         }
     }
 
+    /// Records no loss, because a loss would excuse missing samples from the checks.
+    func noteRepeating(_ deletion: SeriesDeletion) {}
+
     func noteRecovered(_ deletion: SeriesDeletion) async throws {
         try await client.perform { database in
             database.objects.recoveredDeletions.append(deletion)

@@ -32,6 +32,9 @@ struct RecoveryRun {
         let lacking = deletions.all.filter { !$0.isKnown }
         report.deletionCount = lacking.count
         let repeated = lacking.filter(\.isRepeated)
+        for found in repeated where !options.isDryRun {
+            try await bucket.catalog.noteRepeating(found.deletion)
+        }
         for tenant in Set(repeated.map(\.deletion.tenant)).sorted() {
             var done: Set<BlockID> = []
             // Repeat until no new blocks appear, because a compactor may replace a block meanwhile.
