@@ -39,6 +39,6 @@ public enum CompactionEvent: Sendable {
     /// A pass over a tenant's deletion requests removed samples from blocks.
     case deleted(TenantID, blocks: Int, samples: Int)
     case deletionFailed(TenantID, cause: String)
-    /// Retention, removal or maintenance failed; no single day is concerned.
+    /// Applying the retention, removing retired blocks or maintaining the database failed.
     case cleaningFailed(cause: String)
 }

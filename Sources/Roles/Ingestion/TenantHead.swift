@@ -37,9 +37,9 @@ final class TenantHead: Sendable {
         var pendingCuts: [UInt64] = []
         /// For each cut, when this ingester stored its own share of it, in milliseconds since the Unix epoch.
         var sharedCuts: [UInt64: Int64] = [:]
-        /// Blocks of the pending cuts that the store may have committed without confirming it.
+        /// Blocks that were sent for pending cuts, and may have been committed although no confirmation arrived.
         ///
-        /// They are not archived for a failover, so their series do not count as stored.
+        /// The ingester has no copy of them to restore after a database failover, so it stores their series again.
         var unconfirmedBlocks: Set<BlockID> = []
         /// Pending cuts of an earlier run, whose unconfirmed blocks are not known.
         var replayedCuts: Set<UInt64> = []

@@ -166,7 +166,7 @@ public final class Querier: Sendable {
         _ read: TenantRead
     ) async throws -> PlanTree {
         var tree = plan.tree
-        // An estimate without labels would count the series that a token hides.
+        // Above this limit, the estimate does not read labels, so it would also count series that a token hides.
         let limit =
             read.tenants.visible.isEmpty ? admission.settings.maximumEstimateLabelSize : .max
         for selector in plan.selectors {

@@ -95,7 +95,7 @@ struct ProcessChecks {
 
     private func unready(_ reasons: String) -> Problem {
         let uptime = metrics["process_start_time_seconds"].map { now - $0 } ?? .infinity
-        // A " fail: " reason means that ingesters are missing, which waiting for the start will not fix.
+        // "writes fail: …" and "queries fail: …" mean that ingesters are missing, not that this process is starting.
         let isStarting = uptime < Self.startPatience && !reasons.contains(" fail: ")
         return Problem(
             isStarting ? .notice : .warning,

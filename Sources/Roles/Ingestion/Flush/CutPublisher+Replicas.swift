@@ -36,9 +36,9 @@ extension CutPublisher {
         return stored
     }
 
-    /// Limit on the digests that are read for each series to be stored.
+    /// The number of digests that a flush may read from existing blocks, per series that it has to store.
     ///
-    /// With 32 bytes each, they take about as much as a copy of the series' samples.
+    /// A digest has 32 bytes, so reading this many transfers about as many bytes as storing the series again.
     private static let digestsPerSeries = 16
     /// The number of digests that may be read in addition to the per-series allowance.
     private static let digestsPerFlush = 1 << 18

@@ -198,7 +198,7 @@ final class SeriesStreams: Sendable {
 
     private func mustWait(_ number: Int) -> Bool { state.withLock { $0.mustWait(number) } }
 
-    /// Returns once others have caught up, or if the task is cancelled.
+    /// Waits while ingester `number` is too far ahead of the other ingesters or the sorter, unless the query ends.
     private func waitForRoom(_ number: Int) async {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
