@@ -49,7 +49,7 @@ public struct RingMembership: Sendable {
         case storeFailed
         /// Another process has registered under this name.
         case fenced
-        /// The row is gone: another process considered this ingester dead and removed it.
+        /// The store lacks this registration: the row was removed as dead, or the store went back to an earlier row.
         case forgotten
         /// Time has passed.
         ///
@@ -106,6 +106,8 @@ public struct RingMembership: Sendable {
     private var wantsStop = false
     /// When the store is called next; nil while a call is pending.
     private var nextCall: Int64?
+    /// The number of store calls without an answer; the caller makes them in order, and answers each with one event.
+    private var pendingCallCount = 0
     /// When an ingester that is leaving stops taking writes; see ``Timing/drainMilliseconds``.
     private var drainEnd: Int64?
     /// When a newcomer begins to take writes; nil until the store has it as read-only.
@@ -127,6 +129,13 @@ public struct RingMembership: Sendable {
 
     /// - Parameter now: Milliseconds of any clock that does not go back.
     public mutating func handle(_ event: Event, at now: Int64) -> [Effect] {
+        if event.answersCall { pendingCallCount = max(0, pendingCallCount - 1) }
+        let effects = decide(event, at: now)
+        pendingCallCount += effects.count(where: \.callsStore)
+        return effects
+    }
+
+    private mutating func decide(_ event: Event, at now: Int64) -> [Effect] {
         switch (phase, event) {
         case (.stopped, _):
             return []
@@ -197,14 +206,10 @@ public struct RingMembership: Sendable {
 
     /// Registers again with the same tokens.
     ///
-    /// If the ingester was about to remove its row, it has left. Several heartbeats can find the row missing; only the
-    /// first of them leads to a registration.
+    /// An ingester that is leaving does so too, because it can remove an earlier row only by replacing it. Only the
+    /// answer to the last pending call counts, so that no older answer arrives while the registration is pending.
     private mutating func forgotten() -> [Effect] {
-        guard phase != .unregistering else {
-            phase = .stopped
-            return [.stop(.left)]
-        }
-        guard isRegistered else { return [] }
+        guard pendingCallCount == 0 else { return [] }
         nextCall = nil
         isRegistered = false
         return [.register(member)]
@@ -328,5 +333,23 @@ public struct RingMembership: Sendable {
         nextCall = nil
         guard isRegistered else { return [.register(member)] }
         return phase == .unregistering ? unregister() : beat()
+    }
+}
+
+extension RingMembership.Event {
+    fileprivate var answersCall: Bool {
+        switch self {
+        case .registered, .heartbeatStored, .storeFailed, .fenced, .forgotten, .unregistered: true
+        case .started, .logReplayed, .ticked, .readOnlyRequested, .stopRequested, .flushed: false
+        }
+    }
+}
+
+extension RingMembership.Effect {
+    fileprivate var callsStore: Bool {
+        switch self {
+        case .register, .heartbeat, .unregister: true
+        case .replayLog, .serve, .flushEverything, .setDeletionsSeen, .stop: false
+        }
     }
 }

@@ -64,8 +64,10 @@ import Testing
 
     @Test func `several heartbeats without a row lead to one registration`() {
         var life = Self.servingLife()
-        _ = life.handle(.forgotten, at: 500)
-        #expect(life.handle(.forgotten, at: 501).isEmpty)
+        for isReadOnly in [true, false] { _ = life.handle(.readOnlyRequested(isReadOnly), at: 1) }
+        #expect(life.handle(.forgotten, at: 499).isEmpty)
+        #expect(life.handle(.storeFailed, at: 500).isEmpty)
+        #expect(life.handle(.forgotten, at: 501) == [.register(life.member)])
         // A heartbeat would have the epoch of the old row.
         #expect(
             life.handle(.readOnlyRequested(true), at: 502) == [.serve(reads: true, writes: false)]
@@ -275,6 +277,8 @@ import Testing
         var life = life(drain: drain)
         _ = life.handle(.started, at: 0)
         _ = life.handle(.registered(row(epoch: 1), others: []), at: 0)
+        _ = life.handle(.heartbeatStored, at: 0)
+        // The heartbeat that follows the replay is still pending.
         _ = life.handle(.logReplayed, at: 0)
         return life
     }

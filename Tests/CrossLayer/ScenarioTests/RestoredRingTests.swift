@@ -78,6 +78,26 @@ import Testing
         }
     }
 
+    @Test func `a leaving ingester removes the row of its earlier process`() throws {
+        try Scenario.play { scenario in
+            let (machine, backup) = (scenario.ingesters[0], scenario.database.copy())
+            try scenario.restart(machine)
+            machine.setReadOnly(true)
+            scenario.wait(15)
+            #expect(scenario.flush())
+            scenario.database.stopServer()
+            machine.leave()
+            scenario.wait(30)
+            #expect(machine.isRunning)
+
+            backup(scenario.database)
+            scenario.database.startServer(clockError: 0)
+            try scenario.wait { !machine.isRunning }
+            #expect(machine.hasLeft && !scenario.ring.contains(machine.instance))
+            scenario.queryOften(for: 30)
+        }
+    }
+
     @Test func `queriers miss the ingesters of an empty ring by themselves`() throws {
         try Scenario.play { scenario in
             try scenario.restoreEmptyRing()
