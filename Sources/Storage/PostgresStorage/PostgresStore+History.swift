@@ -121,7 +121,11 @@ extension PostgresStore: StoreHistory {
                 """
             )
             guard inserted == 1 else { return false }
-            try Self.record(DataLoss(repeatingDeletionOf: tenant, in: range), connection)
+            try Self.record(
+                DataLoss(repeatingDeletionOf: tenant, in: range),
+                isNew: true,
+                connection
+            )
             return true
         }
     }
@@ -140,16 +144,7 @@ extension PostgresStore: StoreHistory {
             )
             // The operator knows that the database was rolled back, and the restore deals with absent ingesters.
             try connection.execute("update unchecked_ingesters set is_doubtful = false")
-            // A request that is withdrawn has removed nothing.
-            try connection.execute(
-                """
-                update data_losses loss set acknowledged_at = now()
-                where cause = \(DataLoss.Cause.deletionRepeated.rawValue) and acknowledged_at is null
-                    and (select bool_and(is_repeated and phase = 'ordered') from deletions
-                        where tenant_id = loss.tenant and end_time > loss.start_time and start_time < loss.end_time
-                            and coalesce(finished_at, 'infinity') >= loss.noticed_at)
-                """
-            )
+            // The losses of withdrawn requests stay, because they may have been merged with real ones.
             return try connection.execute(
                 "delete from deletions where is_repeated and phase = 'ordered'"
             )
@@ -171,7 +166,7 @@ extension PostgresStore: StoreHistory {
             order by number
             """
         ) { DataLoss(repeatingDeletionOf: try $0.tenant(0), in: try $0.range(1, 2)) }
-        for loss in losses { try record(loss, connection) }
+        for loss in losses { try record(loss, isNew: true, connection) }
     }
 
     /// Adds the row of the current term, and lists the ingesters that were on the ring at the end of the previous term.

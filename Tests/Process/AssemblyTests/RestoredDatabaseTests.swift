@@ -426,7 +426,7 @@ final class RestoredDatabaseTests {
         #expect(try await store.unacknowledgedLosses().map(\.cause) == [.deletionRepeated])
 
         #expect(try await store.acceptAsRestored() == 1)
-        #expect(try await store.unacknowledgedLosses().isEmpty)
+        #expect(try await store.unacknowledgedLosses().map(\.cause) == [.deletionRepeated])
         #expect(try await store.orderAgain(lost) == false)
         #expect(try await store.deletions(of: .anonymous, limit: 9).map(\.selectors) == [["old"]])
         await store.close()
@@ -435,6 +435,9 @@ final class RestoredDatabaseTests {
     @Test func `a deletion that becomes pending again is a possible loss`() async throws {
         let keeper = try keeper()
         let range = TimeRange(start: 5, end: 9)
+        // The acknowledged loss of an earlier failover must not hide it.
+        try await store.record(DataLoss(repeatingDeletionOf: .anonymous, in: .all))
+        #expect(try await store.acknowledge(loss: try await store.allLosses()[0].number))
         let deletion = try await store.order(["up"], of: .anonymous, in: range)
         _ = try await keeper.check()
         try backUp()

@@ -34,6 +34,17 @@ import Testing
     }
 
     @Test(arguments: StoreKind.available)
+    func `an acknowledgement does not apply to a new loss`(kind: StoreKind) async throws {
+        try await kind.withStore { store in
+            try await store.recordNew(loss(10, 30))
+            let first = try await store.unacknowledgedLosses()[0]
+            #expect(try await store.acknowledge(loss: first.number))
+            for _ in 0..<2 { try await store.recordNew(loss(12, 25)) }
+            #expect(try await store.unacknowledgedLosses().map(\.range) == [loss(12, 25).range])
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
     func `a single process with another log has lost what the last one had not stored`(
         kind: StoreKind
     ) async throws {

@@ -30,7 +30,11 @@ extension SQLObjectCatalog {
                 start: max(range.start, blocks.start),
                 end: min(range.end, blocks.end)
             )
-            try Store.record(DataLoss(repeatingDeletionOf: tenant, in: times), connection)
+            try Store.record(
+                DataLoss(repeatingDeletionOf: tenant, in: times),
+                isNew: true,
+                connection
+            )
         }
     }
 

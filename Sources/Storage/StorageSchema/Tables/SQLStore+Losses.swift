@@ -6,16 +6,27 @@ extension SQLStore {
         try await write(.cluster) { try Self.record(loss, $0) }
     }
 
-    package static func record(_ loss: DataLoss, _ connection: Connection) throws {
+    /// Records a loss that has not been recorded before, even if it lies within an acknowledged one.
+    package func recordNew(_ loss: DataLoss) async throws {
+        try await write(.cluster) { try Self.record(loss, isNew: true, $0) }
+    }
+
+    /// - Parameter isNew: Whether the loss cannot have been recorded before, so that no acknowledgement applies to it.
+    package static func record(
+        _ loss: DataLoss,
+        isNew: Bool = false,
+        _ connection: Connection
+    ) throws {
         guard !loss.range.isEmpty else { return }
         let (tenant, start, end) = (loss.tenant?.name ?? "", loss.range.start, loss.range.end)
         let alike: SQLStatement = "tenant = \(tenant) and cause = \(loss.cause.rawValue)"
         // Lock, because several processes may record the same loss at the same time.
         try connection.lock("data losses")
+        let candidates: SQLStatement = isNew ? "\(alike) and acknowledged_at is null" : alike
         let including = try connection.query(
             """
             select number from data_losses
-            where \(alike) and start_time <= \(start) and end_time >= \(end) limit 1
+            where \(candidates) and start_time <= \(start) and end_time >= \(end) limit 1
             """
         ) { try $0.integer(0) }
         guard including.isEmpty else { return }

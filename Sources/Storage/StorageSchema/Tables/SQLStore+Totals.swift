@@ -63,7 +63,7 @@ extension SQLStore {
             let range = losses.reduce(losses[0].range) { $0.union($1.range) }
             losses = [DataLoss(tenant: nil, range: range, cause: .catalogIncomplete)]
         }
-        for loss in losses { try record(loss, connection) }
+        for loss in losses { try record(loss, isNew: true, connection) }
         return losses
     }
 

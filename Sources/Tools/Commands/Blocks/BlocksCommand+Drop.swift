@@ -65,7 +65,7 @@ extension BlocksCommand {
                 throw CommandFailure("another block of the tenant is being dropped; try again")
             }
             // The loss is recorded first, so that there is never a gap without a warning.
-            try await store.record(
+            try await store.recordNew(
                 DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
             )
             try await store.replace([block], with: [], under: lease, grace: settings.grace)
