@@ -222,6 +222,11 @@ public final class Querier: Sendable {
         await gate.lossWarnings(for: tenants, in: ranges)
     }
 
+    /// The warning that `max_query_lookback` hides the samples before a time.
+    package static func lookbackWarning(oldest: Int64) -> String {
+        "max_query_lookback hides the samples before \(CalendarDate.text(milliseconds: oldest))"
+    }
+
     /// Retries a response with its reads running alone, if it does not fit in memory beside the tenant's other requests.
     package func repeatingIfCrowded<Value>(
         _ respond: () async throws -> Value

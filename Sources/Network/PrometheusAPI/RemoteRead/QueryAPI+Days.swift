@@ -35,9 +35,7 @@ extension QueryAPI {
             let oldest = parameters.now - limits.maxQueryLookbackMilliseconds
             let hidden = TimeRange(start: range.start, end: min(oldest, range.end))
             if days.contains(where: { $0.range.overlaps(hidden) }) {
-                warnings.append(
-                    "max_query_lookback hides the samples before \(CalendarDate.text(milliseconds: oldest))"
-                )
+                warnings.append(Querier.lookbackWarning(oldest: oldest))
             }
             range.start = max(range.start, oldest)
         }

@@ -123,8 +123,7 @@ final class TenantRead: Sendable {
         else { return nil }
         let oldest = gate.settings.now() - lookback
         guard ranges.withLock({ $0.contains { $0.start < oldest } }) else { return nil }
-        return
-            "max_query_lookback hides the samples before \(CalendarDate.text(milliseconds: oldest))"
+        return Querier.lookbackWarning(oldest: oldest)
     }
 
     func warnings(in ranges: [TimeRange]) async -> [String] {
