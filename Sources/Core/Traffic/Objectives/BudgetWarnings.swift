@@ -53,7 +53,14 @@ struct BudgetWarnings {
                 "Samples \(queries == nil ? "" : "with a query result ")cover only \(share) of the period."
             )
         }
-        if !texts.isEmpty, let queries, queries.total == nil, !queries.hasDefault {
+        // The time before the first result needs no default: the series may be young.
+        let begin = max(
+            span.lowerBound,
+            counts.budgets[budget]?.coverage.spans.first?.lowerBound ?? span.upperBound
+        )
+        if let queries, queries.total == nil, !queries.hasDefault,
+            span.upperBound - begin - covered > CounterReading.longestPause
+        {
             texts.append(
                 "Times without a result do not count. If the ratio has none while all is well, give it a default of 0."
             )

@@ -265,52 +265,6 @@ import Traffic
         #expect(row.counts == [59_600, 600, 0] && row.warnings.contains("default value"))
     }
 
-    /// The target is down for one of four hours; `old` ends long before, and `busy` covers the last two hours.
-    @Test(arguments: [
-        ("absent_over_time(upW) or absent(up{job=\"a\"})", 48.0, "without samples"),
-        ("max(absent_over_time(upW))", 48, "without samples"),
-        ("max_over_time(absent_over_time(up[1m])[{{.window}}:1m]) / 1", 48, "without samples"),
-        ("absent_over_time(upW) and on() busy", 24, "with a query result"),
-        ("absent_over_time(upW) unless on() old", 48, "without samples"),
-        ("1 - (avg(avg_over_time(upW)) or vector(0)) > 0", 48, "without samples"),
-        ("1 - (avg_over_time(upW) or on() vector(0))", 12, "only of a default value"),
-        ("absent_over_time(upW) == 1", 48, "without samples"),
-        (
-            "(max(absent_over_time(upW) > 0) or vector(0)) / (vector(1) > 0) >= 0", 48,
-            "without samples"
-        ),
-        ("(avg(avg_over_time(upW)) or vector(0)) < bool 1", 48, "without samples"),
-    ])
-    func `a ratio counts its good times, or says why not`(
-        query: String,
-        events: Double,
-        hint: String
-    ) async throws {
-        let series = try [
-            ("up{job='a'}", "1x119 _x60 1x59", 1), ("old", "1x9", -day), ("busy", "1x119", 121),
-        ].map {
-            try SeriesNotation.series($0, $1, from: Bench.time($2), step: 60_000)
-        }
-        let fields = "error_ratio: '\(query.replacing("W", with: "[{{.window}}]"))'"
-        let row = try await Bench(fields, series).rows(at: 240)[0]
-        #expect(row.counts == [events, 12, 0] && row.warnings.contains(hint))
-    }
-
-    @Test(arguments: [
-        "(sum(rate(badW)) > 0) / sum(rate(allW))", "rate(badW) / rate(allW) > 0.05",
-        "count(min_over_time(upW) == 0) / count(up)",
-        "1 - count(min_over_time(upW) == 1) / count(up)",
-        "avg_over_time((down != 0)[{{.window}}:])", "0 < avg_over_time(downW) unless maintenance",
-        "1 * absent_over_time(upW)", "absent_over_time(upW) or down == 1",
-        "absent_over_time(upW) unless on(job) maintenance",
-    ])
-    func `a ratio that drops its good or bad times is refused`(query: String) {
-        let error = #expect(throws: (any Error).self) {
-            try Bench("error_ratio: '\(query.replacing("W", with: "[{{.window}}]"))'")
-        }
-        #expect(String(describing: error).contains("would not count"))
-    }
-
     @Test(arguments: [
         ("@ end()", "use @"), ("offset -1m", "negative offset"), ("offset 200y", "32 days"),
     ])

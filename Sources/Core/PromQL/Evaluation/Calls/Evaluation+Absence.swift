@@ -1,16 +1,10 @@
-internal import MetricsModel
+package import MetricsModel
 
 extension Evaluation {
     /// Returns 1 for each step at which a vector is empty.
     func absent(_ call: Call, _ grid: StepGrid) throws(EvaluationError) -> [SeriesColumn] {
         let columns = try vector(call.arguments[0], grid)
-        let labels: Labels =
-            if case .vectorSelector(let selector) = call.arguments[0].withoutParentheses {
-                Self.labels(impliedBy: selector.matchers)
-            } else {
-                .empty
-            }
-        return absence(of: columns, labels, grid)
+        return absence(of: columns, call.absenceLabels, grid)
     }
 
     /// Returns 1 for each step at which no series has a sample in its window.
@@ -33,13 +27,7 @@ extension Evaluation {
             memory: control.memory
         )
         let columns = try collect(stream, grid)
-        let labels: Labels =
-            if case .matrixSelector(let node) = call.arguments[0].withoutParentheses {
-                Self.labels(impliedBy: node.selector.matchers)
-            } else {
-                .empty
-            }
-        return absence(of: columns, labels, grid)
+        return absence(of: columns, call.absenceLabels, grid)
     }
 
     private func absence(
@@ -54,6 +42,17 @@ extension Evaluation {
         var builder = ColumnBuilder()
         for (step, value) in values.enumerated() { builder.append(value, at: step) }
         return builder.column(labels, dropsName: false).map { [$0] } ?? []
+    }
+}
+
+extension Call {
+    /// The labels of the result of `absent` or `absent_over_time`.
+    package var absenceLabels: Labels {
+        switch arguments[0].withoutParentheses {
+        case .vectorSelector(let node): Self.labels(impliedBy: node.matchers)
+        case .matrixSelector(let node): Self.labels(impliedBy: node.selector.matchers)
+        default: .empty
+        }
     }
 
     /// The labels that a missing series would have according to the matchers.

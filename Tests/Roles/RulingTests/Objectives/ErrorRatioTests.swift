@@ -1,0 +1,165 @@
+import JSONCoding
+import MetricsModel
+import QueryScripts
+import TestSupport
+import Testing
+
+/// In the queries of these tests, `W` stands for the range of the window.
+@Suite struct ErrorRatioTests {
+    private typealias Bench = ObjectiveBench
+
+    private func bench(_ query: String, _ series: [Bench.Series] = []) throws -> Bench {
+        try Bench("error_ratio: '\(query.replacing("W", with: "[{{.window}}]"))'", series)
+    }
+
+    /// The target is down for one of four hours; `old` ends long before, and `busy` covers the last two hours.
+    @Test(arguments: [
+        ("absent_over_time(upW) or absent(up)", 48.0, "without samples"),
+        ("max(absent_over_time(upW))", 48, "without samples"),
+        ("max_over_time(absent_over_time(up[1m])[{{.window}}:1m]) / 1", 48, "without samples"),
+        ("absent_over_time(upW) and on() busy", 24, "with a query result"),
+        ("absent_over_time(upW) unless on() old", 48, "without samples"),
+        ("1 - (avg(avg_over_time(upW)) or vector(0)) > 0", 48, "without samples"),
+        ("1 - (avg_over_time(upW) or on() vector(0))", 12, "only of a default value"),
+        ("absent_over_time(upW) == 1", 48, "without samples"),
+        ("absent_over_time(up{job=\"a\"}W) or vector(0)", 48, "without samples"),
+        ("absent_over_time(up{job=\"a\"}W) and on(job) busy", 24, "with a query result"),
+        ("absent_over_time(upW) or 1 - avg(avg_over_time(upW))", 48, "without samples"),
+        (
+            "(max(absent_over_time(upW) > 0) or vector(0)) / (vector(1) > 0) >= 0", 48,
+            "without samples"
+        ),
+        ("(avg(avg_over_time(upW)) or vector(0)) < bool 1", 48, "without samples"),
+    ])
+    func `a ratio counts its good times, or says why not`(
+        query: String,
+        events: Double,
+        hint: String
+    ) async throws {
+        let series = try [
+            ("up{job='a'}", "1x119 _x60 1x59", 1), ("old", "1x9", -Bench.day),
+            ("busy{job='a'}", "1x119", 121),
+        ].map {
+            try SeriesNotation.series($0, $1, from: Bench.time($2), step: 60_000)
+        }
+        let row = try await bench(query, series).rows(at: 240)[0]
+        #expect(row.counts == [events, 12, 0] && row.warnings.contains(hint))
+    }
+
+    @Test(arguments: [
+        "(sum(rate(badW)) > 0) / sum(rate(allW))", "rate(badW) / rate(allW) > 0.05",
+        "count(min_over_time(upW) == 0) / count(up)",
+        "1 - count(min_over_time(upW) == 1) / count(up)",
+        "avg_over_time((down != 0)[{{.window}}:])", "0 < avg_over_time(downW) unless maintenance",
+        "1 * absent_over_time(upW)", "absent_over_time(upW) or down == 1",
+        "absent_over_time(upW) == 0", "absent(maintenance) * avg_over_time(downW)",
+        "count(min_over_time(replicasW) <= 1) / count(replicas)",
+        "count(min_over_time(delayW) >= 0) / count(delay)",
+        "(rate(badW) > 0 or rate(oldW)) / rate(allW)", "rate(oldW) or rate(badW) > 0",
+        "count(pods unless max_over_time(readyW)) / count(pods)",
+        "count(a unless max_over_time(bW)) / (count(a unless max_over_time(bW)) + count(b))",
+    ])
+    func `a ratio that drops its good or bad times is refused`(query: String) {
+        let error = #expect(throws: (any Error).self) { try bench(query) }
+        #expect(String(describing: error).contains("would not count"))
+    }
+
+    @Test(arguments: [
+        "rate(badW) / rate(allW) >= 0 <= 1", "1 - avg(rate(goodW) / rate(allW) >= 0)",
+        "sum_over_time((r >= 0)[{{.window}}:]) / count_over_time((r >= 0)[{{.window}}:])",
+        "(rate(badW) > 0 or 0 * rate(allW)) / rate(allW)", "rate(badW) / rate(allW) or absent(up)",
+        "sum(rate(badW) and on(pod) canary) / sum(rate(allW) and on(pod) canary)",
+        "sum(rate(badW) unless on() maintenance) / (sum(rate(allW)) > 10)",
+        "rate(badW) / rate(allW) > 0 unless on(job) maintenance",
+    ])
+    func `guards, defaults and exclusions are accepted`(query: String) {
+        #expect(throws: Never.self) { try bench(query) }
+    }
+
+    @Test func `each absent series has its own budget and alerts, with its labels`() async throws {
+        let series = try [("up{job='$1'}", "1x179"), ("up{job='b'}", "1x239")].map {
+            try SeriesNotation.series($0, $1, from: Bench.time(1), step: 60_000)
+        }
+        var bench = try bench(
+            "absent_over_time(up{job=\"$1\"}W) or absent_over_time(up{job=\"b\"}W)",
+            series
+        )
+        let rows = try await bench.rows(at: 240)
+        #expect(rows.map { $0["labels"]?["job"]?.string } == ["$1", "b"])
+        #expect(rows.map(\.counts) == [[48, 12, 0], [48, 0, 0]])
+        #expect(try await bench.alerts(at: 240).map { $0.value(of: "job") } == ["$1", "$1"])
+    }
+
+    @Test(arguments: [("0x59", false), ("0x9 _x40 0x9", true), ("0x9", true)])
+    func `only a ratio that stops gets the advice to add a default`(
+        values: String,
+        isAdvised: Bool
+    ) async throws {
+        let down = try SeriesNotation.series("down", values, from: Bench.time(1), step: 60_000)
+        let warnings = try await bench("avg_over_time(downW)", [down]).rows(at: 60)[0].warnings
+        #expect(warnings.contains("cover only") && warnings.contains("default of 0") == isAdvised)
+    }
+
+    /// The series `a` and `b` always exist, `rare` sometimes does, and no query excludes times on purpose.
+    @Test(arguments: UInt64(0)..<8)
+    func `a random ratio is refused or counts every interval`(seed: UInt64) async throws {
+        var queries = RandomRatios(random: SeededGenerator(seed: seed))
+        let series = try ["a{pod='1'}", "a{pod='2'}", "b{pod='1'}", "b{pod='2'}", "rare{pod='1'}"]
+            .map {
+                try SeriesNotation.series(
+                    $0,
+                    queries.values(of: $0),
+                    from: Bench.time(5),
+                    step: 300_000
+                )
+            }
+        var refusals = 0
+        for _ in 0..<40 {
+            let amount = queries.amount()
+            var accepted = try? bench("\(amount) / count(last_over_time(aW))", series)
+            if accepted == nil {
+                refusals += 1
+                accepted = try bench("(\(amount) or vector(0)) / count(last_over_time(aW))", series)
+            }
+            #expect(try await accepted?.rows(at: 240).map { $0.counts[0] } == [48], "\(amount)")
+        }
+        #expect((1..<40).contains(refusals))
+    }
+}
+
+private struct RandomRatios {
+    var random: SeededGenerator
+
+    mutating func values(of series: String) -> String {
+        (0..<48).map { _ in
+            pick(series.hasPrefix("rare") ? ["_", "_", "1"] : ["-1", "0", "1", "2"])
+        }
+        .joined(separator: " ")
+    }
+
+    /// An expression with at most one result, which has no labels.
+    mutating func amount() -> String {
+        let sum = "\(pick(["sum", "count"]))(\(vector(depth: 3)))"
+        let other = "count(\(vector(depth: 1)))"
+        return pick([
+            sum, sum, "(\(sum) + \(other))", "(\(sum) or \(other))", "(\(sum) or 0 * \(other))",
+        ])
+    }
+
+    private mutating func vector(depth: Int) -> String {
+        guard depth > 0 else { return "last_over_time(\(pick(["a", "b"]))W)" }
+        let left = vector(depth: depth - 1)
+        let right = vector(depth: Int.random(in: 0..<depth, using: &random))
+        let (comparison, bound) = (pick(["==", "!=", ">", ">=", "<", "<="]), pick(["0", "1"]))
+        return pick([
+            left, left, "abs(\(left))", "(\(left) + \(right))", "(\(left) or \(right))",
+            "(\(left) \(comparison) \(bound))", "(\(bound) \(comparison) \(left))",
+            "(\(left) \(comparison) bool \(bound))", "(\(left) or last_over_time(rareW))",
+            "(\(left) \(pick(["and", "unless"])) (\(right) > 0))",
+        ])
+    }
+
+    private mutating func pick(_ texts: [String]) -> String {
+        texts[Int.random(in: texts.indices, using: &random)]
+    }
+}
