@@ -177,15 +177,31 @@ package struct Indicator: Sendable {
     }
 
     /// Counts a short, recent range from the raw series; uses the recording if raw samples may have been removed.
-    func countRecent(in slots: Slots, from storage: any TrafficStorage) async throws -> EventCounts
-    {
+    ///
+    /// - Parameter isSliding: Whether the intervals of queries end with the range, instead of on the clock.
+    func countRecent(
+        in slots: Slots,
+        isSliding: Bool = false,
+        from storage: any TrafficStorage
+    ) async throws -> EventCounts {
         let removals = try? await RecordingReader(recording: recording, storage: storage).removals(
             around: slots.range
         )
         guard removals?.concern(slots.range) != true else {
             return try await count(in: slots, from: storage)
         }
-        var counts = try await recording.countSent(slots, storage)
+        var source = source
+        if isSliding, case .queries(var queries) = source {
+            queries.origin = slots.range.upperBound
+            source = .queries(queries)
+        }
+        var counts = try await Self.count(
+            source,
+            id: recording.id,
+            in: slots,
+            from: storage,
+            usesMeshRecordings: false
+        )
         if removals == nil { counts.doubts.insert(TrafficCounts.unreadPast) }
         return try EventCounts(counts, in: storage.memory)
     }

@@ -33,6 +33,7 @@ package struct ObjectiveSample: Sendable {
             in: Slots(edges: edges.sorted()),
             from: storage
         )
+        let latest = try await Self.countSliding(objective, at: time, from: storage) ?? recent
         let isContinued = recent.budgets.values.contains { $0.coverage.contains(plan.end + 1) }
         if let known, known.plan == plan, known.wasContinued == isContinued {
             past = known
@@ -47,9 +48,11 @@ package struct ObjectiveSample: Sendable {
         warning =
             await storage.lossWarning(in: TimeRange(after: start...time))
             ?? (recent.doubts.min() ?? past.counts.doubts.min())?.string
-        isScraped = recent.budgets.values.contains { $0.coverage.contains(time) }
+        isScraped = latest.budgets.values.contains { $0.coverage.contains(time) }
         let own = Objective.ownLabels
-        for budget in Set(recent.budgets.keys).union(past.counts.budgets.keys).sorted() {
+        for budget in Set(recent.budgets.keys).union(latest.budgets.keys).union(
+            past.counts.budgets.keys
+        ).sorted() {
             let pairs = (budget.pairs + objective.labels.pairs).map { ($0.name, $0.value) }
             let labels = Labels(
                 pairs + [
@@ -79,7 +82,11 @@ package struct ObjectiveSample: Sendable {
             add(Objective.budgetName, objective.budgetLeft(after: events(since: start)))
             var rates: [Int64: Double] = [:]
             for length in objective.windows.sorted() {
-                rates[length] = objective.burnRate(of: events(since: time - length))
+                rates[length] = objective.burnRate(
+                    of: length <= Slots.hour
+                        ? latest.events(of: budget, in: time - length...time)
+                        : events(since: time - length)
+                )
                 add(
                     Objective.burnRateName,
                     rates[length],
@@ -93,6 +100,26 @@ package struct ObjectiveSample: Sendable {
                 "several budgets have the same labels once those of the objective are added"
             )
         }
+    }
+
+    /// Counts the last hour in intervals that end now, so that short windows show the newest samples in full.
+    ///
+    /// - Returns: nil if the usual counts do that too.
+    private static func countSliding(
+        _ objective: Objective,
+        at time: Int64,
+        from storage: any TrafficStorage
+    ) async throws -> EventCounts? {
+        guard case .queries = objective.indicator.source, !time.isMultiple(of: Recording.interval)
+        else { return nil }
+        let edges = Set(
+            objective.windows.map { time - min($0, Slots.hour) } + [time - Slots.hour, time]
+        )
+        return try await objective.indicator.countRecent(
+            in: Slots(edges: edges.sorted()),
+            isSliding: true,
+            from: storage
+        )
     }
 }
 

@@ -7,6 +7,10 @@ struct QueryIndicator: Sendable {
     let total: Expression?
     let part: Expression
     let partKind: EventKind
+    /// A time at which an interval ends, in milliseconds; 0 gives the intervals of recordings.
+    ///
+    /// Results such as those of `absent` or `min_over_time` depend on where the intervals end.
+    var origin: Int64 = 0
     private let inputs: [QueryInput]
 
     static let counterFunctions: [Function] = [.rate, .irate, .increase]
@@ -90,7 +94,7 @@ struct QueryIndicator: Sendable {
         let scale = total?.calls([.rate, .irate]) == true ? Double(Recording.interval / 1000) : 1
         let totalKind: EventKind = partKind == .good ? .tested : .all
         for (query, kind) in zip(queries, [totalKind, partKind].suffix(queries.count)) {
-            for series in try await Self.evaluate(query, in: slots, storage, memory) {
+            for series in try await evaluate(query, in: slots, storage, memory) {
                 var events = SampleColumns()
                 for (time, value) in zip(series.timestamps, series.values) where value.isFinite {
                     events.append(timestamp: time, value: max(0, value) * scale, start: 0)
@@ -145,25 +149,46 @@ struct QueryIndicator: Sendable {
         for query in try inputs.filter({ !$0.isFilter }).flatMap({ try $0.sources.map($0.presence) }
         )
         where evaluated.insert(ByteString(query.description)).inserted {
-            for series in try await Self.evaluate(query, in: slots, storage, memory) {
+            for series in try await evaluate(query, in: slots, storage, memory) {
                 times.formUnion(series.timestamps)
             }
         }
         return times
     }
 
-    private static func evaluate(
+    /// Returns a result for each interval that overlaps the slots, with the end of the interval as its time.
+    ///
+    /// If the slots end within an interval, its result is that of their last five minutes, in series of their own.
+    private func evaluate(
         _ query: Expression,
         in slots: Slots,
         _ storage: any TrafficStorage,
         _ memory: MemoryAccount
     ) async throws -> [QueryResult.ResultSeries] {
-        // The last window ends with the range, so that alerts see the newest samples.
         let (end, step) = (slots.range.upperBound, Recording.interval)
+        let first = (slots.range.lowerBound - origin).roundedDown(to: step) + origin + step
+        let last = (end - origin).roundedDown(to: step) + origin
+        let whole =
+            first > last ? [] : try await Self.evaluate(query, at: first...last, storage, memory)
+        guard last < end else { return whole }
+        return whole
+            + (try await Self.evaluate(query, at: end...end, storage, memory)).map {
+                var series = $0
+                series.timestamps = series.timestamps.map { _ in last + step }
+                return series
+            }
+    }
+
+    private static func evaluate(
+        _ query: Expression,
+        at times: ClosedRange<Int64>,
+        _ storage: any TrafficStorage,
+        _ memory: MemoryAccount
+    ) async throws -> [QueryResult.ResultSeries] {
         let steps = QueryParameters(
-            start: end - (slots.range.length - 1) / step * step,
-            end: end,
-            step: step
+            start: times.lowerBound,
+            end: times.upperBound,
+            step: Recording.interval
         )
         let result = try await storage.evaluate(
             try QueryPlan(expression: query, text: query.description, parameters: steps),

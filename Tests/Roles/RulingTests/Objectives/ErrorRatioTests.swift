@@ -100,6 +100,43 @@ import Testing
         #expect(warnings.contains("cover only") && warnings.contains("default of 0") == isAdvised)
     }
 
+    /// Each of four outages fills exactly one interval.
+    @Test(arguments: ["absent_over_time(beatW)", "1 - min_over_time(probeW)"])
+    func `finished outages count the same at any time`(query: String) async throws {
+        let series = try [("beat", "_x5"), ("probe", "0x4")].map { name, outage in
+            let values = String(repeating: "1x24 \(outage) ", count: 4) + "1x59"
+            return try SeriesNotation.series(name, values, from: Bench.time(1), step: 60_000)
+        }
+        var bench = try bench(query, series)
+        for minute in 150...155 {
+            let row = try await bench.rows(at: minute)[0]
+            #expect(row.counts.map { $0.map { ($0 * 5).rounded() } } == [Double(minute), 20, 0])
+            _ = try await bench.alerts(at: minute)
+            let left = try #require(
+                try await bench.value(of: "engram:objective:budget_left", at: minute)
+            )
+            #expect(abs(left - (1 - 20 / Double(minute) / 0.001)) < 0.001, "at \(minute)")
+        }
+    }
+
+    @Test func `short windows end at the time of the evaluation`() async throws {
+        let probe = try SeriesNotation.series(
+            "probe",
+            "1x119 0x1",
+            from: Bench.time(1),
+            step: 60_000
+        )
+        var bench = try bench("1 - avg_over_time(probeW)", [probe])
+        _ = try await bench.alerts(at: 122)
+        for (window, minutes) in [("5m", 5.0), ("1h", 60)] {
+            let rate = try await bench.value(
+                of: "engram:objective:burn_rate{window='\(window)'}",
+                at: 122
+            )
+            #expect(abs(try #require(rate) - 2 / minutes / 0.001) < 0.001)
+        }
+    }
+
     /// The series `a` and `b` always exist, `rare` sometimes does, and no query excludes times on purpose.
     @Test(arguments: UInt64(0)..<8)
     func `a random ratio is refused or counts every interval`(seed: UInt64) async throws {
