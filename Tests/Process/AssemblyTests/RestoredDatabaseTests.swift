@@ -452,6 +452,39 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    @Test(
+        arguments: [(false, false, []), (true, false, [5]), (false, true, [1, 5])]
+            as [(Bool, Bool, [Int64])]
+    )
+    func `a finished deletion is a possible loss if a block that comes back has not seen it`(
+        isRecent: Bool,
+        followsPending: Bool,
+        starts: [Int64]
+    ) async throws {
+        let keeper = try keeper()
+        _ = try await keeper.check()
+        if followsPending {
+            _ = try await store.order(["old"], of: .anonymous, in: TimeRange(start: 1, end: 2))
+        }
+        let deletion = try await store.order(
+            ["up"],
+            of: .anonymous,
+            in: TimeRange(start: 5, end: 9)
+        )
+        #expect(try await store.advance(deletion, to: .done))
+        if !isRecent {
+            _ = try await keeper.publish(Self.block(1))
+            _ = try await keeper.check()
+        }
+        try backUp()
+        _ = try await keeper.publish(Self.block(2))
+        _ = try await keeper.check()
+        try restore()
+        _ = try await keeper.check()
+        #expect(try await store.unacknowledgedLosses().map(\.range.start) == starts)
+        await store.close()
+    }
+
     @Test func `a deletion that was processed before a block came back applies to it`() async throws
     {
         let keeper = try keeper()
