@@ -22,7 +22,7 @@ extension RuleFileReader {
         if let period = node.value("period") {
             objective.period =
                 period.text?.lowercased() == "month"
-                ? nil : length(period, "period, unless it is month,")
+                ? nil : length(period, "period, unless it is month,", shortest: "1h")
         }
         if problemCount == before, objective.period ?? .max < 3_600_000 {
             report(
@@ -69,11 +69,13 @@ extension RuleFileReader {
     }
 
     /// Parses a period or a window into milliseconds.
-    mutating func length(_ node: YAMLNode, _ name: String) -> Int64 {
+    ///
+    /// - Parameter shortest: The lower limit that the message names, if the caller checks a stricter one.
+    mutating func length(_ node: YAMLNode, _ name: String, shortest: String = "1m") -> Int64 {
         guard let length = try? RuleDuration.milliseconds(node.text ?? ""),
             Objective.lengths.contains(length)
         else {
-            report("\(name) must be a duration from 1m to 366d", at: node)
+            report("\(name) must be a duration from \(shortest) to 366d", at: node)
             return Objective.lengths.lowerBound
         }
         return length
