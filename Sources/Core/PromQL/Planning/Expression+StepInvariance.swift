@@ -17,7 +17,7 @@ extension Expression {
     }
 
     /// The expression without the parentheses around it.
-    var withoutParentheses: Expression {
+    package var withoutParentheses: Expression {
         var expression = self
         while case .parenthesized(let node) = expression { expression = node.expression }
         return expression

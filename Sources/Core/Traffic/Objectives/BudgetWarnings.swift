@@ -53,19 +53,16 @@ struct BudgetWarnings {
                 "Samples \(queries == nil ? "" : "with a query result ")cover only \(share) of the period."
             )
         }
-        // The time before the first result needs no default: the series may be young.
-        let begin = max(
-            span.lowerBound,
-            counts.budgets[budget]?.coverage.spans.first?.lowerBound ?? span.upperBound
-        )
-        if let queries, queries.total == nil, !queries.hasDefault,
-            span.upperBound - begin - covered > CounterReading.longestPause
-        {
+        if let count = intervalsWithoutResult(of: budget) {
             texts.append(
-                "Times without a result do not count. If the ratio has none while all is well, give it a default of 0."
+                "Since its first result, the ratio has none in \(TrafficText.count(count, "five-minute interval")). Such times do not count. If they should, give the missing part a default from series that always exist and have the same labels, such as \"or 0 * max(up)\"."
             )
         }
-        if counts.budgets[budget]?.countsGaps == true { texts.append(SampleGaps.warning.string) }
+        let countsAbsence =
+            queries?.part.countsAbsence == true && events.bad > 0
+        if counts.budgets[budget]?.countsGaps == true || countsAbsence {
+            texts.append(SampleGaps.warning.string)
+        }
         if budget == .empty, counts.budgets.count > 1, queries?.hasDefault == true {
             texts.append(
                 "This budget may consist only of a default value, which lacks the labels of the other results. Aggregate the results into one series before adding the default."
@@ -78,6 +75,19 @@ struct BudgetWarnings {
             )
         }
         return texts + common
+    }
+
+    /// How many intervals a ratio has left out since its first result; nil if none.
+    private func intervalsWithoutResult(of budget: Labels) -> Int? {
+        guard let queries, queries.total == nil,
+            let first = counts.budgets[budget]?.coverage.spans.first
+        else { return nil }
+        let span = counts.slots.range
+        let length = span.upperBound - max(span.lowerBound, first.lowerBound)
+        // Each interval with a result is one event.
+        let count =
+            Double(length) / Double(Recording.interval) - counts.events(of: budget, in: span).all
+        return count > 0.99 ? Int(count.rounded()) : nil
     }
 
     private static func missing(_ indicator: Indicator) -> String {
@@ -111,13 +121,20 @@ struct BudgetWarnings {
                     "No event is bad. If the value of \(matcher.name.prefix(300)) is a regular expression, write =~ instead of =."
                 ]
             }
-            guard
-                try await storage.values(
-                    of: matcher.name,
-                    matching: metric,
-                    in: TimeRange(after: span)
-                ).isEmpty
-            else { continue }
+            let values = try await storage.values(
+                of: matcher.name,
+                matching: metric,
+                in: TimeRange(after: span)
+            )
+            func isClass(_ value: String) -> Bool {
+                value.lowercased().wholeMatch(of: /[1-5]xx/) != nil
+            }
+            if isClass(matcher.value), !values.isEmpty, !values.contains(where: isClass) {
+                return [
+                    "No event is bad. The label \(matcher.name.prefix(300)) has no classes such as \(matcher.value); write =~\"\(matcher.value.prefix(1))..\" instead."
+                ]
+            }
+            guard values.isEmpty else { continue }
             let name =
                 matcher.name == Labels.metricName
                 ? "the name \(matcher.value)" : "the label \(matcher.name)"

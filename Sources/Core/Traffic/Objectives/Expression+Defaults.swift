@@ -18,6 +18,12 @@ extension Expression {
             }
     }
 
+    /// Whether the expression uses `absent` for more than a final exclusion of times.
+    var countsAbsence: Bool {
+        if case .binary(let filter) = bare, filter.isExclusion { return filter.left.countsAbsence }
+        return calls([.absent, .absentOverTime])
+    }
+
     /// The expression without parentheses, `or vector(0)` and `> 0`, none of which changes a number of events.
     var bare: Expression {
         switch self {

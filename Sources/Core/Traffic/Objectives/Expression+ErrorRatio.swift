@@ -7,31 +7,55 @@ extension Expression {
     ///
     /// - Throws: ``TrafficError`` if it is not clear what an empty result means.
     func asErrorRatio() throws -> Expression {
-        let ratio = try Parser.parse(try completed().description, features: .all)
-        guard let filter = RatioFilterSearch().filters(in: ratio).first else { return ratio }
-        throw TrafficError(
-            "the times in which \(filter.description.prefix(300)) has no result would not count; "
-                + "compare with \"bool\", add a default such as \"or vector(0)\" to the aggregated result, "
-                + "or exclude times with \"and on()\""
-        )
+        let matched = try withMatchingDefaults()
+        // A default for the absences in a union must not pass as one for its other sides.
+        if let filter = RatioFilterSearch().filters(in: try matched.completed(inUnions: false))
+            .first
+        {
+            throw TrafficError(
+                "the times in which \(filter.description.prefix(300)) has no result would not count; "
+                    + "compare with \"bool\", add a default with the same labels (\"or 0 * …\"), "
+                    + "drop NaN with \">= 0\", or exclude times with \"and on()\""
+            )
+        }
+        return try Parser.parse(try matched.completed(inUnions: true).description, features: .all)
     }
 
-    private func completed() throws -> Expression {
+    /// - Parameter inUnions: Whether an absence beside other results gets a default too.
+    private func completed(inUnions: Bool) throws -> Expression {
         if let outage = try bare.duringOutage() {
-            // The default has the labels of the result, so that good and bad times share a budget.
-            return try Parser.parse("((\(bare)) or 0 * (\(outage)))", features: .all)
+            return try bare.withZeros(labelledLike: [outage])
         }
         switch self {
         case .parenthesized(var node):
-            node.expression = try node.expression.completed()
+            node.expression = try node.expression.completed(inUnions: inUnions)
             return .parenthesized(node)
-        case .binary(let filter) where filter.dropsZeros:
-            return try filter.left.completed()
+        case .binary(let filter) where filter.filters(by: ["> 0", "!= 0"]):
+            return try filter.filtered.completed(inUnions: inUnions)
         case .binary(var filter) where filter.isExclusion:
-            filter.left = try filter.left.completed()
+            filter.left = try filter.left.completed(inUnions: inUnions)
             return .binary(filter)
+        case .binary(let union) where union.operation == .or && inUnions && mayHaveLabels:
+            // The labels of an absence may differ from those of the other results, so it may be a budget of its own.
+            return try withZeros(
+                labelledLike: try alternatives.compactMap { try $0.duringOutage() }
+            )
         default: return self
         }
+    }
+
+    /// The sides of a chain of `or`.
+    private var alternatives: [Expression] {
+        guard case .binary(let union) = withoutParentheses, union.operation == .or else {
+            return [self]
+        }
+        return union.left.alternatives + union.right.alternatives
+    }
+
+    private func withZeros(labelledLike results: [Expression]) throws -> Expression {
+        guard !results.isEmpty else { return self }
+        let defaults = results.map { " or 0 * (\($0))" }.joined()
+        return try Parser.parse("((\(self))\(defaults))", features: .all)
     }
 
     /// An expression with the labels that this one has while all of its series are absent.
@@ -67,12 +91,13 @@ extension Expression {
         guard let left = try node.left.duringOutage() else { return nil }
         node.left = left
         switch node.operation {
-        case .or:
+        case .divide: return .binary(node)
+        case .multiply where node.right.valueType == .scalar: return .binary(node)
+        case .and: return try node.right.duringOutage() == nil ? nil : left
+        case .or, .multiply:
             guard let right = try node.right.duringOutage() else { return nil }
             node.right = right
             return .binary(node)
-        case .divide: return .binary(node)
-        case .multiply where node.right.valueType == .scalar: return .binary(node)
         default: return node.filters(by: ["== 1", "> 0", ">= 1", "!= 0"]) ? left : nil
         }
     }
@@ -87,4 +112,9 @@ extension Expression {
         }
         return try Parser.parse(text, features: .all)
     }
+}
+
+extension Call {
+    /// Whether the function has a result only while series are absent.
+    var isAbsence: Bool { function == .absent || function == .absentOverTime }
 }

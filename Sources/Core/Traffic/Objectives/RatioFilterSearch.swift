@@ -9,11 +9,11 @@ struct RatioFilterSearch {
     private var isShare = true
     /// Whether the series at this place are added up or counted, so that their absence should mean 0.
     private var isSummed = false
+    /// Whether an enclosing aggregation removes the labels of the series at this place before they are matched.
+    private var ignoresLabels = false
     /// The ``BinaryOperation/condition`` of each filter that the enclosing divisors apply too.
     private var commonConditions: Set<ByteString> = []
 
-    /// The comparisons that keep every valid share; ratios use them to drop NaN.
-    private static let shareGuards = [">= 0", "<= 1"]
     private static let shareAggregations: [AggregationOperator] = [
         .average, .minimum, .maximum, .quantile,
     ]
@@ -31,8 +31,9 @@ struct RatioFilterSearch {
         case .unary(let node): return amounts().filters(in: node.operand)
         case .aggregation(let node):
             let isSummed = [.sum, .count, .group, .countValues].contains(node.operation)
-            let inner =
+            var inner =
                 Self.shareAggregations.contains(node.operation) ? self : amounts(summed: isSummed)
+            inner.ignoresLabels = ignoresLabels || node.dropsAllLabels
             return inner.filters(in: node.expression)
         case .call(let node):
             guard !node.isAbsence else { return [expression] }
@@ -45,29 +46,39 @@ struct RatioFilterSearch {
     }
 
     private func dropsTimes(_ node: BinaryOperation) -> Bool {
-        if node.isExclusion {
+        if node.isExclusion, node.left.selectors.isEmpty, node.left.description != "vector(0)" {
+            // A constant that exists only at some times says that these times are bad.
+            return true
+        }
+        if node.isExclusion || node.isJoinWithFilter {
             let selectsSeries = node.matching.map { !$0.isOn || !$0.labels.isEmpty } ?? true
             return isSummed && selectsSeries && !commonConditions.contains(node.condition)
         }
-        if node.filters(by: Self.shareGuards) {
-            return !isShare && !commonConditions.contains(node.condition)
+        guard node.isFilter else { return false }
+        // These comparisons keep all valid values; ratios use them to drop NaN.
+        switch node.condition {
+        case ">= 0", "> -1": return isSummed && !commonConditions.contains(node.condition)
+        case "<= 1": return !isShare && !commonConditions.contains(node.condition)
+        case "< +Inf", ByteString("== \(node.filtered)"): return false
+        default: return true
         }
-        return node.isFilter && !node.filters(by: ["< +Inf"])
     }
 
     private func filters(inOperandsOf node: BinaryOperation) -> [Expression] {
+        var operands = amounts()
+        if node.matching != nil { operands.ignoresLabels = false }
         switch node.operation {
         case .or:
             let (left, right) = (filters(in: node.left), filters(in: node.right))
-            return (right.isEmpty ? Self.filters(left, notCoveredBy: node.right) : left)
-                + (left.isEmpty ? Self.filters(right, notCoveredBy: node.left) : right)
+            return (right.isEmpty ? uncovered(left, of: node.left, by: node.right) : left)
+                + (left.isEmpty ? uncovered(right, of: node.right, by: node.left) : right)
         case .divide:
-            var dividend = amounts()
-            dividend.commonConditions.formUnion(Self.conditions(of: node.right))
-            return dividend.filters(in: node.left)
+            operands.commonConditions.formUnion(Self.conditions(of: node.right))
+            return operands.filters(in: node.left)
         case .subtract where node.left.description == "1": return filters(in: node.right)
-        case _ where node.isExclusion || node.isFilter: return filters(in: node.left)
-        default: return [node.left, node.right].flatMap(amounts().filters(in:))
+        case _ where node.isExclusion || node.isFilter: return filters(in: node.filtered)
+        case _ where node.isJoinWithFilter: return operands.filters(in: node.left)
+        default: return [node.left, node.right].flatMap(operands.filters(in:))
         }
     }
 
@@ -77,15 +88,17 @@ struct RatioFilterSearch {
         return inner
     }
 
-    /// The filters for which the other side of an `or` is no default.
+    /// The filters of one side of an `or` for which the other side is no default.
     ///
-    /// A default is a constant, a multiple of 0, or the series that the filter reads. Any result can stand beside
-    /// `absent`, which only adds the times of an outage to it.
-    private static func filters(
+    /// A default is a constant with fitting labels, a multiple of 0, or the series that the filter reads. Any result can
+    /// stand beside `absent`, which only adds the times of an outage to it.
+    private func uncovered(
         _ filters: [Expression],
-        notCoveredBy other: Expression
+        of side: Expression,
+        by other: Expression
     ) -> [Expression] {
         guard !filters.isEmpty else { return [] }
+        let labelsMayFit = ignoresLabels || other.mayHaveLabels || !side.mayHaveLabels
         let isConstant = other.contains {
             switch $0 {
             case .call(let node): node.function == .vector
@@ -94,12 +107,12 @@ struct RatioFilterSearch {
             default: false
             }
         }
-        guard !isConstant else { return [] }
+        guard !isConstant || !labelsMayFit else { return [] }
         let series = Set(other.selectors.map { Set($0) })
         return filters.filter { filter in
             guard case .binary(let node) = filter else { return false }
-            let filtered = node.left.valueType == .scalar ? node.right : node.left
-            return !filtered.selectors.allSatisfy { series.contains(Set($0)) }
+            let read = node.filtered.selectors
+            return !labelsMayFit || read.isEmpty || !read.allSatisfy { series.contains(Set($0)) }
         }
     }
 
@@ -110,30 +123,9 @@ struct RatioFilterSearch {
         case .subquery(let node): conditions(of: node.expression)
         case .aggregation(let node): conditions(of: node.expression)
         case .call(let node): node.arguments.flatMap(conditions(of:))
-        case .binary(let node) where node.isExclusion || node.isFilter:
-            [node.condition] + conditions(of: node.left)
+        case .binary(let node) where node.isExclusion || node.isFilter || node.isJoinWithFilter:
+            [node.condition] + conditions(of: node.filtered)
         default: []
         }
     }
-}
-
-extension BinaryOperation {
-    /// Whether the operation is `and` or `unless`.
-    var isExclusion: Bool { operation == .and || operation == .unless }
-
-    /// Whether the operation is a comparison without `bool`.
-    fileprivate var isFilter: Bool { operation.isComparison && !returnsBool }
-
-    /// The operator with its right side, such as `> 0`.
-    fileprivate var condition: ByteString { ByteString("\(operation.rawValue) \(right)") }
-
-    /// Whether the operation is a comparison without `bool` that has one of these conditions, such as `> 0`.
-    func filters(by conditions: [String]) -> Bool {
-        isFilter && conditions.contains(condition.string)
-    }
-}
-
-extension Call {
-    /// Whether the function has a result only while series are absent.
-    var isAbsence: Bool { function == .absent || function == .absentOverTime }
 }

@@ -22,6 +22,8 @@ import Testing
         ("1 - (avg(avg_over_time(upW)) or vector(0)) > 0", 48, "without samples"),
         ("1 - (avg_over_time(upW) or on() vector(0))", 12, "only of a default value"),
         ("absent_over_time(upW) == 1", 48, "without samples"),
+        ("absent_over_time(upW) and on() absent(old)", 48, "without samples"),
+        ("absent_over_time(upW) * on() absent(never)", 48, "without samples"),
         ("absent_over_time(up{job=\"a\"}W) or vector(0)", 48, "without samples"),
         ("absent_over_time(up{job=\"a\"}W) and on(job) busy", 24, "with a query result"),
         ("absent_over_time(upW) or 1 - avg(avg_over_time(upW))", 48, "without samples"),
@@ -50,7 +52,10 @@ import Testing
         "(sum(rate(badW)) > 0) / sum(rate(allW))", "rate(badW) / rate(allW) > 0.05",
         "count(min_over_time(upW) == 0) / count(up)",
         "1 - count(min_over_time(upW) == 1) / count(up)",
-        "avg_over_time((down != 0)[{{.window}}:])", "0 < avg_over_time(downW) unless maintenance",
+        "avg_over_time((down != 0)[{{.window}}:])", "0.5 < avg_over_time(downW) unless maintenance",
+        "(count by (job) (min_over_time(upW) == 0) / count by (job) (up)) or vector(0)",
+        "vector(1) and on() avg_over_time(upW) < 1",
+        "absent_over_time(up{job=\"a\"}W) or down == 1",
         "1 * absent_over_time(upW)", "absent_over_time(upW) or down == 1",
         "absent_over_time(upW) == 0", "absent(maintenance) * avg_over_time(downW)",
         "count(min_over_time(replicasW) <= 1) / count(replicas)",
@@ -71,6 +76,11 @@ import Testing
         "sum(rate(badW) and on(pod) canary) / sum(rate(allW) and on(pod) canary)",
         "sum(rate(badW) unless on() maintenance) / (sum(rate(allW)) > 10)",
         "rate(badW) / rate(allW) > 0 unless on(job) maintenance",
+        "avg_over_time(rW) == avg_over_time(rW)", "0 <= avg_over_time(rW)",
+        "avg_over_time(rW) > -1",
+        "avg_over_time(rW) != 0", "(rate(badW) >= 0) / rate(allW)",
+        "avg_over_time(rW) * on(pod) group_left() (ready == 1)",
+        "avg(avg_over_time(rW)) or (vector(0) and on() up)",
     ])
     func `guards, defaults and exclusions are accepted`(query: String) {
         #expect(throws: Never.self) { try bench(query) }
@@ -90,14 +100,67 @@ import Testing
         #expect(try await bench.alerts(at: 240).map { $0.value(of: "job") } == ["$1", "$1"])
     }
 
-    @Test(arguments: [("0x59", false), ("0x9 _x40 0x9", true), ("0x9", true)])
-    func `only a ratio that stops gets the advice to add a default`(
-        values: String,
-        isAdvised: Bool
+    @Test(
+        arguments: [("0x59", nil), ("0x19 _x10 0x29", 2), ("0x9", 10)] as [(String, Int?)],
+        ["", " or vector(0)"]
+    )
+    func `the report says how many intervals a ratio has left out`(
+        series: (values: String, missing: Int?),
+        defaultValue: String
     ) async throws {
-        let down = try SeriesNotation.series("down", values, from: Bench.time(1), step: 60_000)
-        let warnings = try await bench("avg_over_time(downW)", [down]).rows(at: 60)[0].warnings
-        #expect(warnings.contains("cover only") && warnings.contains("default of 0") == isAdvised)
+        let down = try SeriesNotation.series(
+            "down",
+            series.values,
+            from: Bench.time(1),
+            step: 60_000
+        )
+        let warnings = try await bench("max(avg_over_time(downW))" + defaultValue, [down]).rows(
+            at: 60
+        )[0].warnings
+        #expect(
+            warnings.firstMatch(of: /has none in (\d+)/).flatMap { Int($0.1) } == series.missing
+        )
+    }
+
+    /// The probe fails for one of four hours; `failures` exists only in that hour.
+    @Test(arguments: [
+        "1 - (count by (job) (min_over_time(probeW) == 1) or vector(0)) / count by (job) (probe)",
+        "(count by (job) (min_over_time(probeW) < 1) or on() vector(0)) / count by (job) (probe)",
+        "(sum_over_time(failuresW) or vector(0)) / count_over_time(probeW)",
+        "(count_over_time(probeW) - (sum_over_time(probeW) > 0 or vector(0))) / count_over_time(probeW)",
+    ])
+    func `the default of an operand has the labels of the other operand`(query: String) async throws
+    {
+        let series = try [
+            ("probe{job='a'}", "1x119 0x59 1x59"), ("failures{job='a'}", "_x120 1x59"),
+        ].map {
+            try SeriesNotation.series($0, $1, from: Bench.time(1), step: 60_000)
+        }
+        #expect(try await bench(query, series).rows(at: 240).map(\.counts) == [[48, 12, 0]])
+    }
+
+    @Test func `an absence with other labels than the ratio beside it counts its good times`()
+        async throws
+    {
+        let up = try SeriesNotation.series(
+            "up{job='a', pod='b'}",
+            "1x119 _x60 1x59",
+            from: Bench.time(1),
+            step: 60_000
+        )
+        let query = "1 - avg_over_time(upW) or absent_over_time(up{job=\"a\"}W)"
+        let rows = try await bench(query, [up]).rows(at: 240)
+        #expect(rows.map(\.counts) == [[48, 12, 0], [36, 0, 0]])
+    }
+
+    @Test func `an absence that only excludes times gets no warning about times without samples`()
+        async throws
+    {
+        let down = try SeriesNotation.series("down", "1x59", from: Bench.time(1), step: 60_000)
+        let row = try await bench("avg_over_time(downW) and on() absent(maintenance)", [down]).rows(
+            at: 60
+        )[0]
+        #expect(row.counts == [12, 12, 0] && !row.warnings.contains("without samples"))
     }
 
     /// Each of four outages fills exactly one interval.

@@ -238,6 +238,7 @@ import Traffic
         ("total: requests, bad: 'requests{status=\"500\"}'", "the label status"),
         ("total: requests, bad: errors, by: [code]", "belong to no budget"),
         ("total: requests, bad: 'requests{code=\"5..\"}'", "write =~"),
+        ("total: requests, bad: 'requests{code=\"5xx\"}'", "no classes such as 5xx"),
         (ObjectiveBench.counters + ", by: [pood]", "the label pood"),
         ("histogram: t, at_most: 1", "ends in _bucket"),
     ])
