@@ -86,6 +86,13 @@ import Testing
         #expect(throws: Never.self) { try bench(query) }
     }
 
+    @Test func `a long ratio is refused before its operands are copied`() {
+        let operand = "avg_over_time(\(String(repeating: "a", count: 20_000))W)"
+        let query = operand + String(repeating: " + (b or vector(0))", count: 100)
+        let error = #expect(throws: (any Error).self) { try bench(query) }
+        #expect(String(describing: error).contains("16 KiB at most"))
+    }
+
     @Test func `each absent series has its own budget and alerts, with its labels`() async throws {
         let series = try [("up{job='$1'}", "1x179"), ("up{job='b'}", "1x239")].map {
             try SeriesNotation.series($0, $1, from: Bench.time(1), step: 60_000)
