@@ -206,8 +206,8 @@ public struct RingMembership: Sendable {
 
     /// Registers again with the same tokens.
     ///
-    /// An ingester that is leaving does so too, because it can remove an earlier row only by replacing it. Only the
-    /// answer to the last pending call counts, so that no older answer arrives while the registration is pending.
+    /// A leaving ingester registers too, because it must replace the row of an earlier process before it can remove it.
+    /// The registration waits for all pending calls, so that their answers are not mistaken for its own.
     private mutating func forgotten() -> [Effect] {
         guard pendingCallCount == 0 else { return [] }
         nextCall = nil
