@@ -53,11 +53,7 @@ struct BudgetWarnings {
                 "Samples \(queries == nil ? "" : "with a query result ")cover only \(share) of the period."
             )
         }
-        if let count = intervalsWithoutResult(of: budget) {
-            texts.append(
-                "Since its first result, the ratio has none in \(TrafficText.count(count, "five-minute interval")). Such times do not count. If they should, give the missing part a default from series that always exist and have the same labels, such as \"or 0 * max(up)\"."
-            )
-        }
+        if let text = missingIntervals(beside: events) { texts.append(text) }
         let countsAbsence =
             queries?.part.countsAbsence == true && events.bad > 0
         if counts.budgets[budget]?.countsGaps == true || countsAbsence {
@@ -77,17 +73,15 @@ struct BudgetWarnings {
         return texts + common
     }
 
-    /// How many intervals a ratio has left out since its first result; nil if none.
-    private func intervalsWithoutResult(of budget: Labels) -> Int? {
-        guard let queries, queries.total == nil,
-            let first = counts.budgets[budget]?.coverage.spans.first
-        else { return nil }
-        let span = counts.slots.range
-        let length = span.upperBound - max(span.lowerBound, first.lowerBound)
+    /// Says in how many intervals a ratio has no result; nil if it has a result in all of them, or in none.
+    private func missingIntervals(beside events: Events) -> String? {
+        guard let queries, queries.total == nil, events.all > 0 else { return nil }
+        let intervals = Double(counts.slots.range.length) / Double(Recording.interval)
         // Each interval with a result is one event.
-        let count =
-            Double(length) / Double(Recording.interval) - counts.events(of: budget, in: span).all
-        return count > 0.99 ? Int(count.rounded()) : nil
+        let missing = intervals - events.all
+        guard missing > 0.99 else { return nil }
+        return
+            "The ratio has no result in \(Int(missing.rounded())) of \(Int(intervals.rounded())) five-minute intervals, and these do not count. If one of its series exists only in good or only in bad times, give it a default with the same labels, such as \"or 0 * max(up)\"."
     }
 
     private static func missing(_ indicator: Indicator) -> String {

@@ -8,8 +8,13 @@ import Testing
 @Suite struct ErrorRatioTests {
     private typealias Bench = ObjectiveBench
 
-    private func bench(_ query: String, _ series: [Bench.Series] = []) throws -> Bench {
-        try Bench("error_ratio: '\(query.replacing("W", with: "[{{.window}}]"))'", series)
+    private func bench(
+        _ query: String,
+        period: String = "30d",
+        _ series: [Bench.Series] = []
+    ) throws -> Bench {
+        let ratio = query.replacing("W", with: "[{{.window}}]")
+        return try Bench("error_ratio: '\(ratio)', period: \(period)", series)
     }
 
     /// The target is down for one of four hours; `old` ends long before, and `busy` covers the last two hours.
@@ -107,26 +112,39 @@ import Testing
         #expect(try await bench.alerts(at: 240).map { $0.value(of: "job") } == ["$1", "$1"])
     }
 
-    @Test(
-        arguments: [("0x59", nil), ("0x19 _x10 0x29", 2), ("0x9", 10)] as [(String, Int?)],
-        ["", " or vector(0)"]
-    )
-    func `the report says how many intervals a ratio has left out`(
-        series: (values: String, missing: Int?),
-        defaultValue: String
-    ) async throws {
-        let down = try SeriesNotation.series(
-            "down",
-            series.values,
-            from: Bench.time(1),
-            step: 60_000
-        )
-        let warnings = try await bench("max(avg_over_time(downW))" + defaultValue, [down]).rows(
-            at: 60
-        )[0].warnings
-        #expect(
-            warnings.firstMatch(of: /has none in (\d+)/).flatMap { Int($0.1) } == series.missing
-        )
+    /// In each interval, the target is up, down or missing, and may be under maintenance.
+    @Test(arguments: UInt64(0)..<24)
+    func `each interval is counted or reported as missing`(seed: UInt64) async throws {
+        var random = SeededGenerator(seed: seed)
+        func draw(_ values: [String]) -> [String] {
+            (0..<12).flatMap { _ in
+                Array(repeating: values[Int.random(in: values.indices, using: &random)], count: 2)
+            }
+        }
+        let (states, excluded) = (draw(["0", "1", "_"]), draw(["_", "_", "1"]))
+        // Both series begin with an interval before the period.
+        let series = try [("up{job='a'}", states), ("maintenance", excluded)].map {
+            let values = (["1"] + $1).joined(separator: " ")
+            return try SeriesNotation.series($0, values, from: Bench.time(0), step: 300_000)
+        }
+        let forms: [(query: String, good: [String], bad: [String])] = [
+            ("1 - avg_over_time(upW)", ["1"], ["0"]),
+            ("1 - avg(avg_over_time(upW)) or vector(0)", ["1"], ["0"]),
+            ("1 - (avg(avg_over_time(upW)) or vector(0))", ["1"], ["0", "_"]),
+            ("absent_over_time(up{job=\"a\"}W)", ["0", "1"], ["_"]),
+        ]
+        for form in forms {
+            for excludes in [false, true] {
+                let query = excludes ? "(\(form.query)) unless on() maintenance" : form.query
+                let counted = zip(states, excluded).filter { !excludes || $1 == "_" }.map(\.0)
+                let bad = counted.count { form.bad.contains($0) }
+                let all = bad + counted.count { form.good.contains($0) }
+                let row = try await bench(query, period: "2h", series).rows(at: 120)[0]
+                let missing = row.warnings.firstMatch(of: /no result in (\d+) of 24/)
+                #expect(row.counts == [Double(all), Double(bad), 0], "\(query)")
+                #expect(missing.flatMap { Int($0.1) } ?? 0 == 24 - all, "\(query)")
+            }
+        }
     }
 
     /// The probe fails for one of four hours; `failures` exists only in that hour.
