@@ -9,6 +9,11 @@ extension BinaryOperation {
     /// Whether the operation is a comparison without `bool`.
     var isFilter: Bool { operation.isComparison && !returnsBool }
 
+    /// Whether the operation is `+`, `-`, `*` or `/` between two vectors, which drops series without a match.
+    var isVectorArithmetic: Bool {
+        matching != nil && [.add, .subtract, .multiply, .divide].contains(operation)
+    }
+
     /// Whether the operation selects series as `and` does, in the form `a * on (pod) (b == 1)`.
     var isJoinWithFilter: Bool {
         guard operation == .multiply, matching != nil,

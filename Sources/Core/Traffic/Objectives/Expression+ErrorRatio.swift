@@ -3,7 +3,7 @@ internal import PromQL
 
 /// Intervals without a result do not count, so the share of bad events needs a result in good and bad times alike.
 extension Expression {
-    /// The maximum size of a ratio in bytes, because completing it may copy an operand at each level of nesting.
+    /// The maximum size of a ratio in bytes, because checking it may print an operand at each level of nesting.
     private static let maximumRatioSize = 16 << 10
 
     /// Makes a ratio that would be empty while all is well give 0, so that good times count too.
@@ -13,7 +13,7 @@ extension Expression {
         guard description.utf8.count <= Self.maximumRatioSize else {
             throw TrafficError("a ratio may have \(Self.maximumRatioSize >> 10) KiB at most")
         }
-        let matched = try withMatchingDefaults()
+        let matched = try DefaultLabelling.apply(to: self)
         // A default for the absences in a union must not pass as one for its other sides.
         if let filter = RatioFilterSearch().filters(in: try matched.completed(inUnions: false))
             .first

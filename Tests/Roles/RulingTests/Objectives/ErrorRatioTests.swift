@@ -98,6 +98,15 @@ import Testing
         #expect(String(describing: error).contains("16 KiB at most"))
     }
 
+    @Test func `defaults cannot multiply the size of a query`() throws {
+        func chain(_ count: Int) -> String {
+            "avg_over_time(aW)" + String(repeating: " + (b or vector(0))", count: count)
+        }
+        #expect(throws: Never.self) { try bench(chain(12)) }
+        let error = #expect(throws: (any Error).self) { try bench(chain(24)) }
+        #expect(String(describing: error).contains("too many defaults"))
+    }
+
     @Test func `each absent series has its own budget and alerts, with its labels`() async throws {
         let series = try [("up{job='$1'}", "1x179"), ("up{job='b'}", "1x239")].map {
             try SeriesNotation.series($0, $1, from: Bench.time(1), step: 60_000)

@@ -1,0 +1,72 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Gives the default in `(a or vector(0)) / b` the labels of `b`, because the operation would drop it otherwise.
+///
+/// Divisors stay as they are, because their defaults only guard against a division by zero.
+struct DefaultLabelling {
+    /// The number of bytes of operands that may still be copied.
+    private var allowance: Int
+
+    /// The maximum size of all copies, as a multiple of the query's size.
+    ///
+    /// Each default gets a copy of the other operand, so a chain of them would grow quadratically.
+    private static let maximumGrowth = 8
+
+    /// - Throws: ``TrafficError`` if the query would grow too much.
+    static func apply(to query: Expression) throws -> Expression {
+        var labelling = DefaultLabelling(allowance: maximumGrowth * query.description.utf8.count)
+        // The parser checks the depth of the new tree.
+        return try Parser.parse(try labelling.rewrite(query).description, features: .all)
+    }
+
+    private mutating func rewrite(_ expression: Expression) throws -> Expression {
+        switch expression {
+        case .number, .string, .vectorSelector, .matrixSelector, .unary: return expression
+        case .parenthesized(var node):
+            node.expression = try rewrite(node.expression)
+            return .parenthesized(node)
+        case .subquery(var node):
+            node.expression = try rewrite(node.expression)
+            return .subquery(node)
+        case .aggregation(var node):
+            node.expression = try rewrite(node.expression)
+            return .aggregation(node)
+        case .call(var node):
+            node.arguments = try node.arguments.map { try rewrite($0) }
+            return .call(node)
+        case .binary(let original):
+            var node = original
+            node.left = try rewrite(original.left, beside: original.right, in: original)
+            if node.operation != .divide, !node.isExclusion {
+                node.right = try rewrite(original.right, beside: original.left, in: original)
+            }
+            return .binary(node)
+        }
+    }
+
+    private mutating func rewrite(
+        _ operand: Expression,
+        beside other: Expression,
+        in node: BinaryOperation
+    ) throws -> Expression {
+        let rewritten = try rewrite(operand)
+        guard node.isVectorArithmetic, let matching = node.matching, !matching.isOn,
+            matching.labels.isEmpty,
+            case .binary(let union) = rewritten.withoutParentheses, union.operation == .or,
+            case .call(let call) = union.right.withoutParentheses, call.function == .vector,
+            other.mayHaveLabels
+        else { return rewritten }
+        let copy = other.description
+        allowance -= copy.utf8.count
+        guard allowance >= 0 else {
+            throw TrafficError(
+                "the query has too many defaults without labels; write \"or 0 * …\" instead of \"or vector(0)\""
+            )
+        }
+        return try Parser.parse(
+            "(\(union.left) or 0 * (\(copy)) + (\(call.arguments[0])))",
+            features: .all
+        )
+    }
+}
