@@ -19,10 +19,6 @@ struct BudgetWarnings {
         let totals = counts.budgets.keys.map { counts.events(of: $0, in: span) }
         if counts.budgets.values.allSatisfy(\.coverage.isEmpty) {
             common.append(Self.missing(indicator))
-        } else if totals.contains(where: { $0.all == 0 && $0.bad > 0 }), totals.count > 1 {
-            common.append(
-                "Some bad events belong to no budget with events. Check that both parts of the indicator have the same labels."
-            )
         } else if totals.allSatisfy({ $0.bad == 0 }),
             case .counters(let counters) = indicator.source, counters.partKind == .bad
         {

@@ -105,6 +105,14 @@ struct EventCounts: Sendable {
             }
             budgets[labels] = budget
         }
+        let totals = budgets.values.map { $0.sums[counts.slots.count] }
+        if totals.count > 1,
+            totals.contains(where: { $0.all == 0 && abs($0.bad) > TrafficCounts.roundingError })
+        {
+            doubts.insert(
+                "Some good or bad events belong to no budget with events. Check that both parts of the indicator have the same labels."
+            )
+        }
         // Drop empty budgets, such as the one without labels that `or vector(0)` creates in a query of bad events.
         budgets = budgets.filter {
             !$1.coverage.isEmpty || $1.sums[counts.slots.count].bad > 0

@@ -18,6 +18,11 @@ extension Expression {
             }
     }
 
+    /// Whether the expression contains arithmetic between two vectors.
+    var hasVectorArithmetic: Bool {
+        contains { if case .binary(let node) = $0 { node.isVectorArithmetic } else { false } }
+    }
+
     /// Whether the expression uses `absent` for more than a final exclusion of times.
     var countsAbsence: Bool {
         if case .binary(let filter) = bare, filter.isExclusion { return filter.left.countsAbsence }

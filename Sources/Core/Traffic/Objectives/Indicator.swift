@@ -97,6 +97,10 @@ package struct Indicator: Sendable {
         {
             self.init(counters)
         } else {
+            if let all = total {
+                total = try DefaultLabelling.apply(to: all)
+                part = try DefaultLabelling.apply(to: part)
+            }
             let queries = try QueryIndicator(
                 total: total,
                 part: part,

@@ -1,0 +1,35 @@
+import JSONCoding
+import MetricsModel
+import QueryScripts
+import Testing
+
+/// A job runs each minute for an hour, and fails six times; `timeouts` never exists.
+@Suite struct QueryIndicatorTests {
+    private func row(_ part: String) async throws -> JSON {
+        let series = try [("runs{job='a'}", "1x59"), ("failures{job='a'}", "0x53 1x5")].map {
+            try SeriesNotation.series($0, $1, from: ObjectiveBench.time(1), step: 60_000)
+        }
+        let fields = "total: 'sum_over_time(runsW)', \(part)".replacing("W", with: "[{{.window}}]")
+        return try await ObjectiveBench(fields, series).rows(at: 60)[0]
+    }
+
+    @Test(arguments: [
+        "bad: 'sum_over_time(failuresW) + (sum_over_time(timeoutsW) or vector(0))'",
+        "bad: '(sum_over_time(timeoutsW) or vector(0)) + (sum_over_time(failuresW) or vector(0))'",
+        "good: 'sum_over_time(runsW) - sum_over_time(failuresW) - (sum_over_time(timeoutsW) or vector(0))'",
+    ])
+    func `the default of an operand has the labels of the other operand`(part: String) async throws
+    {
+        #expect(try await row(part).counts == [60, 6, 0])
+    }
+
+    @Test(arguments: [
+        ("bad: 'sum_over_time(failuresW) + sum_over_time(timeoutsW)'", "has no default"),
+        ("good: 'sum(sum_over_time(runsW))'", "the same labels"),
+        ("bad: 'sum(sum_over_time(failuresW))'", "the same labels"),
+    ])
+    func `events without a match cause a warning`(part: String, warning: String) async throws {
+        #expect(try await row(part).warnings.contains(warning))
+        #expect(try await !row("bad: 'sum_over_time(failuresW)'").warnings.contains(warning))
+    }
+}
