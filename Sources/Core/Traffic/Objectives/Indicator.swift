@@ -210,6 +210,23 @@ package struct Indicator: Sendable {
         return try EventCounts(counts, in: storage.memory)
     }
 
+    /// Counts the last hour in intervals that end at `time`, so that short windows show the newest samples in full.
+    ///
+    /// - Returns: nil if the usual counts do that too.
+    func countSliding(
+        windows: Set<Int64>,
+        at time: Int64,
+        from storage: any TrafficStorage
+    ) async throws -> EventCounts? {
+        guard case .queries = source, !time.isMultiple(of: Recording.interval) else { return nil }
+        let edges = Set(windows.map { time - min($0, Slots.hour) } + [time - Slots.hour, time])
+        return try await countRecent(
+            in: Slots(edges: edges.sorted()),
+            isSliding: true,
+            from: storage
+        )
+    }
+
     /// Each flow has the labels of its budget, and its ``EventKind``.
     private static func count(
         _ source: Source,

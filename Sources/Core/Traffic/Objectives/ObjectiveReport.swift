@@ -99,6 +99,12 @@ package struct ObjectiveReport: Sendable {
             in: Slots(edges: Set(edges + [lastHour.lowerBound]).sorted()),
             from: storage
         )
+        let latest =
+            try await objective.indicator.countSliding(
+                windows: [lastHour.length],
+                at: span.upperBound,
+                from: storage
+            ) ?? counts
         let budgets = counts.budgets.isEmpty ? [.empty] : counts.budgets.keys.sorted()
         let warnings = try await BudgetWarnings(counts, of: objective.indicator, storage)
         var rows = budgets.map { budget -> JSON in
@@ -108,7 +114,7 @@ package struct ObjectiveReport: Sendable {
                     : budget.pairs.map { LabelMatcher(name: $0.name, equals: $0.value) }
                         .selectorText,
                 "labels": JSON(members: budget.pairs.map { ($0.name, $0.value) }),
-                "burn_rate": JSON(objective.burnRate(of: counts.events(of: budget, in: lastHour))),
+                "burn_rate": JSON(objective.burnRate(of: latest.events(of: budget, in: lastHour))),
                 "warnings": warnings.texts(of: budget),
             ]
             return names.appending(counts.json(of: budget, in: span, objective))

@@ -33,7 +33,12 @@ package struct ObjectiveSample: Sendable {
             in: Slots(edges: edges.sorted()),
             from: storage
         )
-        let latest = try await Self.countSliding(objective, at: time, from: storage) ?? recent
+        let latest =
+            try await objective.indicator.countSliding(
+                windows: objective.windows,
+                at: time,
+                from: storage
+            ) ?? recent
         let isContinued = recent.budgets.values.contains { $0.coverage.contains(plan.end + 1) }
         if let known, known.plan == plan, known.wasContinued == isContinued {
             past = known
@@ -100,26 +105,6 @@ package struct ObjectiveSample: Sendable {
                 "several budgets have the same labels once those of the objective are added"
             )
         }
-    }
-
-    /// Counts the last hour in intervals that end now, so that short windows show the newest samples in full.
-    ///
-    /// - Returns: nil if the usual counts do that too.
-    private static func countSliding(
-        _ objective: Objective,
-        at time: Int64,
-        from storage: any TrafficStorage
-    ) async throws -> EventCounts? {
-        guard case .queries = objective.indicator.source, !time.isMultiple(of: Recording.interval)
-        else { return nil }
-        let edges = Set(
-            objective.windows.map { time - min($0, Slots.hour) } + [time - Slots.hour, time]
-        )
-        return try await objective.indicator.countRecent(
-            in: Slots(edges: edges.sorted()),
-            isSliding: true,
-            from: storage
-        )
     }
 }
 

@@ -232,6 +232,8 @@ import Testing
             )
             #expect(abs(try #require(rate) - 2 / minutes / 0.001) < 0.001)
         }
+        let reported = try #require(try await bench.rows(at: 122)[0]["burn_rate"]?.number)
+        #expect(abs(reported - 2.0 / 60 / 0.001) < 0.01)
     }
 
     /// The series `a` and `b` always exist, `rare` sometimes does, and no query excludes times on purpose.
