@@ -15,7 +15,7 @@ import Testing
         #expect(file.read() == nil)
 
         let range = TimeRange(start: 0, end: 9)
-        let contents = LossFile.Contents(
+        var contents = LossFile.Contents(
             cluster: "c1",
             earlierBlocksEnd: 7,
             losses: [
@@ -23,6 +23,12 @@ import Testing
                 DataLoss(tenant: try TenantID("team-a"), range: range, cause: .databaseWentBack),
             ]
         )
+        let released = "c1 7\n0 9 logs_lost \n0 9 database_went_back team-a\n"
+        try Data(released.utf8).write(to: URL(filePath: directory + "/losses"))
+        #expect(file.read() == contents)
+
+        contents.losses[0].number = 3
+        contents.losses[1].number = 1_800_000_000_000
         try file.write(contents)
         #expect(file.read() == contents)
 

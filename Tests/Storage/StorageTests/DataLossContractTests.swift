@@ -45,6 +45,26 @@ import Testing
     }
 
     @Test(arguments: StoreKind.available)
+    func `a restored copy ends with its own acknowledgement, not with an earlier one`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store in
+            try await store.record(loss(10, 30))
+            let first = try await store.unacknowledgedLosses()[0]
+            #expect(try await store.acknowledge(loss: first.number))
+            // A failover has lost the row of this later loss.
+            var copy = loss(12, 25)
+            copy.number = first.number + 1
+            for known in [first, copy, copy] { try await store.record(known) }
+            let restored = try await store.unacknowledgedLosses()
+            try #require(restored.map(\.range) == [copy.range])
+            #expect(try await store.acknowledge(loss: restored[0].number))
+            try await store.record(copy)
+            #expect(try await store.unacknowledgedLosses().isEmpty)
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
     func `a single process with another log has lost what the last one had not stored`(
         kind: StoreKind
     ) async throws {

@@ -101,7 +101,7 @@ public protocol DataLossStore: Sendable {
     /// Records a loss; the call may be repeated.
     ///
     /// Nothing happens if the range is empty, or if a loss of the same tenant and cause includes it. An unacknowledged
-    /// one that overlaps or touches it is widened.
+    /// one that overlaps or touches it is widened. Acknowledged losses with a lower number than this one are ignored.
     func record(_ loss: DataLoss) async throws
 
     /// The losses that no operator has acknowledged, by number.

@@ -3,8 +3,8 @@ internal import MetricsModel
 
 /// The file in which an ingester saves data losses, so that they survive a rollback or replacement of the database.
 ///
-/// The first line has the cluster ID and ``Contents/earlierBlocksEnd``; each further line has the start, end, cause and
-/// tenant of a loss.
+/// The first line has the cluster ID and ``Contents/earlierBlocksEnd``; each further line has the start, end, cause,
+/// tenant and number of a loss. Files of earlier versions have no numbers.
 struct LossFile: Sendable {
     struct Contents: Sendable, Equatable {
         /// The random name of the database's cluster.
@@ -20,6 +20,8 @@ struct LossFile: Sendable {
     let disk: any ProcessDisk
 
     private static let name = "losses"
+    /// The placeholder for a loss of any tenant; it is not a valid name, so all versions read it as no tenant.
+    private static let anyTenant = "/"
 
     /// Reads the file; nil if no run has written it, or if it is damaged.
     func read() -> Contents? {
@@ -34,7 +36,7 @@ struct LossFile: Sendable {
 
     func write(_ contents: Contents) throws {
         let losses = contents.losses.map {
-            "\($0.range.start) \($0.range.end) \($0.cause.rawValue) \($0.tenant?.name ?? "")\n"
+            "\($0.range.start) \($0.range.end) \($0.cause.rawValue) \($0.tenant?.name ?? Self.anyTenant) \($0.number)\n"
         }
         let first = "\(contents.cluster) \(contents.earlierBlocksEnd)\n"
         try disk.setText(first + losses.joined(), of: Self.name)
@@ -43,10 +45,12 @@ struct LossFile: Sendable {
     private static func loss(_ words: [Substring]) -> DataLoss? {
         guard words.count >= 3, let start = Int64(words[0]), let end = Int64(words[1]), start < end
         else { return nil }
-        return DataLoss(
+        var loss = DataLoss(
             tenant: words.count > 3 ? try? TenantID(String(words[3])) : nil,
             range: TimeRange(start: start, end: end),
             cause: DataLoss.Cause(rawValue: String(words[2]))
         )
+        loss.number = words.count > 4 ? Int64(words[4]) ?? 0 : 0
+        return loss
     }
 }

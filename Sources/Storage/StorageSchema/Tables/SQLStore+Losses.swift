@@ -22,7 +22,10 @@ extension SQLStore {
         let alike: SQLStatement = "tenant = \(tenant) and cause = \(loss.cause.rawValue)"
         // Lock, because several processes may record the same loss at the same time.
         try connection.lock("data losses")
-        let candidates: SQLStatement = isNew ? "\(alike) and acknowledged_at is null" : alike
+        // A copy of a recorded loss has a number, and the acknowledgement of an earlier loss does not apply to it.
+        let first: Int64 = isNew ? .max : loss.number
+        let candidates: SQLStatement =
+            "\(alike) and (acknowledged_at is null or number >= \(first))"
         let including = try connection.query(
             """
             select number from data_losses
