@@ -155,7 +155,6 @@ public final class Querier: Sendable {
             // The estimate runs after the query, so that it does not warm the caches for it.
             result.trace?.tree = try await self.estimatedTree(of: query.plan, read)
         }
-        if let warning = read.lookbackWarning { result.warnings.append(warning) }
         result.warnings += await read.takeWarnings()
         return result
     }
@@ -222,9 +221,9 @@ public final class Querier: Sendable {
         await gate.lossWarnings(for: tenants, in: ranges)
     }
 
-    /// The warning that `max_query_lookback` hides the samples before a time.
-    package static func lookbackWarning(oldest: Int64) -> String {
-        "max_query_lookback hides the samples before \(CalendarDate.text(milliseconds: oldest))"
+    /// The warning that `max_query_lookback` hides samples; it names no time, so that all reads of a request repeat it exactly.
+    package static func warning(aboutLookback milliseconds: Int64) -> String {
+        "max_query_lookback hides the samples older than \(DurationText.text(milliseconds: milliseconds))"
     }
 
     /// Retries a response with its reads running alone, if it does not fit in memory beside the tenant's other requests.

@@ -48,7 +48,7 @@ extension TenantLimits {
             .duration(\.maxQueryLookbackMilliseconds, .zero ... .days(36_500)),
             usedBy: [.querier],
             isUnlimitedAtZero: true,
-            "How far back queries reach. Older samples are left out of answers, and PromQL queries for them get a warning; 0 is no limit."
+            "How far back queries reach. Older samples are left out of answers, and requests for them get a warning; 0 is no limit."
         ),
         LimitDefinition(
             "maxQueryLength",

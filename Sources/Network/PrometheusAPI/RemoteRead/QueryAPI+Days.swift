@@ -35,7 +35,7 @@ extension QueryAPI {
             let oldest = parameters.now - limits.maxQueryLookbackMilliseconds
             let hidden = TimeRange(start: range.start, end: min(oldest, range.end))
             if days.contains(where: { $0.range.overlaps(hidden) }) {
-                warnings.append(Querier.lookbackWarning(oldest: oldest))
+                warnings.append(Querier.warning(aboutLookback: limits.maxQueryLookbackMilliseconds))
             }
             range.start = max(range.start, oldest)
         }

@@ -110,20 +110,21 @@ final class TenantRead: Sendable {
         let ranges = ranges.withLock { exchange(&$0, with: []) }
         // The querier that asks for a part adds the warnings of the whole query.
         guard !ranges.isEmpty, subject.measured != .part else { return [] }
-        return await warnings(in: ranges)
+        return lookbackWarnings(for: ranges) + (await warnings(in: ranges))
     }
 
-    /// Says that `max_query_lookback` hides a part of the noted ranges; read it before ``takeWarnings()``.
-    var lookbackWarning: String? {
-        guard subject.measured != .part,
+    /// Returns a warning if `max_query_lookback` hides a part of the ranges that a client has asked for.
+    private func lookbackWarnings(for ranges: [TimeRange]) -> [String] {
+        // Reports read far beyond their own range, and warn about the coverage of that range themselves.
+        guard subject.measured != .services,
             let lookback = tenants.smallest(
                 \.maxQueryLookbackMilliseconds,
                 in: gate.settings.limits
             )
-        else { return nil }
+        else { return [] }
         let oldest = gate.settings.now() - lookback
-        guard ranges.withLock({ $0.contains { $0.start < oldest } }) else { return nil }
-        return Querier.lookbackWarning(oldest: oldest)
+        return ranges.contains { $0.start < oldest }
+            ? [Querier.warning(aboutLookback: lookback)] : []
     }
 
     func warnings(in ranges: [TimeRange]) async -> [String] {

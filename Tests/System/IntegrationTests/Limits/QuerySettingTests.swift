@@ -26,6 +26,20 @@ extension IntegrationTests.QuerySettingTests {
         }
         #expect(try mentions(in: engram) == ["new", warning])
         #expect(try mentions(in: engram, range: "90m") == ["new"])
+        for path in ["series", "labels", "label/job/values", "export"] {
+            for hours: Int64 in [1, 4] {
+                let start = "\((now - hours * Self.hour) / 1000)"
+                let response = try engram.queries().get(
+                    "/api/v1/\(path)",
+                    [("match[]", "up"), ("start", start)]
+                )
+                let text = response.text + (response.headers["x-engram-warning"] ?? "")
+                #expect(
+                    response.status == 200 && text.contains(warning) == (hours > 2),
+                    "\(path): \(text)"
+                )
+            }
+        }
         try engram.flush()
         #expect(try mentions(in: engram) == ["new", warning])
         #expect(try engram.stop() == 0)
