@@ -1,4 +1,4 @@
-internal import MetricsModel
+public import MetricsModel
 
 /// The bytes of an open chunk of plain floats: the first sample in full, and for each later one only what
 /// changed.
@@ -40,22 +40,10 @@ public enum SampleStream {
         if step == 0 {
             control = 0x80
         } else {
-            var rest = UInt64(bitPattern: (step &<< 1) ^ (step &>> 63))
-            while rest >= 0x80 {
-                target.storeBytes(
-                    of: UInt8(truncatingIfNeeded: rest) | 0x80,
-                    toByteOffset: position,
-                    as: UInt8.self
-                )
+            Varint.write(ZigZag.encode(step)) {
+                target.storeBytes(of: $0, toByteOffset: position, as: UInt8.self)
                 position &+= 1
-                rest &>>= 7
             }
-            target.storeBytes(
-                of: UInt8(truncatingIfNeeded: rest),
-                toByteOffset: position,
-                as: UInt8.self
-            )
-            position &+= 1
         }
         // Unchanged values get no branch of their own, because the CPU could not predict it.
         let below = (change.trailingZeroBitCount &>> 3) & 7
@@ -90,16 +78,11 @@ public enum SampleStream {
             let control = bytes.load(fromByteOffset: position, as: UInt8.self)
             position &+= 1
             if control & 0x80 == 0 {
-                var step: UInt64 = 0
-                var shift: UInt64 = 0
-                var byte: UInt8
-                repeat {
-                    byte = bytes.load(fromByteOffset: position, as: UInt8.self)
-                    position &+= 1
-                    step |= UInt64(byte & 0x7f) &<< shift
-                    shift &+= 7
-                } while byte >= 0x80
-                delta &+= Int64(bitPattern: (step &>> 1) ^ (0 &- (step & 1)))
+                let step = Varint.readUnchecked {
+                    defer { position &+= 1 }
+                    return bytes.load(fromByteOffset: position, as: UInt8.self)
+                }
+                delta &+= ZigZag.decode(step)
             }
             let size = Int(control & 0x0f)
             if size > 0 {
@@ -173,16 +156,12 @@ public enum SampleStream {
             let control = bytes[position]
             position += 1
             if control & 0x80 == 0 {
-                var step: UInt64 = 0
-                var shift: UInt64 = 0
-                var byte: UInt8 = 0x80
-                while byte >= 0x80, position < end, shift < 64 {
-                    byte = bytes[position]
-                    position += 1
-                    step |= UInt64(byte & 0x7f) &<< shift
-                    shift += 7
+                let step = Varint.read {
+                    defer { position += 1 }
+                    return position < end ? bytes[position] : 0
                 }
-                delta &+= Int64(bitPattern: (step &>> 1) ^ (0 &- (step & 1)))
+                guard let step, position <= end else { return (index, min(position, end)) }
+                delta &+= ZigZag.decode(step)
             }
             let size = Int(control & 0x0f)
             if size > 0 {

@@ -68,12 +68,7 @@ struct StepBytes {
     }
 
     private mutating func append(varint value: UInt64) {
-        var rest = value
-        while rest >= 0x80 {
-            append(UInt8(truncatingIfNeeded: rest) | 0x80)
-            rest &>>= 7
-        }
-        append(UInt8(truncatingIfNeeded: rest))
+        Varint.write(value) { append($0) }
     }
 }
 

@@ -40,22 +40,15 @@ struct PageReader {
 
     mutating func varint() throws(BlockFormatError) -> UInt64 {
         let start = location
-        var value: UInt64 = 0
-        var shift: UInt64 = 0
-        while true {
-            let next = try byte()
-            guard shift < 63 || next <= 1 else {
-                throw .invalidField(start, .varint, found: UInt64(next))
-            }
-            value |= UInt64(next & 0x7F) << shift
-            guard next >= 0x80 else { return value }
-            shift += 7
+        let value = try Varint.read { () throws(BlockFormatError) in try byte() }
+        guard let value else {
+            throw .invalidField(start, .varint, found: UInt64(bytes[offset - 1]))
         }
+        return value
     }
 
     mutating func signedVarint() throws(BlockFormatError) -> Int64 {
-        let value = try varint()
-        return Int64(bitPattern: (value >> 1) ^ (0 &- (value & 1)))
+        ZigZag.decode(try varint())
     }
 
     /// Reads a count or a size, which must be in `range`.

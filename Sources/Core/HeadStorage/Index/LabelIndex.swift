@@ -105,8 +105,8 @@ struct LabelIndex: ~Copyable {
 
     /// Writes the labels of the series that is being added, and returns their offset.
     private mutating func appendSeries(shape: UInt32) -> UInt32 {
-        var size = Varint.size(shape)
-        for pair in newPairs { size += Varint.size(pairs.pairs[Int(pair)].place) }
+        var size = Varint.size(of: UInt64(shape))
+        for pair in newPairs { size += Varint.size(of: UInt64(pairs.pairs[Int(pair)].place)) }
         return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: size + 8) { scratch in
             guard let base = scratch.baseAddress else { preconditionFailure("\(size) bytes") }
             var position = Varint.write(shape, to: base)

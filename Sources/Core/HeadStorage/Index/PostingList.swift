@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// The serials of all series with one label pair, ascending.
 ///
 /// They are stored as differences in a chain of cells.
@@ -27,7 +29,9 @@ struct PostingList {
     }
 
     private mutating func store(_ step: UInt32, in arena: inout CellArena) {
-        if lastCell == CellArena.none || Int(fill) + Varint.maximumSize > CellArena.payloadSize {
+        if lastCell == CellArena.none
+            || Int(fill) + Varint.maximumSizeOf32Bits > CellArena.payloadSize
+        {
             let cell = arena.take()
             arena.address(cell).initializeMemory(
                 as: UInt8.self,

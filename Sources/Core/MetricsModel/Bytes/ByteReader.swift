@@ -49,16 +49,9 @@ package struct ByteReader<Failure: ByteReadingError> {
     @inlinable
     mutating func longVarint() throws(Failure) -> UInt64 {
         let start = offset
-        var value: UInt64 = 0
-        var shift: UInt64 = 0
-        while true {
-            let next = try byte()
-            // The tenth byte has room for one bit.
-            guard shift < 63 || next <= 1 else { throw .varintTooLong(offset: start) }
-            value |= UInt64(next & 0x7F) &<< shift
-            guard next >= 0x80 else { return value }
-            shift &+= 7
-        }
+        let value = try Varint.read { () throws(Failure) in try byte() }
+        guard let value else { throw .varintTooLong(offset: start) }
+        return value
     }
 
     /// Reads a signed number that is encoded as a ``ZigZag`` varint.

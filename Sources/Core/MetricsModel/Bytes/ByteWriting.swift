@@ -3,12 +3,7 @@ extension [UInt8] {
     /// Appends a base-128 varint, least significant group first.
     @inlinable
     package mutating func appendVarint(_ value: UInt64) {
-        var rest = value
-        while rest >= 0x80 {
-            append(UInt8(truncatingIfNeeded: rest) | 0x80)
-            rest &>>= 7
-        }
-        append(UInt8(truncatingIfNeeded: rest))
+        Varint.write(value) { append($0) }
     }
 
     /// Appends a signed number as a ``ZigZag`` varint, which is short for small magnitudes of either sign.

@@ -120,13 +120,7 @@ public enum SeriesKey {
     }
 
     private static func varintSize(_ value: Int) -> Int {
-        var size = 1
-        var rest = value >> 7
-        while rest > 0 {
-            size += 1
-            rest >>= 7
-        }
-        return size
+        Varint.size(of: UInt64(value))
     }
 
     /// Writes a tag and a length, and advances the position.
@@ -137,13 +131,9 @@ public enum SeriesKey {
     ) {
         target[0] = tag
         target += 1
-        var rest = length
-        while rest >= 0x80 {
-            target[0] = UInt8(truncatingIfNeeded: rest) | 0x80
+        Varint.write(UInt64(length)) {
+            target[0] = $0
             target += 1
-            rest >>= 7
         }
-        target[0] = UInt8(truncatingIfNeeded: rest)
-        target += 1
     }
 }

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// A growable byte buffer without the uniqueness checks that an array makes at each append.
 struct ByteBuffer: ~Copyable {
     private var memory = UnsafeMutablePointer<UInt8>.allocate(capacity: 256)
@@ -40,12 +42,7 @@ struct ByteBuffer: ~Copyable {
     }
 
     mutating func appendVarint(_ value: UInt64) {
-        var rest = value
-        while rest >= 0x80 {
-            append(UInt8(truncatingIfNeeded: rest) | 0x80)
-            rest >>= 7
-        }
-        append(UInt8(rest))
+        Varint.write(value) { append($0) }
     }
 
     mutating func appendFixed(_ value: UInt64) {

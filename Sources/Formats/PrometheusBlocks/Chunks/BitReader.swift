@@ -69,14 +69,9 @@ struct BitReader {
     /// Reads a varint, which need not be byte-aligned.
     @inline(__always)
     mutating func varint() -> UInt64 {
-        var value: UInt64 = 0
-        for shift in stride(from: 0, to: 64, by: 7) {
-            let byte = readShort(8)
-            value |= (byte & 0x7f) &<< shift
-            if byte < 0x80 { return value }
-        }
-        isInvalid = true
-        return 0
+        let value = Varint.read { UInt8(truncatingIfNeeded: readShort(8)) }
+        if value == nil { isInvalid = true }
+        return value ?? 0
     }
 
     @inline(__always)

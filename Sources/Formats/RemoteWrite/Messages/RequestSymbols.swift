@@ -13,12 +13,7 @@ struct RequestSymbols {
 
         /// Size of the string as a field of a label: tag, length and content.
         @inline(__always)
-        var fieldSize: Int { 1 + Self.varintSize(Int(size)) + Int(size) }
-
-        @inline(__always)
-        static func varintSize(_ value: Int) -> Int {
-            value < 0x80 ? 1 : (70 - value.leadingZeroBitCount) / 7
-        }
+        var fieldSize: Int { 1 + Varint.size(of: UInt64(size)) + Int(size) }
     }
 
     private(set) var symbols: [Symbol] = []
@@ -70,7 +65,7 @@ extension RequestSymbols {
                     let content =
                         symbols[Int(references[index])].fieldSize
                         + symbols[Int(references[index + 1])].fieldSize
-                    size += 1 + Symbol.varintSize(content) + content
+                    size += 1 + Varint.size(of: UInt64(content)) + content
                     index += 2
                 }
             }
@@ -131,14 +126,10 @@ private struct KeyWriter {
     mutating func begin(_ tag: UInt8, length: Int) {
         target[position] = tag
         position += 1
-        var rest = length
-        while rest >= 0x80 {
-            target[position] = UInt8(truncatingIfNeeded: rest) | 0x80
+        Varint.write(UInt64(length)) {
+            target[position] = $0
             position += 1
-            rest >>= 7
         }
-        target[position] = UInt8(truncatingIfNeeded: rest)
-        position += 1
     }
 
     @inline(__always)

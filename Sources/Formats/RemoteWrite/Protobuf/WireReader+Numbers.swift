@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Reading fields that are numbers, with checks of their wire types.
 extension WireReader {
     mutating func varint(
@@ -12,7 +14,7 @@ extension WireReader {
         _ field: UInt32,
         _ type: UInt8
     ) throws(WireError) -> Int64 {
-        Self.zigzag(try varint(field, type))
+        ZigZag.decode(try varint(field, type))
     }
 
     mutating func double(
@@ -35,7 +37,7 @@ extension WireReader {
         }
         let outerEnd = end
         end = try lengthDelimitedEnd()
-        while !isAtEnd { out.append(Self.zigzag(try varint())) }
+        while !isAtEnd { out.append(ZigZag.decode(try varint())) }
         end = outerEnd
     }
 
@@ -73,9 +75,5 @@ extension WireReader {
         }
         end = outerEnd
         return span
-    }
-
-    private static func zigzag(_ value: UInt64) -> Int64 {
-        Int64(bitPattern: (value >> 1) ^ (0 &- (value & 1)))
     }
 }

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Reads protobuf fields in place, from `position` to `end`.
 ///
 /// It reads most varints with one load of eight bytes, where `ByteReader` reads byte by byte: decoding requests takes
@@ -93,20 +95,13 @@ package struct WireReader {
     @usableFromInline
     mutating func varintByByte() throws(WireError) -> UInt64 {
         let start = position
-        var value: UInt64 = 0
-        var shift: UInt64 = 0
-        while true {
+        let value = try Varint.read { () throws(WireError) in
             guard position < end else { throw WireError(.truncated, at: start) }
-            let byte = nextByte
-            // The tenth byte may have only one bit.
-            guard shift < 63 || (shift == 63 && byte <= 1) else {
-                throw WireError(.varintTooLong, at: start)
-            }
-            position += 1
-            value |= UInt64(byte & 0x7f) << shift
-            guard byte >= 0x80 else { return value }
-            shift += 7
+            defer { position += 1 }
+            return nextByte
         }
+        guard let value else { throw WireError(.varintTooLong, at: start) }
+        return value
     }
 
     @inlinable @inline(__always)
