@@ -291,6 +291,47 @@ import Testing
         }
     }
 
+    @Test func `a block that is flushed during a recovery loses no samples silently`() async throws
+    {
+        var outcomes: [Bool] = []
+        while let isLost = try await recover(flushingAtRequest: 2 * outcomes.count) {
+            outcomes.append(isLost)
+        }
+        #expect(Set(outcomes) == [true, false])
+    }
+
+    /// - Returns: Whether the flushed block has lost samples; nil if the recovery needs fewer requests.
+    private func recover(flushingAtRequest number: Int) async throws -> Bool? {
+        var isLost: Bool?
+        try await BucketScene.with { scene async throws in
+            try await scene.write(0...3)
+            try await scene.settle()
+            let backup = try scene.backUp()
+            try await scene.delete(1)
+            try await scene.settle()
+            try await scene.withSuccessor(backup) { second async throws in
+                let requests = Atomic(0)
+                let written = Mutex<BucketScene?>(nil)
+                second.bucket.beforeEachRequest { [second] _ in
+                    guard requests.add(1, ordering: .relaxed).oldValue == number else { return }
+                    var writer = second
+                    try await writer.write(0...3, day: 1)
+                    written.withLock { [writer] in $0 = writer }
+                }
+                try await second.recover()
+                second.bucket.beforeEachRequest { _ in }
+                guard let writer = written.withLock({ $0 }) else { return }
+                isLost = try await writer.faults != []
+                let losses = try await second.place.store.unacknowledgedLosses()
+                #expect(
+                    losses.contains { $0.cause == .deletionRepeated } == isLost,
+                    "request \(number)"
+                )
+            }
+        }
+        return isLost
+    }
+
     @Test func `the retention of a backup counts as a change for recovered days`() async throws {
         try await BucketScene.with { scene async throws in
             try await scene.place.store.write(.allTenants) {

@@ -32,9 +32,6 @@ struct RecoveryRun {
         let lacking = deletions.all.filter { !$0.isKnown }
         report.deletionCount = lacking.count
         let repeated = lacking.filter(\.isRepeated)
-        for found in repeated where !options.isDryRun {
-            try await bucket.catalog.noteRepeating(found.deletion)
-        }
         for tenant in Set(repeated.map(\.deletion.tenant)).sorted() {
             var done: Set<BlockID> = []
             // Repeat until no new blocks appear, because a compactor may replace a block meanwhile.
@@ -42,6 +39,7 @@ struct RecoveryRun {
                 let blocks = try await recovery.store.blocks(of: tenant, overlapping: .all)
                     .filter { done.insert($0.id).inserted }
                 guard !blocks.isEmpty else { break }
+                try await noteRepeating(repeated.map(\.deletion), on: blocks)
                 for (index, block) in blocks.enumerated() {
                     onProgress(
                         0,
@@ -67,6 +65,18 @@ struct RecoveryRun {
             var deletion = found.deletion
             if found.isUndone { deletion.phase = .ordered }
             try await bucket.catalog.noteRecovered(deletion)
+        }
+    }
+
+    /// Records the losses that the deletions may cause; each listing needs this, because servers keep storing blocks.
+    private func noteRepeating(_ repeated: [SeriesDeletion], on blocks: [BlockRecord]) async throws
+    {
+        guard !options.isDryRun else { return }
+        for deletion in repeated
+        where blocks.contains(where: {
+            $0.tenant == deletion.tenant && $0.range.overlaps(deletion.range)
+        }) {
+            try await bucket.catalog.noteRepeating(deletion)
         }
     }
 
