@@ -41,6 +41,7 @@ extension ServiceProcess {
             store: store.kind,
             folder: folder,
             ledger: builder.ledger,
+            executors: builder.executors,
             logger: logger
         )
     }
@@ -65,13 +66,13 @@ extension ServiceProcess {
             store: store.kind,
             limits: limits.table,
             folderGroups: sources.folderGroups,
-            onChange: sources.poll
+            onChange: { await sources.poll(waitingFor: $0) }
         )
         parts.query?.canEditRules = true
         parts.query?.objectives = sources.objectives(of:)
         parts.deletions?.willDeleteTenant = { [store] tenant in
             try await store.kind.deleteRuleGroups(of: tenant)
-            await sources.poll()
+            await sources.poll(waitingFor: tenant)
         }
     }
 

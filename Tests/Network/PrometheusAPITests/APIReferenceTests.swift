@@ -22,7 +22,7 @@ import Testing
             parts.ruleConfiguration = RuleConfigurationAPI(
                 store: store,
                 limits: node.limits,
-                onChange: {}
+                onChange: { _ in }
             )
             parts.ingester = IngesterAPI(
                 ingester: node.ingester,

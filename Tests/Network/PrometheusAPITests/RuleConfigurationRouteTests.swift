@@ -21,7 +21,7 @@ import Testing
                     folder.map { [RuleGroupKey(tenant: tenant, namespace: "a.yml", name: "g"): $0] }
                         ?? [:]
                 },
-                onChange: {}
+                onChange: { _ in }
             )
             try await Client.serve(
                 api.routes(beside: RulesAPI { _ in [] }),

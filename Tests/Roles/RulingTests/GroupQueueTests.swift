@@ -1,7 +1,8 @@
 import ClusterInterface
 import MetricsModel
-import Ruling
 import Testing
+
+@testable import Ruling
 
 @Suite struct GroupQueueTests {
     private static let minute: Int64 = 60_000
@@ -22,6 +23,31 @@ import Testing
         queue.replaceGroups([key: RuleGroup(name: "g0", interval: Self.minute)], at: change)
         let due = queue.takeDue(at: change + Self.minute, atMost: 1) { _ in true }
         #expect(due.map(\.times.count) == [1])
+    }
+
+    @Test func `stored states wait for the groups of a tenant that is loading`() throws {
+        let (kept, gone, other) = (try Self.key("a", 0), try Self.key("a", 1), try Self.key("b", 0))
+        let group = RuleGroup(name: "g0", interval: Self.minute)
+        var state = GroupState()
+        state.lastSlot =
+            EvaluationSchedule(interval: Self.minute, namespace: "n", group: "g0").offset
+        let now = try #require(state.lastSlot) + 5 * Self.minute
+        var queue = GroupQueue(settings: RulingSettings())
+        queue.replaceGroups([other: group], loading: [kept.tenant], at: 0)
+        queue.begin(
+            queue.keep(HeldPartition.all),
+            with: [kept: state, gone: state, other: state],
+            at: 0
+        )
+        let early = queue.takeDue(at: now, atMost: 4) { _ in true }
+        let ended = queue.takeRemoved(at: now) { _ in true }
+        #expect(early.map(\.key) == [other] && ended.isEmpty)
+
+        queue.replaceGroups([kept: group, other: group], at: now)
+        let late = queue.takeDue(at: now, atMost: 4) { _ in true }
+        let removed = queue.takeRemoved(at: now + 10 * Self.minute) { _ in true }
+        #expect(late.map(\.key) == [kept] && late.map(\.times.count) == [5])
+        #expect(removed.map(\.key) == [gone])
     }
 
     /// A tenant with more work than can be done, and others.

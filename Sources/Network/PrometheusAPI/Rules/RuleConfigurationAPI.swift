@@ -14,7 +14,7 @@ package struct RuleConfigurationAPI: Sendable {
     private let store: any RuleStore
     private let limits: LimitsTable
     private let folderGroups: @Sendable (TenantID) -> [RuleGroupKey: String]
-    private let onChange: @Sendable () async -> Void
+    private let onChange: @Sendable (TenantID) async -> Void
 
     /// The maximum number of versions of a group that are shown, and can be restored.
     private static let maximumHistory = 100
@@ -29,7 +29,7 @@ package struct RuleConfigurationAPI: Sendable {
         store: any RuleStore,
         limits: LimitsTable,
         folderGroups: @escaping @Sendable (TenantID) -> [RuleGroupKey: String] = { _ in [:] },
-        onChange: @escaping @Sendable () async -> Void
+        onChange: @escaping @Sendable (TenantID) async -> Void
     ) {
         self.store = store
         self.limits = limits
@@ -282,7 +282,7 @@ package struct RuleConfigurationAPI: Sendable {
                 "per-user rule groups limit (limit: \(error.limit) actual: \(error.count)) exceeded"
             )
         }
-        return await accepted(warnings: warnings)
+        return await accepted(call, warnings: warnings)
     }
 
     private static func checkLimits(of document: RuleGroupDocument, _ limits: TenantLimits) throws {
@@ -349,7 +349,7 @@ package struct RuleConfigurationAPI: Sendable {
             author: call.context.caller?.name ?? "",
             maximumCount: 0
         )
-        return await accepted()
+        return await accepted(call)
     }
 
     @Sendable private func history(_ call: Call) async throws -> Response {
@@ -385,8 +385,8 @@ package struct RuleConfigurationAPI: Sendable {
         return try await put(row.document, in: key.namespace, call)
     }
 
-    private func accepted(warnings: [RuleProblem] = []) async -> Response {
-        await onChange()
+    private func accepted(_ call: Call, warnings: [RuleProblem] = []) async -> Response {
+        await onChange(call.tenant)
         let answer: JSON = [
             "status": "success", "data": JSON.null, "errorType": "", "error": "",
             "warnings": warnings.isEmpty ? nil : warnings.map(\.description),

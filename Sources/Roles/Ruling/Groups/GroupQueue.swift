@@ -26,6 +26,10 @@ package struct GroupQueue: Sendable {
     private var partitions: [Int: HeldPartition] = [:]
     var entries: [RuleGroupKey: ScheduledGroup] = [:]
     private var removed: [RuleGroupKey: RemovedGroup] = [:]
+    /// The tenants that may have more groups than those in ``groups``.
+    private var loading: Set<TenantID> = []
+    /// The stored states of loading tenants that have no group yet.
+    private var unmatched: [RuleGroupKey: GroupState] = [:]
     /// The groups that are being evaluated or stored, possibly including removed groups.
     var running: Set<RuleGroupKey> = []
     private var probation = Probation()
@@ -43,7 +47,7 @@ package struct GroupQueue: Sendable {
     }
 
     /// Whether there is nothing to evaluate or to end for any worker.
-    package var isEmpty: Bool { groups.isEmpty && removed.isEmpty }
+    package var isEmpty: Bool { groups.isEmpty && removed.isEmpty && loading.isEmpty }
 
     package func isInForce(_ key: RuleGroupKey) -> Bool { groups[key] != nil }
 
@@ -51,13 +55,19 @@ package struct GroupQueue: Sendable {
 
     /// Replaces all groups.
     ///
-    /// - Parameter storedAt: When groups were written to the store; groups from files have no entry.
+    /// - Parameters:
+    ///   - storedAt: When groups were written to the store; groups from files have no entry.
+    ///   - loading: Tenants that may have more groups than these; their stored states wait for a later call.
+    /// - Returns: The groups that have got such a state, and are quarantined.
+    @discardableResult
     package mutating func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
         storedAt: [RuleGroupKey: Int64] = [:],
+        loading: Set<TenantID> = [],
         at now: Int64
-    ) {
+    ) -> [RuleGroupKey] {
         self.groups = groups
+        self.loading = loading
         self.storedAt = storedAt
         recorders = groups.reduce(into: [:]) { recorders, group in
             for rule in group.value.rules where rule.kind == .recording {
@@ -78,12 +88,17 @@ package struct GroupQueue: Sendable {
                 entry.reschedule(schedule(key, group), at: now)
                 entry.adapt(at: now)
                 entries[key] = entry
-            } else if let partition = partitions[key.partition] {
+            } else if unmatched[key] == nil, let partition = partitions[key.partition] {
                 var state = removed.removeValue(forKey: key)?.state
                 state?.forgetStanding(latestSlot: schedule(key, group).latest(at: now))
                 add(key, group, state, partition, at: now)
             }
         }
+        let states = exchange(&unmatched, with: [:])
+        for (key, state) in states { resume(key, from: state, at: now) }
+        let quarantined = states.keys.filter { entries[$0]?.state.isQuarantined == true }
+        for key in quarantined { entries[key]?.isUnsaved = true }
+        return quarantined.sorted(by: <)
     }
 
     /// Gives up all partitions that are not in `current`.
@@ -93,6 +108,7 @@ package struct GroupQueue: Sendable {
         partitions = partitions.filter { current.contains($0.value) }
         entries = entries.filter { partitions[$0.value.partition.number] == $0.value.partition }
         removed = removed.filter { partitions[$0.value.partition.number] == $0.value.partition }
+        unmatched = unmatched.filter { partitions[$0.key.partition] != nil }
         return current.subtracting(partitions.values)
     }
 
@@ -108,19 +124,28 @@ package struct GroupQueue: Sendable {
     ) -> [(key: RuleGroupKey, partition: HeldPartition, state: GroupState)] {
         for partition in new { partitions[partition.number] = partition }
         let numbers = Set(new.map(\.number))
-        for (key, group) in groups where numbers.contains(key.partition) {
+        for (key, group) in groups where numbers.contains(key.partition) && states[key] == nil {
             guard let partition = partitions[key.partition] else { continue }
-            add(key, group, states[key], partition, at: now)
-            if states[key] != nil { entries[key]?.takeOver(at: now, settings) }
+            add(key, group, nil, partition, at: now)
         }
-        for (key, state) in states where groups[key] == nil {
-            guard numbers.contains(key.partition), let partition = partitions[key.partition] else {
-                continue
-            }
-            remove(key, state, partition, settings.evaluationInterval, at: now)
+        for (key, state) in states where numbers.contains(key.partition) {
+            resume(key, from: state, at: now)
         }
         return entries.filter { new.contains($1.partition) && $1.state.isQuarantined }
             .map { ($0, $1.partition, $1.state) }.sorted { $0.key < $1.key }
+    }
+
+    /// Continues a group from its stored state, or ends the state if the group is gone.
+    private mutating func resume(_ key: RuleGroupKey, from state: GroupState, at now: Int64) {
+        guard let partition = partitions[key.partition] else { return }
+        if let group = groups[key] {
+            add(key, group, state, partition, at: now)
+            entries[key]?.takeOver(at: now, settings)
+        } else if loading.contains(key.tenant) {
+            unmatched[key] = state
+        } else {
+            remove(key, state, partition, settings.evaluationInterval, at: now)
+        }
     }
 
     private mutating func add(
@@ -333,7 +358,9 @@ package struct GroupQueue: Sendable {
         at now: Int64,
         if mayBegin: (HeldPartition) -> Bool
     ) -> [RemovedGroup] {
-        let due = removed.values.filter { $0.dueAt <= now && mayBegin($0.partition) }
+        let due = removed.values.filter {
+            $0.dueAt <= now && !loading.contains($0.key.tenant) && mayBegin($0.partition)
+        }
         for group in due { removed[group.key] = nil }
         return due.sorted { $0.key < $1.key }
     }

@@ -21,20 +21,26 @@ package final class RuleSources: Sendable {
         store: any RuleStore,
         folder: RuleFolder?,
         ledger: MemoryLedger = MemoryLedger(),
+        executors: @escaping @Sendable (TenantID) -> (any TaskExecutor)?,
         logger: Logger
     ) {
         self.ledger = ledger
-        stored = StoredRules(store: store, logger: logger)
+        stored = StoredRules(
+            store: store,
+            parsed: ParsedRules(executors: executors, logger: logger),
+            logger: logger
+        )
         self.folder = folder
         self.logger = logger
     }
 
-    /// All groups, and the time at which each stored group was written.
-    var snapshot: (groups: [RuleGroupKey: RuleGroup], storedAt: [RuleGroupKey: Int64]) {
+    /// The groups of all sources.
+    var snapshot: RuleSnapshot {
         let files = folder?.documents.mapValues(\.group) ?? [:]
-        let (groups, storedAt) = stored.snapshot
-        let all = builtIn.withLock(\.groups).merging(groups) { $1 }.merging(files) { $1 }
-        return (all, storedAt.filter { files[$0.key] == nil })
+        var all = stored.parsed.snapshot
+        all.groups = builtIn.withLock(\.groups).merging(all.groups) { $1 }.merging(files) { $1 }
+        all.storedAt = all.storedAt.filter { files[$0.key] == nil }
+        return all
     }
 
     /// The objectives in force.
@@ -46,14 +52,14 @@ package final class RuleSources: Sendable {
     package func objectives(
         of tenant: TenantID
     ) async throws -> [(namespace: String, objective: Objective)] {
-        try await pollForRequest()
+        try await pollForRequest(of: tenant)
         return objectives.filter { $0.key.tenant == tenant }.sorted { $0.key.names < $1.key.names }
             .map { ($0.key.namespace, $0.value) }
     }
 
     /// Reads changes, and throws if the groups of the store are not known at all.
-    func pollForRequest() async throws {
-        await poll()
+    func pollForRequest(of tenant: TenantID) async throws {
+        await poll(waitingFor: tenant)
         guard stored.isRead else {
             throw StoreError.unavailable("the rules could not be read since the process started")
         }
@@ -78,9 +84,12 @@ package final class RuleSources: Sendable {
     }
 
     /// Reads changes; a source that cannot be read keeps its previous groups.
-    package func poll() async {
+    ///
+    /// - Parameter tenant: The tenant whose changes are in force on return; those of others may follow later.
+    package func poll(waitingFor tenant: TenantID? = nil) async {
         folder?.poll()
         await stored.poll()
+        if let tenant { await stored.parsed.wait(for: tenant) }
         claims.withLock { claims in
             var sizes: [TenantID: Int] = [:]
             for (key, group) in snapshot.groups {
@@ -100,7 +109,7 @@ package final class RuleSources: Sendable {
         guard [isProvided, stored.takeChange(), folder?.takeChange()].contains(true) else {
             return false
         }
-        let groups = stored.snapshot.groups
+        let groups = stored.parsed.snapshot.groups
         for key in (folder?.documents ?? [:]).keys where groups[key] != nil {
             logger.warning(
                 "a stored rule group is ignored, because a file has one with the same names",

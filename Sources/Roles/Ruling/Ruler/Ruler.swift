@@ -80,16 +80,21 @@ package final class Ruler: Sendable {
     ///
     /// - Parameters:
     ///   - storedAt: When groups were written to the store; groups from files have no entry.
+    ///   - loading: Tenants that may have more groups than these.
     ///   - formerTenants: Tenants that have had groups.
     func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
         storedAt: [RuleGroupKey: Int64] = [:],
+        loading: Set<TenantID> = [],
         formerTenants: Set<TenantID> = [],
         at now: Int64
     ) {
         let tenants = formerTenants.union(groups.keys.map(\.tenant))
         conditions.withLock { $0.hasSeveralTenants = tenants.count > 1 }
-        queue.withLock { $0.replaceGroups(groups, storedAt: storedAt, at: now) }
+        let quarantined = queue.withLock {
+            $0.replaceGroups(groups, storedAt: storedAt, loading: loading, at: now)
+        }
+        for key in quarantined { reportQuarantine(of: key) }
         metrics.record(counts)
     }
 
@@ -169,13 +174,17 @@ package final class Ruler: Sendable {
             return queue.begin(partitions, with: states, at: now)
         }
         for group in quarantined {
-            logger.error(
-                "a rule group is set aside, because processes died while they evaluated it",
-                metadata: group.key.metadata()
-            )
+            reportQuarantine(of: group.key)
             // Save the state so that other processes can show the reason too.
             _ = await save(group.state, of: group.key, group.partition)
         }
+    }
+
+    private func reportQuarantine(of key: RuleGroupKey) {
+        logger.error(
+            "a rule group is set aside, because processes died while they evaluated it",
+            metadata: key.metadata()
+        )
     }
 
     /// Saves unsaved states and releases the leases; no evaluation may be running any more.

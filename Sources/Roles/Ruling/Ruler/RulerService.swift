@@ -99,10 +99,11 @@ package struct RulerService: Service {
             }
             guard sources.areRead else { continue }
             if sources.takeChange() {
-                let (groups, storedAt) = sources.snapshot
+                let snapshot = sources.snapshot
                 ruler.replaceGroups(
-                    groups,
-                    storedAt: storedAt,
+                    snapshot.readyGroups,
+                    storedAt: snapshot.storedAt,
+                    loading: snapshot.loading,
                     formerTenants: sources.stored.tenants,
                     at: clock.wallClock
                 )

@@ -1,15 +1,13 @@
 internal import ClusterInterface
 internal import Logging
 internal import MetricsModel
-internal import PromQL
 internal import Synchronization
 
 /// The rule groups in the store, as this process has last read them.
 final class StoredRules: Sendable {
     private struct State {
-        var groups: [RuleGroupKey: RuleGroup] = [:]
-        /// The time at which each group was written.
-        var storedAt: [RuleGroupKey: Int64] = [:]
+        /// A hash of the newest row of each group that is not deleted, so that a row is parsed only once.
+        var hashes: [RuleGroupKey: Int] = [:]
         /// All tenants that have or had groups.
         var tenants: Set<TenantID> = []
         /// The version of the newest row that was read.
@@ -27,18 +25,15 @@ final class StoredRules: Sendable {
     /// The maximum number of rows that one statement reads.
     private static let pageSize = 1000
 
+    let parsed: ParsedRules
     private let store: any RuleStore
     private let logger: Logger
     private let state = Mutex(State())
 
-    init(store: any RuleStore, logger: Logger) {
+    init(store: any RuleStore, parsed: ParsedRules, logger: Logger) {
+        self.parsed = parsed
         self.store = store
         self.logger = logger
-    }
-
-    /// The groups, and when each was written.
-    var snapshot: (groups: [RuleGroupKey: RuleGroup], storedAt: [RuleGroupKey: Int64]) {
-        state.withLock { ($0.groups, $0.storedAt) }
     }
 
     /// All tenants that have or had groups.
@@ -54,13 +49,11 @@ final class StoredRules: Sendable {
 
     /// Whether groups have changed since the last call.
     func takeChange() -> Bool {
-        state.withLock { state in
-            defer { state.isChanged = false }
-            return state.isChanged
-        }
+        let isChanged = state.withLock { exchange(&$0.isChanged, with: false) }
+        return parsed.takeChange() || isChanged
     }
 
-    /// Reads changes; while the store does not answer, the groups stay as they are.
+    /// Reads changes and passes them to ``parsed``; while the store does not answer, the groups stay as they are.
     func poll() async {
         do {
             try await readAllInNewTerm()
@@ -112,30 +105,28 @@ final class StoredRules: Sendable {
     }
 
     private func take(_ rows: [RuleGroupRow], replacingAll: Bool = false) {
-        let groups = rows.map { row -> (RuleGroupRow, RuleGroup?) in
-            guard !row.document.isEmpty else { return (row, nil) }
-            do throws(RuleFileError) {
-                return (row, try RuleGroupDocument(yaml: row.document, features: .all).group)
-            } catch {
-                logger.warning(
-                    "a stored rule group is not understood and ignored",
-                    metadata: [
-                        "tenant": "\(row.key.tenant.name)", "namespace": "\(row.key.namespace)",
-                        "group": "\(row.key.name)", "error": "\(error)",
-                    ]
-                )
-                return (row, nil)
-            }
+        let hashes = rows.map {
+            $0.document.isEmpty ? nil : ByteString($0.document).hashValue ^ $0.changedAt.hashValue
         }
         state.withLock { state in
-            if replacingAll { (state.groups, state.version, state.isChanged) = ([:], 0, true) }
-            for (row, group) in groups where row.version > state.version {
-                state.groups[row.key] = group
-                state.storedAt[row.key] = group == nil ? nil : row.changedAt
+            var changed: [RuleGroupRow] = []
+            if replacingAll {
+                (state.version, state.isChanged) = (0, true)
+                for key in Set(state.hashes.keys).subtracting(rows.map(\.key)).sorted(by: <) {
+                    state.hashes[key] = nil
+                    changed.append(
+                        RuleGroupRow(key: key, version: 0, document: "", author: "", changedAt: 0)
+                    )
+                }
+            }
+            for (row, hash) in zip(rows, hashes) where row.version > state.version {
+                if exchange(&state.hashes[row.key], with: hash) != hash { changed.append(row) }
                 state.tenants.insert(row.key.tenant)
                 state.version = row.version
                 state.isChanged = true
             }
+            // The lock keeps the rows of concurrent polls in their order.
+            parsed.add(changed, isFirstRead: !state.isRead)
         }
     }
 }

@@ -27,7 +27,7 @@ package struct TenantRules: Sendable {
 
     /// The groups of a tenant, by namespace and name.
     package func groups(of tenant: TenantID) async throws -> [EvaluatedGroup] {
-        try await sources.pollForRequest()
+        try await sources.pollForRequest(of: tenant)
         var groups = ruler?.groups(of: tenant) ?? [:]
         let others = sources.snapshot.groups.filter {
             $0.key.tenant == tenant && groups[$0.key] == nil

@@ -149,7 +149,7 @@ import Testing
             parts.ruleConfiguration = RuleConfigurationAPI(
                 store: store,
                 limits: LimitsTable(),
-                onChange: {}
+                onChange: { _ in }
             )
         }
         return parts.routes.map { route in

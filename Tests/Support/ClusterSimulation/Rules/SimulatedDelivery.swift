@@ -36,7 +36,12 @@ struct SimulatedDelivery: Service {
     func setup(sink: ([any AlertSink]) -> any AlertSink = { $0 }) -> RuleSetup {
         var settings = RulingSettings()
         settings.webhooks = [Self.webhook]
-        let sources = RuleSources(store: roles.store, folder: nil, logger: roles.logger)
+        let sources = RuleSources(
+            store: roles.store,
+            folder: nil,
+            executors: roles.executors,
+            logger: roles.logger
+        )
         return RuleSetup(settings: settings, sources: sources, sink: sink(receivers), sender: self)
     }
 

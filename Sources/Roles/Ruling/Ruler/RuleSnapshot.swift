@@ -1,0 +1,18 @@
+internal import ClusterInterface
+internal import MetricsModel
+
+/// The rule groups of all tenants at one moment.
+struct RuleSnapshot: Sendable {
+    var groups: [RuleGroupKey: RuleGroup] = [:]
+    /// When each stored group was written, in milliseconds since the Unix epoch.
+    var storedAt: [RuleGroupKey: Int64] = [:]
+    /// The tenants with stored changes that are still being parsed.
+    var loading: Set<TenantID> = []
+    /// The ``loading`` tenants whose groups have not been complete since the process started.
+    var starting: Set<TenantID> = []
+
+    /// The groups that may be evaluated; a starting tenant has none, because its groups can replace or read each other.
+    var readyGroups: [RuleGroupKey: RuleGroup] {
+        groups.filter { !starting.contains($0.key.tenant) }
+    }
+}
