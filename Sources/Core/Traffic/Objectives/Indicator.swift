@@ -83,7 +83,7 @@ package struct Indicator: Sendable {
         )
     }
 
-    /// All events, and the good or bad part of them; each is an expression of ``query(_:by:features:)``.
+    /// All events, and the good or bad part of them; each is an expression of ``query(_:by:over:features:)``.
     ///
     /// - Parameter total: nil if `part` is the share of bad events.
     package init(total: Expression?, part: Expression, isGood: Bool) throws {
@@ -125,12 +125,16 @@ package struct Indicator: Sendable {
     }
 
     /// Parses a selector of counters, or a query with ``window``, as a query over five minutes.
+    ///
+    /// - Parameter length: The milliseconds that replace ``window`` instead of five minutes.
     package static func query(
         _ text: String,
         by grouping: [String],
+        over length: Int64? = nil,
         features: LanguageFeatures
     ) throws -> Expression {
-        let filled = text.replacing(/\{\{-? *\.window *-?\}\}/, with: "5m")
+        let range = DurationText.text(milliseconds: length ?? Recording.interval)
+        let filled = text.replacing(/\{\{-? *\.window *-?\}\}/, with: range)
         let expression = try Parser.parse(filled, features: features)
         guard filled.utf8.count == text.utf8.count else {
             guard grouping.isEmpty else {
@@ -154,6 +158,11 @@ package struct Indicator: Sendable {
 
     /// The selectors of the stored series that it counts.
     package var selectors: [[LabelMatcher]] { recording.sources }
+
+    /// Whether a window is shorter than the intervals in which this indicator counts; see ``Objective/shortIndicators``.
+    package func isTooCoarse(for length: Int64) -> Bool {
+        if case .queries = source { length < Recording.interval } else { false }
+    }
 
     /// Whether `matchers` equal the indicator's counter selector for total events.
     package func isTotal(_ matchers: [LabelMatcher]) -> Bool {

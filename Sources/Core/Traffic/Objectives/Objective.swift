@@ -14,6 +14,8 @@ package struct Objective: Sendable {
     package var labels = Labels.empty
     /// The window lengths in milliseconds; each gets a burn rate series.
     package var windows: Set<Int64> = [Slots.hour]
+    /// For each window that ``indicator`` is too coarse for, the same queries with that window as their range.
+    package var shortIndicators: [Int64: Indicator] = [:]
 
     package static let burnRateName = "engram:objective:burn_rate"
     package static let budgetName = "engram:objective:budget_left"
@@ -33,7 +35,9 @@ package struct Objective: Sendable {
     }
 
     /// The approximate memory size in bytes, including the parsed queries.
-    package var memorySize: Int { 4096 + 2 * description.utf8.count + 16 * indicator.textSize }
+    package var memorySize: Int {
+        4096 + 2 * description.utf8.count + 16 * indicator.textSize * (1 + shortIndicators.count)
+    }
 
     /// The share of events that may be bad.
     package var allowedRatio: Double { (100 - target) / 100 }

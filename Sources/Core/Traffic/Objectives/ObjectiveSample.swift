@@ -39,6 +39,14 @@ package struct ObjectiveSample: Sendable {
                 at: time,
                 from: storage
             ) ?? recent
+        var short: [Int64: EventCounts] = [:]
+        for (length, indicator) in objective.shortIndicators.sorted(by: { $0.key < $1.key }) {
+            short[length] = try await indicator.countRecent(
+                in: Slots(edges: [time - Recording.interval, time]),
+                isSliding: true,
+                from: storage
+            )
+        }
         let isContinued = recent.budgets.values.contains { $0.coverage.contains(plan.end + 1) }
         if let known, known.plan == plan, known.wasContinued == isContinued {
             past = known
@@ -89,7 +97,7 @@ package struct ObjectiveSample: Sendable {
             for length in objective.windows.sorted() {
                 rates[length] = objective.burnRate(
                     of: length <= Slots.hour
-                        ? latest.events(of: budget, in: time - length...time)
+                        ? (short[length] ?? latest).events(of: budget, in: time - length...time)
                         : events(since: time - length)
                 )
                 add(

@@ -51,6 +51,9 @@ extension RuleFileReader {
         objective.labels = Labels(labels.map { ($0.name, $0.text) })
         let rules = rules(of: &objective, node)
         guard problemCount == before else { return RuleGroup(name: name) }
+        for length in objective.windows.sorted() where indicator.isTooCoarse(for: length) {
+            objective.shortIndicators[length] = self.indicator(of: node, over: length)
+        }
         let times = ["name", "interval", "query_offset"].map { ($0, node.value(ByteString($0))) }
         var group = group(YAMLNode(times + [("rules", node.list(rules.map(\.yaml)))], at: node))
         group.objectiveRules = ObjectiveRules(
@@ -92,7 +95,7 @@ extension RuleFileReader {
         return target
     }
 
-    private mutating func indicator(of node: YAMLNode) -> Indicator? {
+    private mutating func indicator(of node: YAMLNode, over length: Int64? = nil) -> Indicator? {
         let given = Set(ObjectiveForm.indicatorFields.filter { node.value($0) != nil })
         let grouping = elements(of: node.section("by"), "by").map { text($0, "by") }
         var field: ByteString = given.contains("caller") ? "caller" : "workload"
@@ -101,7 +104,7 @@ extension RuleFileReader {
             return text(node.section(name), name.string)
         }
         func query(_ name: ByteString) throws -> Expression {
-            try Indicator.query(value(name), by: grouping, features: features)
+            try Indicator.query(value(name), by: grouping, over: length, features: features)
         }
         // The result of a query may be a rate or a count, so it cannot be compared with the events of a selector.
         if Set(["total", "good", "bad"].compactMap { node.value($0)?.text?.contains(".window") })

@@ -32,4 +32,31 @@ import Testing
         #expect(try await row(part).warnings.contains(warning))
         #expect(try await !row("bad: 'sum_over_time(failuresW)'").warnings.contains(warning))
     }
+
+    @Test(arguments: [
+        "error_ratio: 'avg_over_time(downW)'",
+        "total: 'count_over_time(downW)', bad: 'sum_over_time(downW)'",
+    ])
+    func `a window below five minutes sees only its own samples`(indicator: String) async throws {
+        let down = try SeriesNotation.series(
+            "down",
+            "0x57 1x1 0x9",
+            from: ObjectiveBench.time(1),
+            step: 60_000
+        )
+        let alerts = ", alerts: [{alert: A, windows: [{long: 5m, short: 1m, factor: 10}]}]"
+        var bench = try ObjectiveBench(
+            indicator.replacing("W", with: "[{{.window}}]") + alerts,
+            [down]
+        )
+        for minute in 58...63 {
+            let isDown = (59...60).contains(minute)
+            #expect(try await bench.alerts(at: minute).isEmpty == !isDown, "at \(minute)")
+            let rate = try await bench.value(
+                of: "engram:objective:burn_rate{window='1m'}",
+                at: minute
+            )
+            #expect(rate?.rounded() == (isDown ? 1000 : 0), "at \(minute)")
+        }
+    }
 }
