@@ -18,9 +18,12 @@ extension Expression {
             }
     }
 
-    /// Whether the expression contains arithmetic between two vectors.
-    var hasVectorArithmetic: Bool {
-        contains { if case .binary(let node) = $0 { node.isVectorArithmetic } else { false } }
+    /// Whether the expression contains arithmetic that drops the series which only one of its two vectors has.
+    var dropsUnmatchedSeries: Bool {
+        contains {
+            guard case .binary(let node) = $0 else { return false }
+            return node.isVectorArithmetic && node.matching?.hasFill == false
+        }
     }
 
     /// Whether the expression uses `absent` for more than a final exclusion of times.
@@ -37,6 +40,27 @@ extension Expression {
         where union.operation == .or && union.right.description == "vector(0)": union.left.bare
         case .binary(let filter) where filter.dropsZeros: filter.left.bare
         default: self
+        }
+    }
+
+    /// The expression with 0 for a missing term of its outermost sum, which PromQL would otherwise drop as a whole.
+    var withZeroTerms: Expression {
+        switch self {
+        case .parenthesized(var node):
+            node.expression = node.expression.withZeroTerms
+            return .parenthesized(node)
+        case .binary(var node) where node.operation == .or || node.dropsZeros:
+            node.left = node.left.withZeroTerms
+            return .binary(node)
+        case .binary(var node) where node.operation == .add:
+            guard var matching = node.matching, !matching.isOn, matching.labels.isEmpty,
+                !matching.hasFill
+            else { return self }
+            (matching.fillLeft, matching.fillRight) = (0, 0)
+            node.matching = matching
+            (node.left, node.right) = (node.left.withZeroTerms, node.right.withZeroTerms)
+            return .binary(node)
+        default: return self
         }
     }
 

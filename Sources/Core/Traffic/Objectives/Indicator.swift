@@ -98,8 +98,8 @@ package struct Indicator: Sendable {
             self.init(counters)
         } else {
             if let all = total {
-                total = try DefaultLabelling.apply(to: all)
-                part = try DefaultLabelling.apply(to: part)
+                total = try DefaultLabelling.apply(to: all).withZeroTerms
+                part = try DefaultLabelling.apply(to: part).withZeroTerms
             }
             let queries = try QueryIndicator(
                 total: total,

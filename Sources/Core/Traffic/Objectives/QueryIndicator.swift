@@ -127,7 +127,8 @@ struct QueryIndicator: Sendable {
             texts.append(
                 "The queries are not plain sums of counters, so PromQL computes them. It misses the first value of a new series, and an empty result counts as no events."
             )
-        } else if total != nil, queries.contains(where: \.hasVectorArithmetic) {
+        }
+        if total != nil, queries.contains(where: \.dropsUnmatchedSeries) {
             texts.append(
                 "A query combines two vectors. If one of them lacks a series and has no default, the events of the other do not count."
             )

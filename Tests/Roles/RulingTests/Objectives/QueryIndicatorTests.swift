@@ -16,15 +16,16 @@ import Testing
     @Test(arguments: [
         "bad: 'sum_over_time(failuresW) + (sum_over_time(timeoutsW) or vector(0))'",
         "bad: '(sum_over_time(timeoutsW) or vector(0)) + (sum_over_time(failuresW) or vector(0))'",
+        "bad: 'sum_over_time(timeoutsW) + sum_over_time(failuresW) + sum_over_time(timeoutsW)'",
+        "bad: '(sum_over_time(failuresW) + sum_over_time(timeoutsW)) > 0 or vector(0)'",
         "good: 'sum_over_time(runsW) - sum_over_time(failuresW) - (sum_over_time(timeoutsW) or vector(0))'",
     ])
-    func `the default of an operand has the labels of the other operand`(part: String) async throws
-    {
+    func `a missing operand does not hide the events of the other one`(part: String) async throws {
         #expect(try await row(part).counts == [60, 6, 0])
     }
 
     @Test(arguments: [
-        ("bad: 'sum_over_time(failuresW) + sum_over_time(timeoutsW)'", "has no default"),
+        ("bad: 'sum_over_time(failuresW) - sum_over_time(timeoutsW)'", "has no default"),
         ("good: 'sum(sum_over_time(runsW))'", "the same labels"),
         ("bad: 'sum(sum_over_time(failuresW))'", "the same labels"),
     ])
