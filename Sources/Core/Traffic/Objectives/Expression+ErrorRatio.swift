@@ -13,7 +13,7 @@ extension Expression {
         guard description.utf8.count <= Self.maximumRatioSize else {
             throw TrafficError("a ratio may have \(Self.maximumRatioSize >> 10) KiB at most")
         }
-        let matched = try DefaultLabelling.apply(to: self)
+        let matched = try DefaultLabelling.apply(to: try withoutIdleFailures())
         // A default for the absences in a union must not pass as one for its other sides.
         if let filter = RatioFilterSearch().filters(in: try matched.completed(inUnions: false))
             .first
@@ -25,6 +25,29 @@ extension Expression {
             )
         }
         return try Parser.parse(try matched.completed(inUnions: true).description, features: .all)
+    }
+
+    /// Removes the guard against a division by zero from `1 - good / total`, because it makes idle times an outage.
+    private func withoutIdleFailures() throws -> Expression {
+        guard case .binary(var node) = withoutParentheses else { return self }
+        if node.operation == .or || node.isExclusion || node.isFilter {
+            node.left = try node.left.withoutIdleFailures()
+        } else if node.operation == .subtract, node.left.description == "1",
+            case .binary(var share) = node.right.withoutParentheses, share.operation == .divide,
+            share.right.calls(QueryIndicator.counterFunctions), !share.left.hasNonzeroDefault
+        {
+            share.right = try share.right.withoutDivisionGuard.inParentheses()
+            node.right = .binary(share)
+        } else {
+            return self
+        }
+        guard case .parenthesized(var outer) = self else { return .binary(node) }
+        outer.expression = .binary(node)
+        return .parenthesized(outer)
+    }
+
+    private func inParentheses() throws -> Expression {
+        try Parser.parse("(\(self))", features: .all)
     }
 
     /// - Parameter inUnions: Whether an absence beside other results gets a default too.

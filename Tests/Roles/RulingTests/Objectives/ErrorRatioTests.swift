@@ -98,6 +98,22 @@ import Testing
         #expect(String(describing: error).contains("16 KiB at most"))
     }
 
+    /// Requests succeed for two hours, and then stop.
+    @Test(arguments: [
+        "1 - (G / (sum(rate(requestsW) > 0) or vector(1)))", "1 - G / clamp_min(G, 1e-9)",
+        "(1 - G / (G + 0.001)) > 0 unless on() maintenance",
+        "1 - (G or vector(0)) / (G > 0 or vector(1))",
+    ])
+    func `a guard against a division by zero does not make idle times bad`(
+        query: String
+    ) async throws {
+        let series = [Bench.counter([:], 0...240) { $0 <= 120 ? 60 : 0 }]
+        let row = try await bench(query.replacing("G", with: "sum(rate(requestsW))"), series).rows(
+            at: 240
+        )[0]
+        #expect(row.counts == [24, 0, 0])
+    }
+
     @Test func `defaults cannot multiply the size of a query`() throws {
         func chain(_ count: Int) -> String {
             "avg_over_time(aW)" + String(repeating: " + (b or vector(0))", count: count)
