@@ -9,6 +9,8 @@ struct BudgetWarnings {
     /// The indicator if it consists of queries, whose coverage also lacks the times without a result.
     private var queries: QueryIndicator?
 
+    private static let maximumCheckedSelectors = 8
+
     init(_ counts: EventCounts, of indicator: Indicator, _ storage: any TrafficStorage) async throws
     {
         (self.counts, common) = (
@@ -23,6 +25,8 @@ struct BudgetWarnings {
             case .counters(let counters) = indicator.source, counters.partKind == .bad
         {
             common += try await Self.misspellings(in: counters, span, storage)
+        } else if totals.allSatisfy({ $0.bad == 0 }), let queries {
+            common += try await Self.emptySelectors(of: queries, span, storage)
         }
         if case .counters(let counters) = indicator.source, !counts.budgets.isEmpty,
             let name = counters.grouping.first(where: { name in
@@ -65,8 +69,23 @@ struct BudgetWarnings {
             texts.append(
                 "There are more \(events.bad > 0 ? "bad" : "good") events than events in total, so the two do not fit together."
             )
+        } else if let excess = excessOfGoodEvents(in: budget) {
+            texts.append(
+                "At times there are more good events than events in total. This excess of \(TrafficText.number(excess, digits: 5)) may hide as many bad events of other times."
+            )
         }
         return texts + common
+    }
+
+    /// The sum by which good events exceed the total in single slots; nil if they never clearly do.
+    ///
+    /// The excess is not removed, because it is right if the total of these events was scraped in another slot.
+    private func excessOfGoodEvents(in budget: Labels) -> Double? {
+        let excess = (0..<counts.slots.count).reduce(0.0) { sum, slot in
+            let events = counts.events(of: budget, in: counts.slots[slot])
+            return -events.bad > max(1, 0.001 * events.all) ? sum - events.bad : sum
+        }
+        return excess > 0 ? excess : nil
     }
 
     /// Says in how many intervals a ratio has no result; nil if it has a result in all of them, or in none.
@@ -92,6 +111,24 @@ struct BudgetWarnings {
             !selector.contains("_bucket")
         else { return text }
         return text + " The name of a classic histogram ends in _bucket."
+    }
+
+    /// Returns a warning if one of the first selectors of the queries has no samples, although others have.
+    private static func emptySelectors(
+        of queries: QueryIndicator,
+        _ span: ClosedRange<Int64>,
+        _ storage: any TrafficStorage
+    ) async throws -> [String] {
+        let inputs = queries.inputs.filter { !$0.isFilter }.prefix(maximumCheckedSelectors)
+        guard try await storage.hasSamples(inputs.flatMap(\.sources), in: span) else { return [] }
+        for input in inputs where try await !storage.hasSamples(input.sources, in: span) {
+            return input.sources.prefix(1).map(noBadEvents(in:))
+        }
+        return []
+    }
+
+    private static func noBadEvents(in selector: [LabelMatcher]) -> String {
+        "No event is bad, but the period has no samples of \(selector.selectorText.prefix(300)); check its spelling."
     }
 
     /// Returns a warning if the selector of bad events names a metric or label that does not exist.
@@ -132,6 +169,16 @@ struct BudgetWarnings {
                 "No event is bad because no series has \(name.prefix(300)); check its spelling."
             ]
         }
-        return []
+        let disagrees = counters.part.matchers.contains { own in
+            own.operation == .equal && own.name != Labels.metricName
+                && counters.total.matchers.contains {
+                    $0.name.hasSameBytes(as: own.name) && $0.operation == .equal
+                        && !$0.value.hasSameBytes(as: own.value)
+                }
+        }
+        guard disagrees, try await !storage.hasSamples([counters.part.matchers], in: span) else {
+            return []
+        }
+        return [noBadEvents(in: counters.part.matchers)]
     }
 }

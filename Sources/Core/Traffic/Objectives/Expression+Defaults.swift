@@ -26,6 +26,11 @@ extension Expression {
         }
     }
 
+    /// Whether the expression contains a subquery whose range may have no step.
+    var hasSparseSubquery: Bool {
+        contains { if case .subquery(let node) = $0 { node.step > node.range } else { false } }
+    }
+
     /// Whether the expression uses `absent` for more than a final exclusion of times.
     var countsAbsence: Bool {
         if case .binary(let filter) = bare, filter.isExclusion { return filter.left.countsAbsence }

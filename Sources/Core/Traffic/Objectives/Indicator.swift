@@ -159,6 +159,16 @@ package struct Indicator: Sendable {
     /// The selectors of the stored series that it counts.
     package var selectors: [[LabelMatcher]] { recording.sources }
 
+    /// Whether the good events come from other series than the total, so that they can exceed it.
+    var hasSeparateGoodEvents: Bool {
+        switch source {
+        case .workload: false
+        case .counters(let counters):
+            counters.partKind == .good && counters.partFilter == nil && counters.total.bound == nil
+        case .queries(let queries): queries.partKind == .good
+        }
+    }
+
     /// Whether a window is shorter than the intervals in which this indicator counts; see ``Objective/shortIndicators``.
     package func isTooCoarse(for length: Int64) -> Bool {
         if case .queries = source { length < Recording.interval } else { false }

@@ -92,8 +92,9 @@ package struct ObjectiveReport: Sendable {
         guard whole.lowerBound < time else { throw TrafficError("the month has not begun") }
         let span = whole.lowerBound...min(whole.upperBound, time)
         let lastHour = (span.upperBound - Slots.hour...span.upperBound).clamped(to: span)
+        // An excess of good events shows only in short slots.
         let edges =
-            detailed == nil
+            detailed == nil && !objective.indicator.hasSeparateGoodEvents
             ? [span.lowerBound, span.upperBound] : BudgetHistory.slots(of: span).edges
         let counts = try await objective.indicator.count(
             in: Slots(edges: Set(edges + [lastHour.lowerBound]).sorted()),

@@ -11,7 +11,7 @@ struct QueryIndicator: Sendable {
     ///
     /// Results such as those of `absent` or `min_over_time` depend on where the intervals end.
     var origin: Int64 = 0
-    private let inputs: [QueryInput]
+    let inputs: [QueryInput]
 
     static let counterFunctions: [Function] = [.rate, .irate, .increase]
 
@@ -106,6 +106,11 @@ struct QueryIndicator: Sendable {
                         "A query gives histograms, or negative or infinite numbers. These are left out."
                     )
                 }
+                if total == nil, events.values.contains(where: { $0 > 1.001 }) {
+                    counts.doubts.insert(
+                        "At times the ratio is above 1, so it is not a share, and the number of bad events is too high."
+                    )
+                }
                 let budget = series.labels.setting(Labels.metricName, to: "")
                 try add(events, as: kind, of: budget)
                 guard total == nil else { continue }
@@ -131,6 +136,11 @@ struct QueryIndicator: Sendable {
         if total != nil, queries.contains(where: \.dropsUnmatchedSeries) {
             texts.append(
                 "A query combines two vectors. If one of them lacks a series and has no default, the events of the other do not count."
+            )
+        }
+        if queries.contains(where: \.hasSparseSubquery) {
+            texts.append(
+                "A subquery has a longer step than its range, so it misses some intervals."
             )
         }
         if total == nil {

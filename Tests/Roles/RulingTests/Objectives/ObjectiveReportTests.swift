@@ -221,6 +221,24 @@ import Traffic
         )
     }
 
+    @Test(arguments: [0.0, 10])
+    func `an excess of good events is named even if later failures offset it`(
+        excess: Double
+    ) async throws {
+        let series = [
+            Bench.counter([:], 0...600) { _ in 100 },
+            Bench.counter(["__name__": "successes"], 0...600) {
+                $0 <= 60 ? 100 + excess : (301...360).contains($0) ? 50 : 100
+            },
+        ]
+        let row = try await Bench("total: requests, good: successes", series).rows(at: 600)[0]
+        #expect(row.counts == [60_000, 3000 - 60 * excess, 0])
+        #expect(
+            row.warnings.firstMatch(of: /excess of (\d+)/).flatMap { Double($0.1) } ?? 0 == 60
+                * excess
+        )
+    }
+
     @Test func `the events of a pause of days count after it`() async throws {
         var series = Bench.requests(0...9 * day, every: 5) { _ in 1 }
         for index in series.indices {
@@ -240,6 +258,17 @@ import Traffic
         ("total: requests, bad: 'requests{code=\"5..\"}'", "write =~"),
         ("total: requests, bad: 'requests{code=\"5xx\"}'", "no classes such as 5xx"),
         (ObjectiveBench.counters + ", by: [pood]", "the label pood"),
+        ("total: 'requests{pod=\"a\"}', bad: 'requests{pod=\"aa\"}'", "check its spelling"),
+        (
+            "total: 'sum_over_time(requests[{{.window}}])', bad: 'sum_over_time(erors[{{.window}}])'",
+            "check its spelling"
+        ),
+        (
+            "error_ratio: 'max(rate(erors[{{.window}}]) / rate(requests[{{.window}}])) or vector(0)'",
+            "check its spelling"
+        ),
+        ("error_ratio: 'max_over_time(errors[{{.window}}])'", "above 1"),
+        ("error_ratio: 'max(rate(errors[{{.window}}:1h])) or vector(0)'", "longer step"),
         ("histogram: t, at_most: 1", "ends in _bucket"),
     ])
     func `a selector that is probably wrong gets a hint`(fields: String, hint: String) async throws
