@@ -48,6 +48,13 @@ extension RuleFileReader {
             report("an objective may have 100 labels of up to 4096 bytes", at: node)
         }
         guard problemCount == before else { return RuleGroup(name: name) }
+        for name in elements(of: node.section("by"), "by").compactMap(\.text)
+        where labels.contains(where: { $0.name.hasSameBytes(as: name) }) {
+            warn(
+                "\(place): labels replaces the label \(Self.quote(name)) of by, so the rules fail if it has several values",
+                at: node
+            )
+        }
         objective.labels = Labels(labels.map { ($0.name, $0.text) })
         let rules = rules(of: &objective, node)
         guard problemCount == before else { return RuleGroup(name: name) }

@@ -110,4 +110,11 @@ import Traffic
         }
         #expect(charges == 2)
     }
+
+    @Test(arguments: ["pod", "team"])
+    func `a label that replaces one of the budgets gets a warning`(name: String) throws {
+        let yaml = "{name: o, target: 99.9, total: a, bad: b, by: [pod], labels: {\(name): x}}"
+        let warnings = try RuleGroupDocument.posted("objectives: [\(yaml)]") { _ in true }.warnings
+        #expect(warnings.contains { $0.reason.contains("replaces the label") } == (name == "pod"))
+    }
 }
