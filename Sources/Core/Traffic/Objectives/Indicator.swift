@@ -97,7 +97,15 @@ package struct Indicator: Sendable {
         {
             self.init(counters)
         } else {
+            var isGood = isGood
             if let all = total {
+                // In PromQL, `total - good` has no result while no event is good.
+                if case .binary(let difference) = part.bare, difference.operation == .subtract,
+                    let matching = difference.matching, !matching.isOn, matching.labels.isEmpty,
+                    difference.left.bare.description.hasSameBytes(as: all.bare.description)
+                {
+                    (part, isGood) = (difference.right, !isGood)
+                }
                 total = try DefaultLabelling.apply(to: all).withZeroTerms
                 part = try DefaultLabelling.apply(to: part).withZeroTerms
             }

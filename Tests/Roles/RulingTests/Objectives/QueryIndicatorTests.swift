@@ -18,6 +18,7 @@ import Testing
         "bad: '(sum_over_time(timeoutsW) or vector(0)) + (sum_over_time(failuresW) or vector(0))'",
         "bad: 'sum_over_time(timeoutsW) + sum_over_time(failuresW) + sum_over_time(timeoutsW)'",
         "bad: '(sum_over_time(failuresW) + sum_over_time(timeoutsW)) > 0 or vector(0)'",
+        "bad: 'sum_over_time(runsW) - count_over_time((failures == 0)[{{.window}}:1m])'",
         "good: 'sum_over_time(runsW) - sum_over_time(failuresW) - (sum_over_time(timeoutsW) or vector(0))'",
     ])
     func `a missing operand does not hide the events of the other one`(part: String) async throws {
