@@ -22,7 +22,7 @@ extension IntegrationTests.QuerySettingTests {
         let warning = "max_query_lookback hides"
         func mentions(in process: EngramProcess, range: String = "4h") throws -> [String] {
             let response = try process.queries().get("/api/v1/query", [("query", "up[\(range)]")])
-            return ["new", "old", warning].filter { response.text.contains($0) }
+            return ["new", "old", warning].filter { response.text.contains("\"" + $0) }
         }
         #expect(try mentions(in: engram) == ["new", warning])
         #expect(try mentions(in: engram, range: "90m") == ["new"])
