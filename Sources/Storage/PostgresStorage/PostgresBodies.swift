@@ -15,11 +15,15 @@ struct PostgresBodies: BlockBodies {
         _ block: NewBlock,
         transaction: (@escaping @Sendable (Connection) throws -> Void) async throws -> Value
     ) async throws -> Value {
+        let start = block.record.range.start
         // Create the partition in a separate transaction, because its lock makes other flushes wait.
-        try await store.write(.cluster) { [start = block.record.range.start] connection in
-            _ = try connection.execute("select ensure_block_pages_partition(\(start))")
+        try await store.write(.cluster) { try Self.ensurePartition(for: start, $0) }
+        return try await transaction { connection in
+            // Maintenance may have dropped the empty partition since. The lock prevents that until the commit.
+            try connection.run("lock table only block_pages in row exclusive mode")
+            try Self.ensurePartition(for: start, connection)
+            try Self.insert(block, connection)
         }
-        return try await transaction { try Self.insert(block, $0) }
     }
 
     func delete(
@@ -54,6 +58,10 @@ struct PostgresBodies: BlockBodies {
             }
             return answer
         }
+    }
+
+    private static func ensurePartition(for start: Int64, _ connection: PostgresConnection) throws {
+        try connection.execute("select ensure_block_pages_partition(\(start))")
     }
 
     private static func insert(_ block: NewBlock, _ connection: PostgresConnection) throws {

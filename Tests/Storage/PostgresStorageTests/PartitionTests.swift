@@ -126,6 +126,20 @@ struct PartitionTests {
         }
     }
 
+    @Test func `a block is stored although its empty partition is dropped just before`()
+        async throws
+    {
+        try await TestDatabase.withStore { database, store in
+            try await store.bodies.put(block(start: 1_420_070_400_000)) { insertBody in
+                try await store.maintain()
+                #expect(try !database.query(Self.partitions).contains("block_pages_20150101"))
+                try await store.write(.tenant(.anonymous), insertBody)
+            }
+            try await store.maintain()
+            #expect(try database.query(Self.partitions).contains("block_pages_20150101"))
+        }
+    }
+
     @Test func `a partition that is being read is dropped later`() async throws {
         try await TestDatabase.withStore { database, store in
             try await store.maintain()
