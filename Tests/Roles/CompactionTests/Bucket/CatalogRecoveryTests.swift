@@ -332,6 +332,29 @@ import Testing
         return isLost
     }
 
+    @Test func `a fault of the database does not make a recovery discard intact objects`()
+        async throws
+    {
+        try await BucketScene.with { scene async throws in
+            try await scene.write(0...3)
+            try await scene.settle()
+            try await scene.withSuccessor(nil) { second async throws in
+                try await second.place.store.write(.allTenants) {
+                    _ = try $0.execute(
+                        "create trigger broken before insert on blocks begin select raise(abort, 'broken'); end"
+                    )
+                }
+                let report = try await second.recover { $0.undescribed = .discard }
+                #expect(report.failedCount > 0 && report.releasedCount == 0)
+                try await second.place.store.write(.allTenants) {
+                    _ = try $0.execute("drop trigger broken")
+                }
+                try await second.recover()
+                #expect(try await second.faults == [])
+            }
+        }
+    }
+
     @Test func `the retention of a backup counts as a change for recovered days`() async throws {
         try await BucketScene.with { scene async throws in
             try await scene.place.store.write(.allTenants) {

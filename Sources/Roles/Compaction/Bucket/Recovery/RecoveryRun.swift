@@ -203,6 +203,11 @@ struct RecoveryRun {
                 let result =
                     if let first = results.popFirst() { first } else { try await read(object) }
                 try await enter(object, try result.get())
+            } catch StoreError.corrupt(let cause) {
+                // The object may be intact and the only copy of its samples, so it must not be released.
+                report.fail(
+                    "the database refuses \(object.key), which is kept even with --undescribed discard: \(cause)"
+                )
             } catch let error where error.concernsOneBlock {
                 if options.undescribed == .discard || object.isRetired {
                     try await release(object)
