@@ -21,28 +21,21 @@ struct DefaultLabelling {
     }
 
     private mutating func rewrite(_ expression: Expression) throws -> Expression {
-        switch expression {
-        case .number, .string, .vectorSelector, .matrixSelector, .unary: return expression
-        case .parenthesized(var node):
-            node.expression = try rewrite(node.expression)
-            return .parenthesized(node)
-        case .subquery(var node):
-            node.expression = try rewrite(node.expression)
-            return .subquery(node)
-        case .aggregation(var node):
-            node.expression = try rewrite(node.expression)
-            return .aggregation(node)
-        case .call(var node):
-            node.arguments = try node.arguments.map { try rewrite($0) }
-            return .call(node)
-        case .binary(let original):
-            var node = original
-            node.left = try rewrite(original.left, beside: original.right, in: original)
-            if node.operation != .divide, !node.isExclusion {
-                node.right = try rewrite(original.right, beside: original.left, in: original)
-            }
-            return .binary(node)
+        guard case .binary(let original) = expression else {
+            return try expression.mapOperands { try rewrite($0) }
         }
+        var (node, right) = (original, original.right)
+        // In a copy of the divisor, `> 0` would look like a filter of the dividend.
+        if node.operation == .divide, case .binary(let filter) = right.withoutParentheses,
+            filter.dropsZeros
+        {
+            right = filter.left
+        }
+        node.left = try rewrite(original.left, beside: right, in: original)
+        if node.operation != .divide, !node.isExclusion {
+            node.right = try rewrite(original.right, beside: original.left, in: original)
+        }
+        return .binary(node)
     }
 
     private mutating func rewrite(

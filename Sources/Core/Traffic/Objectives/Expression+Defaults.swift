@@ -80,6 +80,7 @@ extension Expression {
             if case .number = call.arguments[1] { return call.arguments[0].withoutDivisionGuard }
         case .binary(let sum) where sum.operation == .add:
             if case .number = sum.right { return sum.left.withoutDivisionGuard }
+            if case .number = sum.left { return sum.right.withoutDivisionGuard }
         case .binary(let union) where union.operation == .or:
             if case .call(let call) = union.right.bare, call.function == .vector,
                 case .number = call.arguments[0]

@@ -3,17 +3,11 @@ internal import PromQL
 
 /// Intervals without a result do not count, so the share of bad events needs a result in good and bad times alike.
 extension Expression {
-    /// The maximum size of a ratio in bytes, because checking it may print an operand at each level of nesting.
-    private static let maximumRatioSize = 16 << 10
-
     /// Makes a ratio that would be empty while all is well give 0, so that good times count too.
     ///
-    /// - Throws: ``TrafficError`` if the ratio is too long, or if it is not clear what an empty result means.
+    /// - Throws: ``TrafficError`` if it is not clear what an empty result means.
     func asErrorRatio() throws -> Expression {
-        guard description.utf8.count <= Self.maximumRatioSize else {
-            throw TrafficError("a ratio may have \(Self.maximumRatioSize >> 10) KiB at most")
-        }
-        let matched = try DefaultLabelling.apply(to: try withoutIdleFailures())
+        let matched = try DefaultLabelling.apply(to: try DivisionGuardRemoval().apply(to: self))
         // A default for the absences in a union must not pass as one for its other sides.
         if let filter = RatioFilterSearch().filters(in: try matched.completed(inUnions: false))
             .first
@@ -27,38 +21,13 @@ extension Expression {
         return try Parser.parse(try matched.completed(inUnions: true).description, features: .all)
     }
 
-    /// Removes the guard against a division by zero from `1 - good / total`, because it makes idle times an outage.
-    private func withoutIdleFailures() throws -> Expression {
-        guard case .binary(var node) = withoutParentheses else { return self }
-        if node.operation == .or || node.isExclusion || node.isFilter {
-            node.left = try node.left.withoutIdleFailures()
-        } else if node.operation == .subtract, node.left.description == "1",
-            case .binary(var share) = node.right.withoutParentheses, share.operation == .divide,
-            share.right.calls(QueryIndicator.counterFunctions), !share.left.hasNonzeroDefault
-        {
-            share.right = try share.right.withoutDivisionGuard.inParentheses()
-            node.right = .binary(share)
-        } else {
-            return self
-        }
-        guard case .parenthesized(var outer) = self else { return .binary(node) }
-        outer.expression = .binary(node)
-        return .parenthesized(outer)
-    }
-
-    private func inParentheses() throws -> Expression {
-        try Parser.parse("(\(self))", features: .all)
-    }
-
     /// - Parameter inUnions: Whether an absence beside other results gets a default too.
     private func completed(inUnions: Bool) throws -> Expression {
         if let outage = try bare.duringOutage() {
             return try bare.withZeros(labelledLike: [outage])
         }
         switch self {
-        case .parenthesized(var node):
-            node.expression = try node.expression.completed(inUnions: inUnions)
-            return .parenthesized(node)
+        case .parenthesized: return try mapOperands { try $0.completed(inUnions: inUnions) }
         case .binary(let filter) where filter.filters(by: ["> 0", "!= 0"]):
             return try filter.filtered.completed(inUnions: inUnions)
         case .binary(var filter) where filter.isExclusion:

@@ -20,6 +20,8 @@ package struct Indicator: Sendable {
     package static let window = "{{.window}}"
     /// How far back a new indicator is recorded, in milliseconds; older events are counted from the raw series.
     static let reach = 400 * Slots.day
+    /// The maximum size of a query in bytes, because checking it may print an operand at each level of nesting.
+    private static let maximumQuerySize = 16 << 10
     private static let metric = Recording.prefix + "events"
 
     private init(
@@ -150,6 +152,9 @@ package struct Indicator: Sendable {
             }
             guard expression.valueType == .vector else {
                 throw TrafficError("the result must be an instant vector")
+            }
+            guard filled.utf8.count <= maximumQuerySize else {
+                throw TrafficError("a query may have \(maximumQuerySize >> 10) KiB at most")
             }
             try TrafficMetric.checkUses(in: expression)
             return expression

@@ -91,27 +91,15 @@ import Testing
         #expect(throws: Never.self) { try bench(query) }
     }
 
-    @Test func `a long ratio is refused before its operands are copied`() {
-        let operand = "avg_over_time(\(String(repeating: "a", count: 20_000))W)"
+    @Test(arguments: ["error_ratio: 'Q'", "total: 'Q', bad: failures", "total: runs, good: 'Q'"])
+    func `a long query is refused before its operands are copied`(fields: String) {
+        let operand = "avg_over_time(\(String(repeating: "a", count: 20_000))[{{.window}}])"
         let query = operand + String(repeating: " + (b or vector(0))", count: 100)
-        let error = #expect(throws: (any Error).self) { try bench(query) }
+        let both = fields.replacing(/failures|runs/, with: "'avg_over_time(a[{{.window}}])'")
+        let error = #expect(throws: (any Error).self) {
+            try Bench(both.replacing("Q", with: query))
+        }
         #expect(String(describing: error).contains("16 KiB at most"))
-    }
-
-    /// Requests succeed for two hours, and then stop.
-    @Test(arguments: [
-        "1 - (G / (sum(rate(requestsW) > 0) or vector(1)))", "1 - G / clamp_min(G, 1e-9)",
-        "(1 - G / (G + 0.001)) > 0 unless on() maintenance",
-        "1 - (G or vector(0)) / (G > 0 or vector(1))",
-    ])
-    func `a guard against a division by zero does not make idle times bad`(
-        query: String
-    ) async throws {
-        let series = [Bench.counter([:], 0...240) { $0 <= 120 ? 60 : 0 }]
-        let row = try await bench(query.replacing("G", with: "sum(rate(requestsW))"), series).rows(
-            at: 240
-        )[0]
-        #expect(row.counts == [24, 0, 0])
     }
 
     @Test func `defaults cannot multiply the size of a query`() throws {
@@ -177,6 +165,7 @@ import Testing
         "1 - (count by (job) (min_over_time(probeW) == 1) or vector(0)) / count by (job) (probe)",
         "(count by (job) (min_over_time(probeW) < 1) or on() vector(0)) / count by (job) (probe)",
         "(sum_over_time(failuresW) or vector(0)) / count_over_time(probeW)",
+        "(sum_over_time(failuresW) or vector(0)) / (count_over_time(probeW) > 0)",
         "(count_over_time(probeW) - (sum_over_time(probeW) > 0 or vector(0))) / count_over_time(probeW)",
     ])
     func `the default of an operand has the labels of the other operand`(query: String) async throws

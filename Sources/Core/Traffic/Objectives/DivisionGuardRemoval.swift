@@ -1,0 +1,68 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Removes the guard against a division by zero from each share of good events in an error ratio.
+///
+/// With the guard, an idle service has 0 % good events, which counts as an outage. A default for missing series stays in
+/// force, because it says that a missing target is down.
+struct DivisionGuardRemoval {
+    /// Whether a higher value at this place lowers the error ratio.
+    private var isGood = false
+    /// Whether an idle series must have no result at this place, because NaN would spoil an aggregation or comparison.
+    ///
+    /// Elsewhere it gets NaN, which does not count either, and which keeps an enclosing default from applying.
+    private var dropsIdleSeries = false
+
+    func apply(to expression: Expression) throws -> Expression {
+        var inner = self
+        switch expression {
+        case .binary(let node): return .binary(try apply(to: node))
+        case .unary(let node) where node.isNegation: inner.isGood.toggle()
+        case .aggregation, .subquery: inner.dropsIdleSeries = true
+        default: break
+        }
+        return try expression.mapOperands(inner.apply(to:))
+    }
+
+    private func apply(to operation: BinaryOperation) throws -> BinaryOperation {
+        var (node, left) = (operation, self)
+        if node.returnsBool { left.dropsIdleSeries = true }
+        var right = left
+        switch node.operation {
+        case .subtract: right.isGood.toggle()
+        case .less, .lessOrEqual: if node.returnsBool { left.isGood.toggle() }
+        case .greater, .greaterOrEqual: if node.returnsBool { right.isGood.toggle() }
+        default: break
+        }
+        node.left = try left.apply(to: operation.left)
+        if node.operation == .divide {
+            node.right = try divisor(of: operation)
+        } else if !node.isExclusion {
+            node.right = try right.apply(to: operation.right)
+        }
+        return node
+    }
+
+    private func divisor(of share: BinaryOperation) throws -> Expression {
+        // If the good events have a guard too, idle times are good.
+        guard isGood, share.right.calls(QueryIndicator.counterFunctions),
+            Self.hasGuard(share.right),
+            !Self.hasGuard(share.left), !share.left.hasNonzeroDefault
+        else { return share.right }
+        let total = Self.keepingZeros(share.right.withoutDivisionGuard)
+        let text = share.right.calls([.vector]) ? "((\(total)) or on() vector(1))" : "(\(total))"
+        return try Parser.parse(dropsIdleSeries ? "(\(text) > 0)" : text, features: .all)
+    }
+
+    private static func hasGuard(_ operand: Expression) -> Bool {
+        !operand.withoutDivisionGuard.bare.description.hasSameBytes(as: operand.bare.description)
+    }
+
+    /// The total without `> 0`, so that it is empty only if its series are missing.
+    private static func keepingZeros(_ total: Expression) -> Expression {
+        guard case .aggregation(let node) = total.bare, node.operation == .sum else {
+            return total.bare
+        }
+        return total.bare.mapOperands(keepingZeros)
+    }
+}
