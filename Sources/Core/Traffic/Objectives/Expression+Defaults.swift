@@ -48,24 +48,35 @@ extension Expression {
         }
     }
 
-    /// The expression with 0 for a missing term of its outermost sum, which PromQL would otherwise drop as a whole.
+    /// The expression with 0 for each missing term of a sum or difference of events, which PromQL would drop as a whole.
     var withZeroTerms: Expression {
         switch self {
-        case .parenthesized(var node):
-            node.expression = node.expression.withZeroTerms
-            return .parenthesized(node)
-        case .binary(var node) where node.operation == .or || node.dropsZeros:
-            node.left = node.left.withZeroTerms
-            return .binary(node)
-        case .binary(var node) where node.operation == .add:
-            guard var matching = node.matching, !matching.isOn, matching.labels.isEmpty,
-                !matching.hasFill
+        case .parenthesized: break
+        case .aggregation(let node) where node.operation == .sum: break
+        case .call(let node) where node.function == .clampMin: break
+        case .binary(let node) where node.operation == .or || node.dropsZeros: break
+        case .binary(var node) where node.operation == .add || node.operation == .subtract:
+            // With 0 for a missing term, `a - a offset 5m` would count the whole counter after a gap.
+            guard var matching = node.matching, matching.cardinality == .oneToOne,
+                !matching.hasFill,
+                node.operation == .add || !hasOffset
             else { return self }
             (matching.fillLeft, matching.fillRight) = (0, 0)
             node.matching = matching
-            (node.left, node.right) = (node.left.withZeroTerms, node.right.withZeroTerms)
-            return .binary(node)
+            return Expression.binary(node).mapOperands(\.withZeroTerms)
         default: return self
+        }
+        return mapOperands(\.withZeroTerms)
+    }
+
+    private var hasOffset: Bool {
+        contains {
+            switch $0 {
+            case .vectorSelector(let node): !node.isPlain
+            case .matrixSelector(let node): !node.selector.isPlain
+            case .subquery(let node): node.shift.offset != 0 || node.shift.offsetExpression != nil
+            default: false
+            }
         }
     }
 

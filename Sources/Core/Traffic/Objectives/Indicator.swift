@@ -101,7 +101,7 @@ package struct Indicator: Sendable {
         } else {
             var isGood = isGood
             if let all = total {
-                // In PromQL, `total - good` has no result while no event is good.
+                // Count `total - good` as its good events, because differing scrape times can make it negative.
                 if case .binary(let difference) = part.bare, difference.operation == .subtract,
                     let matching = difference.matching, !matching.isOn, matching.labels.isEmpty,
                     difference.left.bare.description.hasSameBytes(as: all.bare.description)
