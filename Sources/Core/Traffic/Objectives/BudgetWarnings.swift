@@ -9,7 +9,7 @@ struct BudgetWarnings {
     /// The indicator if it consists of queries, whose coverage also lacks the times without a result.
     private var queries: QueryIndicator?
 
-    private static let maximumCheckedSelectors = 8
+    private static let maximumCheckedSelectors = 32
 
     init(_ counts: EventCounts, of indicator: Indicator, _ storage: any TrafficStorage) async throws
     {
@@ -26,7 +26,9 @@ struct BudgetWarnings {
         {
             common += try await Self.misspellings(in: counters, span, storage)
         } else if totals.allSatisfy({ $0.bad == 0 }), let queries {
-            common += try await Self.emptySelectors(of: queries, span, storage)
+            common += try await Self.emptySelectors(of: queries, lacking: "bad", span, storage)
+        } else if totals.allSatisfy({ $0.bad >= $0.all }), let queries {
+            common += try await Self.emptySelectors(of: queries, lacking: "good", span, storage)
         }
         if case .counters(let counters) = indicator.source, !counts.budgets.isEmpty,
             let name = counters.grouping.first(where: { name in
@@ -113,22 +115,30 @@ struct BudgetWarnings {
         return text + " The name of a classic histogram ends in _bucket."
     }
 
-    /// Returns a warning if one of the first selectors of the queries has no samples, although others have.
+    /// Returns a warning if a selector of the queries has no samples, although others have.
+    ///
+    /// - Parameter kind: The kind of events that the period lacks.
     private static func emptySelectors(
         of queries: QueryIndicator,
+        lacking kind: String,
         _ span: ClosedRange<Int64>,
         _ storage: any TrafficStorage
     ) async throws -> [String] {
-        let inputs = queries.inputs.filter { !$0.isFilter }.prefix(maximumCheckedSelectors)
+        var seen: Set<[[LabelMatcher]]> = []
+        let all = queries.inputs.filter { !$0.isFilter && seen.insert($0.sources).inserted }
+        let inputs = all.prefix(maximumCheckedSelectors)
         guard try await storage.hasSamples(inputs.flatMap(\.sources), in: span) else { return [] }
         for input in inputs where try await !storage.hasSamples(input.sources, in: span) {
-            return input.sources.prefix(1).map(noBadEvents(in:))
+            return input.sources.prefix(1).map { noSamples(of: $0, lacking: kind) }
         }
-        return []
+        guard all.count > inputs.count else { return [] }
+        return [
+            "No event is \(kind), and only the first \(inputs.count) selectors were checked for samples."
+        ]
     }
 
-    private static func noBadEvents(in selector: [LabelMatcher]) -> String {
-        "No event is bad, but the period has no samples of \(selector.selectorText.prefix(300)); check its spelling."
+    private static func noSamples(of selector: [LabelMatcher], lacking kind: String) -> String {
+        "No event is \(kind), and the period has no samples of \(selector.selectorText.prefix(300)); check its spelling."
     }
 
     /// Returns a warning if the selector of bad events names a metric or label that does not exist.
@@ -179,6 +189,6 @@ struct BudgetWarnings {
         guard disagrees, try await !storage.hasSamples([counters.part.matchers], in: span) else {
             return []
         }
-        return [noBadEvents(in: counters.part.matchers)]
+        return [noSamples(of: counters.part.matchers, lacking: "bad")]
     }
 }
