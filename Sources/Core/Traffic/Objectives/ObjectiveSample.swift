@@ -39,14 +39,7 @@ package struct ObjectiveSample: Sendable {
                 at: time,
                 from: storage
             ) ?? recent
-        var short: [Int64: EventCounts] = [:]
-        for (length, indicator) in objective.shortIndicators.sorted(by: { $0.key < $1.key }) {
-            short[length] = try await indicator.countRecent(
-                in: Slots(edges: [time - Recording.interval, time]),
-                isSliding: true,
-                from: storage
-            )
-        }
+        let short = try await ShortWindows(of: objective, at: time, from: storage)
         let isContinued = recent.budgets.values.contains { $0.coverage.contains(plan.end + 1) }
         if let known, known.plan == plan, known.wasContinued == isContinued {
             past = known
@@ -60,7 +53,7 @@ package struct ObjectiveSample: Sendable {
         }
         warning =
             await storage.lossWarning(in: TimeRange(after: start...time))
-            ?? (recent.doubts.min() ?? past.counts.doubts.min())?.string
+            ?? short.warning ?? (recent.doubts.min() ?? past.counts.doubts.min())?.string
         isScraped = latest.budgets.values.contains { $0.coverage.contains(time) }
         let own = Objective.ownLabels
         for budget in Set(recent.budgets.keys).union(latest.budgets.keys).union(
@@ -97,7 +90,10 @@ package struct ObjectiveSample: Sendable {
             for length in objective.windows.sorted() {
                 rates[length] = objective.burnRate(
                     of: length <= Slots.hour
-                        ? (short[length] ?? latest).events(of: budget, in: time - length...time)
+                        ? (short.counts[length] ?? latest).events(
+                            of: budget,
+                            in: time - length...time
+                        )
                         : events(since: time - length)
                 )
                 add(
