@@ -14,6 +14,8 @@ final class ParsedRules: Sendable {
         var pending: [TenantID: [RuleGroupKey: RuleGroupRow]] = [:]
         /// The last task of each tenant that has unparsed rows; at most one other task runs before it.
         var tasks: [TenantID: Task<Void, Never>] = [:]
+        /// The tenants whose ``pending`` rows include some of the first read.
+        var pendingFirstRead: Set<TenantID> = []
         var isChanged = false
     }
 
@@ -43,7 +45,10 @@ final class ParsedRules: Sendable {
                 }
                 state.pending[tenant, default: [:]][row.key] = row
                 state.snapshot.loading.insert(tenant)
-                if isFirstRead { state.snapshot.starting.insert(tenant) }
+                if isFirstRead {
+                    state.snapshot.starting.insert(tenant)
+                    state.pendingFirstRead.insert(tenant)
+                }
                 state.isChanged = true
             }
         }
@@ -66,7 +71,10 @@ final class ParsedRules: Sendable {
     }
 
     private func parsePending(of tenant: TenantID) async {
-        let rows = state.withLock { $0.pending.removeValue(forKey: tenant) } ?? [:]
+        let rows = state.withLock { state in
+            state.pendingFirstRead.remove(tenant)
+            return state.pending.removeValue(forKey: tenant) ?? [:]
+        }
         var groups: [RuleGroupKey: RuleGroup] = [:]
         for (key, row) in rows.sorted(by: { $0.key < $1.key }) where !row.document.isEmpty {
             groups[key] = group(of: row)
@@ -78,10 +86,10 @@ final class ParsedRules: Sendable {
                 state.snapshot.storedAt[key] = groups[key] == nil ? nil : row.changedAt
             }
             state.isChanged = true
+            if !state.pendingFirstRead.contains(tenant) { state.snapshot.starting.remove(tenant) }
             guard state.pending[tenant] == nil else { return }
             state.tasks[tenant] = nil
             state.snapshot.loading.remove(tenant)
-            state.snapshot.starting.remove(tenant)
         }
     }
 

@@ -1,19 +1,29 @@
 import ClusterInterface
-import Dispatch
 import Logging
 import MetricsModel
+import Synchronization
 import Testing
 
 @testable import Ruling
 
 @Suite(.timeLimit(.minutes(1))) struct ParsedRulesTests {
-    /// Runs no job until its queue is activated.
+    /// Runs jobs only when the test asks for it.
     private final class HeldExecutor: TaskExecutor {
-        let queue = DispatchQueue(label: "held", attributes: .initiallyInactive)
+        private let jobs = Mutex<[UnownedJob]>([])
 
         func enqueue(_ job: consuming ExecutorJob) {
             let job = UnownedJob(job)
-            queue.async { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
+            jobs.withLock { $0.append(job) }
+        }
+
+        /// - Returns: false if no job waits.
+        @discardableResult
+        func runNext() -> Bool {
+            guard let job = jobs.withLock({ $0.isEmpty ? nil : $0.removeFirst() }) else {
+                return false
+            }
+            job.runSynchronously(on: asUnownedTaskExecutor())
+            return true
         }
     }
 
@@ -39,10 +49,26 @@ import Testing
         await rules.wait(for: calm)
         #expect(rules.snapshot.readyGroups.keys.map(\.tenant) == [calm])
         #expect(rules.snapshot.loading == [slow] && rules.takeChange())
-        held.queue.activate()
+        while held.runNext() {}
         await rules.wait(for: slow)
         #expect(rules.snapshot.readyGroups.count == 2 && rules.snapshot.loading.isEmpty)
         #expect(rules.takeChange() && !rules.takeChange())
+    }
+
+    @Test func `groups begin although they change faster than they are parsed`() {
+        let held = HeldExecutor()
+        let rules = ParsedRules(executors: { _ in held }, logger: Logger(label: "test"))
+        for step in 1...30 {
+            // The first read has two pages, which must take effect together.
+            rules.add(
+                [row(.anonymous, step == 2 ? "b" : "a", seconds: step)],
+                isFirstRead: step <= 2
+            )
+            held.runNext()
+            #expect(rules.snapshot.readyGroups.count != 1 && rules.snapshot.loading == [.anonymous])
+        }
+        #expect(rules.snapshot.readyGroups.count == 2)
+        while held.runNext() {}
     }
 
     @Test func `the last change of each group wins, however changes and parsing overlap`() async {

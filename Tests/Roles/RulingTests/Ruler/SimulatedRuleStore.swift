@@ -12,6 +12,8 @@ final class SimulatedRuleStore: RuleStore {
         var leases: [String: (lease: Lease, holder: String, end: Int64)] = [:]
         var epoch: Int64 = 0
         var rows: [RuleGroupKey: RuleStateRow] = [:]
+        /// The newest row of each group, by version.
+        var groups: [RuleGroupRow] = []
         var readCount = 0
     }
 
@@ -88,9 +90,11 @@ final class SimulatedRuleStore: RuleStore {
         throw StoreError.leaseLost(lease.name)
     }
 
-    // MARK: Groups, which rulers are given in other ways
+    // MARK: Groups
 
-    func ruleGroups(changedAfter version: Int64, limit: Int) async throws -> [RuleGroupRow] { [] }
+    func ruleGroups(changedAfter version: Int64, limit: Int) async throws -> [RuleGroupRow] {
+        try perform { Array($0.groups.filter { $0.version > version }.prefix(limit)) }
+    }
 
     func ruleGroups(of tenant: TenantID) async throws -> [RuleGroupRow] { [] }
 
