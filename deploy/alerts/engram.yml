@@ -233,7 +233,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} ignores limits that it does not understand"
+          summary: "{{ $labels.instance }} ignores an invalid overrides file, or limits that it does not understand"
           runbook_url: docs/alerts.md#engramlimitsrefused
 
       - alert: EngramLimitsDiffer
