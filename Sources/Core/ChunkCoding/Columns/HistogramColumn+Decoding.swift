@@ -22,7 +22,8 @@ extension HistogramColumn {
 
     /// Appends the histograms that `kept` selects, or all histograms if it is nil.
     ///
-    /// - Parameter kept: Extended by the rows around each count decrease, staleness marker, and change of layout or hint.
+    /// - Parameter kept: The rows to decode. This function adds the rows around each counter reset, staleness marker,
+    ///   and change of bucket layout or reset hint.
     static func decode(
         _ bytes: Span<UInt8>,
         count: Int,

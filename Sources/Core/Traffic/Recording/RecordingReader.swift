@@ -207,7 +207,9 @@ struct RecordingReader: Sendable {
         }
     }
 
-    /// Returns the recorded warnings of a range, except for those that a newer count of their hour has superseded.
+    /// Returns the warnings that were recorded for the hours in a range.
+    ///
+    /// A warning is omitted if its hour has since been recorded again from more source samples, without that warning.
     private func doubts(in range: ClosedRange<Int64>) async throws -> Set<ByteString> {
         let (ends, (name, label)) = (
             range.lowerBound...range.upperBound + Slots.hour - 1, Recording.doubts

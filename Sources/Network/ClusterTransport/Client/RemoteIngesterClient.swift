@@ -108,8 +108,8 @@ package final class RemoteIngesterClient: IngesterClient {
 
     /// Returns when the stream has ended: whether it was open, and why it ended.
     private func pushThroughOneStream() async -> (opened: Bool, cause: String) {
-        // Writes wait for the first attempt, so it has to fail quickly. During retries they fail at once, so a retry
-        // may wait for a connection.
+        // The first attempt to open the stream must fail quickly, because writes wait for it. Once an attempt has
+        // failed, writes are rejected immediately, so later attempts can wait for a connection.
         let isRetry = if case .retrying = pushes.link { true } else { false }
         takesTraces.store(false, ordering: .relaxed)
         var headers = headers

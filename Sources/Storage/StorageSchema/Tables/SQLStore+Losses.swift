@@ -22,7 +22,8 @@ extension SQLStore {
         let alike: SQLStatement = "tenant = \(tenant) and cause = \(loss.cause.rawValue)"
         // Lock, because several processes may record the same loss at the same time.
         try connection.lock("data losses")
-        // A copy of a recorded loss has a number, and the acknowledgement of an earlier loss does not apply to it.
+        // Skip the loss if an existing row covers it. Acknowledged rows count only from the number `first` on, so that
+        // acknowledging an older loss does not hide this one. `loss.number` is 0 until the loss is recorded.
         let first: Int64 = isNew ? .max : loss.number
         let candidates: SQLStatement =
             "\(alike) and (acknowledged_at is null or number >= \(first))"
