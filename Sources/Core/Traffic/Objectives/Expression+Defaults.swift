@@ -80,7 +80,7 @@ extension Expression {
         }
     }
 
-    /// The expression without an outer `or vector(…)`, `clamp_min(…)` or added constant.
+    /// The expression without an outer `or vector(…)`, `or 0 * x + 1`, `+ (x == bool 0)`, `clamp_min` or added constant.
     ///
     /// Around a rate, these guards avoid a division by zero, but they would invent events.
     var withoutDivisionGuard: Expression {
@@ -92,7 +92,17 @@ extension Expression {
         case .binary(let sum) where sum.operation == .add:
             if case .number = sum.right { return sum.left.withoutDivisionGuard }
             if case .number = sum.left { return sum.right.withoutDivisionGuard }
+            if sum.right.bare.description.hasSameBytes(as: "\(sum.left) == bool 0") {
+                return sum.left
+            }
         case .binary(let union) where union.operation == .or:
+            let total = union.left.bare.description
+            let fallback = union.right.withoutDivisionGuard.description
+            if [total, "0 * \(total)", "\(total) * 0"].contains(where: {
+                $0.hasSameBytes(as: fallback)
+            }) {
+                return union.left.bare
+            }
             if case .call(let call) = union.right.bare, call.function == .vector,
                 case .number = call.arguments[0]
             {
@@ -105,8 +115,9 @@ extension Expression {
 }
 
 extension BinaryOperation {
-    /// Whether the operation is the filter `> 0`.
+    /// Whether the operation is the filter `> 0` or `!= 0`.
     var dropsZeros: Bool {
-        operation == .greater && !returnsBool && right.description == "0"
+        (operation == .greater || operation == .notEqual) && !returnsBool
+            && right.description == "0"
     }
 }

@@ -15,7 +15,8 @@ import Testing
     ]
     private static let shares: [(query: String, countsMissing: Bool)] = [
         ("G / clamp_min(T, 1)", false), ("G / (T + 0.001)", false), ("G / (0.001 + T)", false),
-        ("G / (T > 0 or vector(1))", false),
+        ("G / (T > 0 or vector(1))", false), ("G / (T != 0 or vector(1))", false),
+        ("G / (T + (T == bool 0))", false), ("G / (T > 0 or T * 0 + 1)", false),
         ("G / (sum(rate(requests[{{.window}}]) > 0) or vector(1))", false),
         ("(G or vector(0)) / (T or vector(0))", false),
         ("(G or vector(0)) / (T or vector(1))", true),
