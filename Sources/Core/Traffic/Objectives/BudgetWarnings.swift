@@ -22,7 +22,8 @@ struct BudgetWarnings {
         if counts.budgets.values.allSatisfy(\.coverage.isEmpty) {
             common.append(Self.missing(indicator))
         } else if totals.allSatisfy({ $0.bad == 0 }),
-            case .counters(let counters) = indicator.source, counters.partKind == .bad
+            case .counters(let counters) = indicator.source,
+            counters.partKind == .bad || counters.partFilter != nil
         {
             common += try await Self.misspellings(in: counters, span, storage)
         } else if totals.allSatisfy({ $0.bad == 0 }), let queries {
@@ -141,7 +142,7 @@ struct BudgetWarnings {
         "No event is \(kind), and the period has no samples of \(selector.selectorText.prefix(300)); check its spelling."
     }
 
-    /// Returns a warning if the selector of bad events names a metric or label that does not exist.
+    /// Returns a warning if the selector of bad or good events names a metric, label or job that does not exist.
     ///
     /// The series of bad events may not exist before the first bad event, but its metric and label names usually do.
     private static func misspellings(
@@ -151,11 +152,16 @@ struct BudgetWarnings {
     ) async throws -> [String] {
         let metric = counters.part.matchers.filter { $0.name == Labels.metricName }
         guard try await storage.hasSamples([counters.total.matchers], in: span) else { return [] }
-        for matcher in metric + (counters.partFilter ?? counters.part.matchers)
-        where !matcher.matchesEmpty {
-            if matcher.operation == .equal, matcher.value.contains(/\.[.*+]|[|\[\\]/) {
+        let matchers =
+            counters.partKind == .good
+            ? (counters.partFilter ?? []).filter { $0.matchesEmpty && !$0.value.isEmpty }
+            : (metric + (counters.partFilter ?? counters.part.matchers)).filter { !$0.matchesEmpty }
+        let (literal, pattern) = counters.partKind == .good ? ("!=", "!~") : ("=", "=~")
+        for matcher in matchers {
+            let isLiteral = matcher.operation == .equal || matcher.operation == .notEqual
+            if isLiteral, matcher.value.contains(/\.[.*+]|[|\[\\]/) {
                 return [
-                    "No event is bad. If the value of \(matcher.name.prefix(300)) is a regular expression, write =~ instead of =."
+                    "No event is bad. If the value of \(matcher.name.prefix(300)) is a regular expression, write \(pattern) instead of \(literal)."
                 ]
             }
             let values = try await storage.values(
@@ -168,8 +174,13 @@ struct BudgetWarnings {
             }
             if isClass(matcher.value), !values.isEmpty, !values.contains(where: isClass) {
                 return [
-                    "No event is bad. The label \(matcher.name.prefix(300)) has no classes such as \(matcher.value); write =~\"\(matcher.value.prefix(1))..\" instead."
+                    "No event is bad. The label \(matcher.name.prefix(300)) has no classes such as \(matcher.value); write \(pattern)\"\(matcher.value.prefix(1))..\" instead."
                 ]
+            }
+            if matcher.name == "job", matcher.operation == .equal,
+                !values.contains(where: { $0.hasSameBytes(as: matcher.value) })
+            {
+                return [noSamples(of: counters.part.matchers, lacking: "bad")]
             }
             guard values.isEmpty else { continue }
             let name =

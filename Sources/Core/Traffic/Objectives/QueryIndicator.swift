@@ -143,6 +143,19 @@ struct QueryIndicator: Sendable {
                 "A subquery has a longer step than its range, so it misses some intervals."
             )
         }
+        let replacesShare = part.contains { expression in
+            guard total == nil, case .binary(let node) = expression else { return false }
+            if node.operation == .divide {
+                return node.left.hasNonzeroDefault || node.right.calls([.clampMin])
+            }
+            return node.operation == .or && node.left.dropsUnmatchedSeries
+                && node.right.calls([.vector])
+        }
+        if replacesShare, part.calls(Self.counterFunctions) {
+            texts.append(
+                "A default or clamp_min may replace the true ratio, and so hide failures. Use total with bad or good instead."
+            )
+        }
         if total == nil {
             texts.append(
                 "A ratio does not tell the number of events, so each five minutes with a result count as one event."

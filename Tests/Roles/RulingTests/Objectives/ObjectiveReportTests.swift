@@ -269,6 +269,21 @@ import Traffic
         ),
         ("error_ratio: 'max_over_time(errors[{{.window}}])'", "above 1"),
         ("error_ratio: 'max(rate(errors[{{.window}}:1h])) or vector(0)'", "longer step"),
+        ("total: requests, good: 'requests{status!=\"500\"}'", "the label status"),
+        ("total: requests, good: 'requests{code!=\"5..\"}'", "write !~"),
+        ("total: requests, bad: 'requests{job=\"apii\"}'", "apii"),
+        (
+            "error_ratio: 'sum(rate(errors[{{.window}}])) / clamp_min(sum(rate(requests[{{.window}}])), 1)'",
+            "hide failures"
+        ),
+        (
+            "error_ratio: '1 - (sum(rate(good[{{.window}}])) or vector(1)) / sum(rate(requests[{{.window}}]))'",
+            "hide failures"
+        ),
+        (
+            "error_ratio: '1 - sum(rate(good[{{.window}}])) / sum(rate(requests[{{.window}}])) or vector(0)'",
+            "hide failures"
+        ),
         ("histogram: t, at_most: 1", "ends in _bucket"),
     ])
     func `a selector that is probably wrong gets a hint`(fields: String, hint: String) async throws
