@@ -1,3 +1,4 @@
+internal import MetricsModel
 internal import PromQL
 
 /// Recognises the default values and guards that the queries of indicators often have.
