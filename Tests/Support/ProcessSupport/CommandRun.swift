@@ -18,7 +18,8 @@ package struct CommandRun: Equatable {
             environment: environment,
             log: folder.file("log")
         )
-        status = try program.exitStatus()
+        // The limit only catches a hang: a debug build may compute for long, and shares the cores with other tests.
+        status = try program.exitStatus(within: 300)
         text = folder.tail(of: "log")
     }
 
