@@ -55,7 +55,14 @@ extension Expression {
         case .parenthesized: break
         case .aggregation(let node) where node.operation == .sum: break
         case .call(let node) where node.function == .clampMin: break
-        case .binary(let node) where node.operation == .or || node.dropsZeros: break
+        case .binary(var node) where node.operation == .or:
+            // In `(total - old) or (total - new)`, the left side must stay empty for the fallback to apply.
+            if Set(node.right.selectors).isSubset(of: node.left.selectors) {
+                node.left = node.left.withZeroTerms
+            }
+            node.right = node.right.withZeroTerms
+            return .binary(node)
+        case .binary(let node) where node.dropsZeros: break
         case .binary(var node) where node.operation == .add || node.operation == .subtract:
             // With 0 for a missing term, `a - a offset 5m` would count the whole counter after a gap.
             guard var matching = node.matching, matching.cardinality == .oneToOne,

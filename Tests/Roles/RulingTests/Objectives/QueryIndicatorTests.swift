@@ -23,6 +23,7 @@ import Testing
         "bad: 'sum_over_time(runsW) - (sum_over_time(timeoutsW) + count_over_time((failures == 0)[{{.window}}:1m]))'",
         "bad: 'sum_over_time(failuresW) - on(job) sum_over_time(timeoutsW)'",
         "bad: 'sum_over_time(timeoutsW) + ignoring(reason) sum_over_time(failuresW)'",
+        "bad: '(sum_over_time(runsW) - sum_over_time(timeoutsW)) or sum_over_time(failuresW)'",
         "bad: 'clamp_min(sum_over_time(failuresW) - sum_over_time(timeoutsW), 0)'",
         "bad: 'sum by (job) (sum_over_time(failuresW) + sum_over_time(timeoutsW))'",
         "good: 'sum_over_time(runsW) - sum_over_time(failuresW) - (sum_over_time(timeoutsW) or vector(0))'",
