@@ -19,14 +19,6 @@ extension Expression {
             }
     }
 
-    /// Whether the expression contains arithmetic that drops the series which only one of its two vectors has.
-    var dropsUnmatchedSeries: Bool {
-        contains {
-            guard case .binary(let node) = $0 else { return false }
-            return node.isVectorArithmetic && node.matching?.hasFill == false
-        }
-    }
-
     /// Whether the expression contains a subquery whose range may have no step.
     var hasSparseSubquery: Bool {
         contains { if case .subquery(let node) = $0 { node.step > node.range } else { false } }
@@ -46,45 +38,6 @@ extension Expression {
         where union.operation == .or && union.right.description == "vector(0)": union.left.bare
         case .binary(let filter) where filter.dropsZeros: filter.left.bare
         default: self
-        }
-    }
-
-    /// The expression with 0 for each missing term of a sum or difference of events, which PromQL would drop as a whole.
-    var withZeroTerms: Expression {
-        switch self {
-        case .parenthesized: break
-        case .aggregation(let node) where node.operation == .sum: break
-        case .call(let node) where node.function == .clampMin: break
-        case .binary(var node) where node.operation == .or:
-            // In `(total - old) or (total - new)`, the left side must stay empty for the fallback to apply.
-            if Set(node.right.selectors).isSubset(of: node.left.selectors) {
-                node.left = node.left.withZeroTerms
-            }
-            node.right = node.right.withZeroTerms
-            return .binary(node)
-        case .binary(let node) where node.dropsZeros: break
-        case .binary(var node) where node.operation == .add || node.operation == .subtract:
-            // With 0 for a missing term, `a - a offset 5m` would count the whole counter after a gap.
-            guard var matching = node.matching, matching.cardinality == .oneToOne,
-                !matching.hasFill,
-                node.operation == .add || !hasOffset
-            else { return self }
-            (matching.fillLeft, matching.fillRight) = (0, 0)
-            node.matching = matching
-            return Expression.binary(node).mapOperands(\.withZeroTerms)
-        default: return self
-        }
-        return mapOperands(\.withZeroTerms)
-    }
-
-    private var hasOffset: Bool {
-        contains {
-            switch $0 {
-            case .vectorSelector(let node): !node.isPlain
-            case .matrixSelector(let node): !node.selector.isPlain
-            case .subquery(let node): node.shift.offset != 0 || node.shift.offsetExpression != nil
-            default: false
-            }
         }
     }
 

@@ -138,6 +138,11 @@ struct QueryIndicator: Sendable {
                 "A query combines two vectors. If one of them lacks a series and has no default, the events of the other do not count."
             )
         }
+        if queries.contains(where: \.subtractsMissingSeries) {
+            texts.append(
+                "A query subtracts a count. If the series of that count are missing, as after a failed scrape, nothing is subtracted."
+            )
+        }
         if queries.contains(where: \.hasSparseSubquery) {
             texts.append(
                 "A subquery has a longer step than its range, so it misses some intervals."

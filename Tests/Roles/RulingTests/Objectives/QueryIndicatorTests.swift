@@ -43,7 +43,30 @@ import Testing
         #expect(try await ObjectiveBench(fields, series).rows(at: 60)[0].counts == [60, 0, 0])
     }
 
+    /// Five jobs wait all the time. The limit is 8 at first, then unknown, and 4 for the last two intervals.
+    @Test(
+        arguments: ["max_over_time(waitingW)", "sum_over_time(waitingW) / 5"],
+        [
+            "allowed", "last_over_time(allowedW)", "sum(avg_over_time(allowedW))",
+            "(2 * min_over_time(allowedW) / 2)", "(allowed + 0 * waiting)",
+            "(allowed + 0 * sum_over_time(waitingW))",
+            "sum_over_time(allowedW) / count_over_time(allowedW)",
+        ]
+    )
+    func `a missing threshold does not count as 0`(value: String, threshold: String) async throws {
+        let series = try [("waiting", "5x59"), ("allowed", "8x19 _x30 4x9")].map {
+            try SeriesNotation.series($0, $1, from: ObjectiveBench.time(1), step: 60_000)
+        }
+        let fields =
+            "total: 'count_over_time(waitingW)', bad: 'clamp_min(\(value) - \(threshold), 0)'"
+            .replacing("W", with: "[{{.window}}]")
+        let row = try await ObjectiveBench(fields, series).rows(at: 60)[0]
+        #expect(row.counts == [60, 2, 0])
+        #expect(row.warnings.contains("has no default"))
+    }
+
     @Test(arguments: [
+        ("bad: 'sum_over_time(failuresW) - sum_over_time(timeoutsW)'", "nothing is subtracted"),
         ("bad: 'sum_over_time(failuresW) * sum_over_time(timeoutsW)'", "has no default"),
         ("good: 'sum_over_time(sucesses{le=\"1\"}W)'", "No event is good"),
         (

@@ -1,0 +1,91 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Decides what arithmetic means when only one of its two vectors has a series.
+extension Expression {
+    /// Whether the expression contains arithmetic that drops the series which only one of its two vectors has.
+    var dropsUnmatchedSeries: Bool {
+        contains {
+            guard case .binary(let node) = $0, node.isVectorArithmetic else { return false }
+            return node.matching?.fillLeft == nil || node.matching?.fillRight == nil
+        }
+    }
+
+    /// Whether the expression contains a difference in which a missing right term counts as 0.
+    var subtractsMissingSeries: Bool {
+        contains {
+            guard case .binary(let node) = $0 else { return false }
+            return node.operation == .subtract && node.matching?.fillRight == 0
+        }
+    }
+
+    /// The expression with 0 for each missing term of a sum or difference of events, which PromQL would drop as a whole.
+    var withZeroTerms: Expression {
+        switch self {
+        case .parenthesized: break
+        case .aggregation(let node) where node.operation == .sum: break
+        case .call(let node) where node.function == .clampMin: break
+        case .binary(var node) where node.operation == .or:
+            // In `(total - old) or (total - new)`, the left side must stay empty for the fallback to apply.
+            if Set(node.right.selectors).isSubset(of: node.left.selectors) {
+                node.left = node.left.withZeroTerms
+            }
+            node.right = node.right.withZeroTerms
+            return .binary(node)
+        case .binary(let node) where node.dropsZeros: break
+        case .binary(var node) where node.operation == .add || node.operation == .subtract:
+            // With 0 for a missing term, `a - a offset 5m` would count the whole counter after a gap.
+            guard var matching = node.matching, matching.cardinality == .oneToOne,
+                !matching.hasFill,
+                node.operation == .add || !hasOffset
+            else { return self }
+            if node.operation == .add || node.left.isCount {
+                (matching.fillLeft, node.left) = (0, node.left.withZeroTerms)
+            }
+            if node.operation == .add || node.right.isCount {
+                (matching.fillRight, node.right) = (0, node.right.withZeroTerms)
+            }
+            node.matching = matching
+            return .binary(node)
+        default: return self
+        }
+        return mapOperands(\.withZeroTerms)
+    }
+
+    private var hasOffset: Bool {
+        contains {
+            switch $0 {
+            case .vectorSelector(let node): !node.isPlain
+            case .matrixSelector(let node): !node.selector.isPlain
+            case .subquery(let node): node.shift.offset != 0 || node.shift.offsetExpression != nil
+            default: false
+            }
+        }
+    }
+
+    /// Whether the expression counts events or series, so that a missing result means 0.
+    ///
+    /// A missing level, such as a temperature or a threshold, is unknown instead.
+    private var isCount: Bool {
+        switch self {
+        case .parenthesized(let inner): return inner.expression.isCount
+        case .aggregation(let node): return node.operation == .count || node.expression.isCount
+        case .call(let node):
+            switch node.function {
+            case .rate, .irate, .increase, .sumOverTime, .countOverTime, .changes, .resets:
+                return true
+            case .clampMin, .round, .floor, .ceil, .histogramCount, .labelReplace, .labelJoin:
+                return node.arguments[0].isCount
+            default: return false
+            }
+        case .binary(let node):
+            switch node.operation {
+            case .add, .subtract: return node.left.isCount && node.right.isCount
+            case .multiply: return node.left.isCount || node.right.isCount
+            case .divide: return node.left.isCount && node.right.valueType == .scalar
+            default: return node.filtered.isCount
+            }
+        default: return false
+        }
+    }
+}
