@@ -51,9 +51,11 @@ package struct ObjectiveSample: Sendable {
                 from: storage
             )
         }
-        warning =
-            await storage.lossWarning(in: TimeRange(after: start...time))
-            ?? short.warning ?? (recent.doubts.min() ?? past.counts.doubts.min())?.string
+        let warnings =
+            [
+                await storage.lossWarning(in: TimeRange(after: start...time)), short.warning,
+            ].compactMap(\.self) + recent.doubts.union(past.counts.doubts).sorted().map(\.string)
+        warning = warnings.isEmpty ? nil : warnings.joined(separator: " ")
         isScraped = latest.budgets.values.contains { $0.coverage.contains(time) }
         let own = Objective.ownLabels
         for budget in Set(recent.budgets.keys).union(latest.budgets.keys).union(

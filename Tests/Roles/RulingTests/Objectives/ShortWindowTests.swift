@@ -52,6 +52,10 @@ import Testing
                 bench.state.rules.contains { $0.warning?.contains("The window 1m") == true }
                     == isWidened
             )
+            #expect(
+                bench.state.rules.contains { $0.warning?.contains("PromQL computes") == true }
+                    == indicator.contains("rate(")
+            )
         }
     }
 }
