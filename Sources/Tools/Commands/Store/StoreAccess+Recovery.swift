@@ -107,9 +107,14 @@ extension RecoveryReport {
 
     fileprivate func problems(_ options: RecoveryOptions) -> [String] {
         var problems = failures
-        if failedCount > 0 {
+        if refusedCount > 0 {
             problems.append(
-                "\(failedCount.of("object")) cannot be entered; put them back, or give them up with --undescribed discard"
+                "the bucket keeps \(refusedCount.of("object")) that the database refuses; correct the error, and repeat the command"
+            )
+        }
+        if failedCount > refusedCount {
+            problems.append(
+                "\((failedCount - refusedCount).of("object")) cannot be entered; put them back, or give them up with --undescribed discard"
             )
         }
         if undescribedCount > 0 {

@@ -201,6 +201,7 @@ import Testing
             try await scene.withSuccessor(nil) { second async throws in
                 let report = try await second.recover()
                 #expect(report.failedCount == 1 && report.rewrittenCount == 1)
+                #expect(report.refusedCount == 0)
                 #expect(try await second.faults == [])
             }
         }
@@ -346,6 +347,7 @@ import Testing
                 }
                 let report = try await second.recover { $0.undescribed = .discard }
                 #expect(report.failedCount > 0 && report.releasedCount == 0)
+                #expect(report.refusedCount == report.failedCount)
                 try await second.place.store.write(.allTenants) {
                     _ = try $0.execute("drop trigger broken")
                 }

@@ -57,6 +57,8 @@ package struct RecoveryReport: Sendable, Equatable {
     /// One line for each object that could not be entered, up to a hundred.
     package var failures: [String] = []
     package var failedCount = 0
+    /// How many of the failed objects the database has refused; they may be intact.
+    package var refusedCount = 0
     /// The database's right to the bucket afterwards; nil if the bucket is only read or the claim failed.
     package var right: BucketRight?
 

@@ -205,9 +205,8 @@ struct RecoveryRun {
                 try await enter(object, try result.get())
             } catch StoreError.corrupt(let cause) {
                 // The object may be intact and the only copy of its samples, so it must not be released.
-                report.fail(
-                    "the database refuses \(object.key), which is kept even with --undescribed discard: \(cause)"
-                )
+                report.fail("the database refuses \(object.key): \(cause)")
+                report.refusedCount += 1
             } catch let error where error.concernsOneBlock {
                 if options.undescribed == .discard || object.isRetired {
                     try await release(object)
