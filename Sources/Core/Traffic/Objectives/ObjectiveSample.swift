@@ -51,11 +51,14 @@ package struct ObjectiveSample: Sendable {
                 from: storage
             )
         }
+        let doubts = recent.doubts.union(past.counts.doubts).sorted().map(\.string)
+        // A workload can have a warning for each of its callers, and a rule keeps its warning in memory.
         let warnings =
-            [
-                await storage.lossWarning(in: TimeRange(after: start...time)), short.warning,
-            ].compactMap(\.self) + recent.doubts.union(past.counts.doubts).sorted().map(\.string)
-        warning = warnings.isEmpty ? nil : warnings.joined(separator: " ")
+            [short.warning].compactMap(\.self) + doubts.prefix(5)
+            + (doubts.count > 5 ? ["The report has more warnings."] : [])
+        warning =
+            await storage.lossWarning(in: TimeRange(after: start...time))
+            ?? (warnings.isEmpty ? nil : warnings.joined(separator: " "))
         isScraped = latest.budgets.values.contains { $0.coverage.contains(time) }
         let own = Objective.ownLabels
         for budget in Set(recent.budgets.keys).union(latest.budgets.keys).union(
