@@ -185,6 +185,21 @@ def test_a_query_is_repeated_only_when_the_server_is_ready(engram, open_page):
     assert not page.get_by_text("Trying again").is_visible()
 
 
+@pytest.mark.parametrize("name", ["explore", "metrics", "cardinality", "objectives"])
+def test_a_page_that_is_opened_during_a_start_loads_when_the_server_is_ready(engram, open_page, name):
+    page = open_page("about:blank")
+    for path in ["**/ready", "**/api/v1/**"]:
+        page.context.route(path, lambda route: route.fulfill(status=503, body="ingester: replaying"))
+    page.goto(f"{engram.base}/ui/{name}")
+    page.get_by_text("not ready (ingester: replaying)").wait_for()
+    # The next check comes two seconds later, so the first requests of the page have failed by then.
+    page.wait_for_event("response", lambda answer: answer.url.endswith("/ready"))
+    assert not page.locator(READY[name]).first.is_visible()
+    page.context.unroute_all()
+    page.locator(READY[name]).first.wait_for()
+    assert not page.get_by_text("replaying").first.is_visible()
+
+
 def test_a_second_visit_loads_only_the_document(engram, open_page):
     page = opened(open_page, engram.base, "cluster")
     page.goto("about:blank")

@@ -123,6 +123,11 @@ function reset() {
   made.clear();
 }
 
+function showAgain() {
+  reset();
+  show();
+}
+
 /** The tenant with the most series; empty if there is none, or if the caller may not know it. */
 async function largestTenant() {
   const [first] = await ask("all_user_stats", {}, { isOptional: true }).catch(() => []);
@@ -163,7 +168,8 @@ async function pressed(sentence, label) {
 
 async function start() {
   applyTheme();
-  main.before(notices());
+  // No page is shown until the header exists.
+  main.before(notices(() => header && showAgain()));
   if (hasTenants()) {
     setOwnTenants((await caller()).tenants);
     chooseTenant(place().parameters.get("tenant") ?? knownTenants()[0] ?? "");
@@ -175,10 +181,7 @@ async function start() {
   header = startHeader();
   addEventListener("popstate", show);
   addEventListener("place", show);
-  onChange(() => {
-    reset();
-    show();
-  });
+  onChange(showAgain);
   listenForKeys();
   show();
 }

@@ -8,8 +8,11 @@ import { isoText } from "../text/times.js";
 /** Seconds between reconnection attempts; the last value repeats. */
 const pauses = [2, 2, 5];
 
-/** The banners above every page. */
-export function notices() {
+/**
+ * The banners above every page.
+ * @param {() => void} onReady Called once the server is ready, if it was not when the page was opened.
+ */
+export function notices(onReady) {
   const away = h("p.notice", { hidden: true });
   const version = h("p.notice", { hidden: true });
   let isWaiting = false;
@@ -26,7 +29,7 @@ export function notices() {
         if (!(error instanceof ServerError)) continue;
         // A proxy may refuse the path, although it passes queries on.
         isWaiting = error.status >= 500;
-        fill(away, `The server is not ready (${error.message}). Trying again by itself.`);
+        showNotReady(error);
       }
     }
     note(true);
@@ -34,6 +37,20 @@ export function notices() {
     dispatchEvent(new Event("reachable"));
     lookForVersion();
   }
+
+  /** @param {ServerError} error */
+  function showNotReady(error) {
+    away.hidden = false;
+    fill(away, `The server is not ready (${error.message}). Trying again by itself.`);
+  }
+
+  // Pages load without waiting for this check, because the page Cluster explains why a server is not ready.
+  ask("ready", {}, { isText: true, isOptional: true }).catch((error) => {
+    if (error.status !== 503) return;
+    showNotReady(error);
+    addEventListener("reachable", onReady, { once: true });
+    if (!isWaiting) waitUntilReady();
+  });
 
   onConnection((since) => {
     if (since === undefined) return;
