@@ -49,6 +49,7 @@ extension PostgresStore: StoreHistory {
         )
         if isFirst == 1 {
             try connection.execute("select skip_known_numbers()")
+            try connection.restartRetentionDelays()
             try recordInterruptedDeletions(connection)
         }
         try connection.execute("update unchecked_ingesters set went_back = true, since = \(now)")

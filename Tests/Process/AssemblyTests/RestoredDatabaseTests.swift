@@ -144,6 +144,22 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    @Test func `a retention waits again once the loss of commits is noticed`() async throws {
+        let (follower, _) = follower()
+        var short = RetentionPolicy(period: 86_400_000)
+        _ = try await store.retention.record(short, of: .anonymous)
+        short.changeDelay = 86_400_000
+        try backUp()
+        _ = try await keeper().check()
+        _ = try await store.retention.record(.forever, of: .anonymous)
+        _ = try await follower.look()
+        try restore()
+        #expect(try await follower.look().lostMark != nil)
+        let history = try await store.retention.record(short, of: .anonymous)
+        #expect(try history.holdingBack(short) { _ in [] }.map(\.policy) == [.forever])
+        await store.close()
+    }
+
     @Test func `a process that has not looked at a new term does not use its catalog`() async throws
     {
         let (follower, guarded) = follower()

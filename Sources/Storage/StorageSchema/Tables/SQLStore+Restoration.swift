@@ -11,4 +11,19 @@ extension SQLStore {
             try connection.execute("delete from ha_elections")
         }
     }
+
+    /// See ``SQLConnection/restartRetentionDelays()``.
+    package func restartRetentionDelays() async throws -> Bool {
+        try await write(.allTenants) { try $0.restartRetentionDelays() }
+    }
+}
+
+extension SQLConnection {
+    /// Makes each tenant's retention wait for its change delay again, because a lost commit may have made it longer.
+    ///
+    /// - Returns: Whether any tenant has a retention.
+    @discardableResult
+    package func restartRetentionDelays() throws -> Bool {
+        try execute("delete from retention_policies") > 0
+    }
 }

@@ -76,6 +76,7 @@ struct RestoreCommand: AsyncParsableCommand {
         if !replaced.isEmpty { print("the former data is in \(replaced.joined(separator: ", "))") }
         try await StoreAccess.open(flags.arguments, compacts: true) { access in
             _ = try await access.migrate()
+            try await access.delayRetention()
             let since = TimeRange(start: manifest.time, end: max(manifest.time, SystemClock.now()))
             let loss = DataLoss(arrivedIn: since, cause: .databaseWentBack)
             try await access.database.record(loss)

@@ -96,6 +96,7 @@ extension RingCommand {
 
     /// Lets processes use a restored database, even if they have seen a later state of it.
     static func acceptAsRestored(_ access: StoreAccess) async throws {
+        try await access.delayRetention()
         let withdrawn = try await access.acceptAsRestored()
         if withdrawn > 0 {
             print(
