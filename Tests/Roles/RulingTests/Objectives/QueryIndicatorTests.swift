@@ -43,7 +43,7 @@ import Testing
         #expect(try await ObjectiveBench(fields, series).rows(at: 60)[0].counts == [60, 0, 0])
     }
 
-    /// Five jobs wait all the time. The limit is 8 at first, then unknown, and 4 for the last two intervals.
+    /// Five jobs wait all the time; the limit is 8 at first, then unknown, and 4 for the last two intervals.
     @Test(
         arguments: ["max_over_time(waitingW)", "sum_over_time(waitingW) / 5"],
         [
