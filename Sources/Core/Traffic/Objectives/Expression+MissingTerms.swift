@@ -39,10 +39,10 @@ extension Expression {
                 !matching.hasFill,
                 node.operation == .add || !hasOffset
             else { return self }
-            if node.operation == .add || node.left.isCount {
+            if node.left.isZeroIfMissing(in: node.operation) {
                 (matching.fillLeft, node.left) = (0, node.left.withZeroTerms)
             }
-            if node.operation == .add || node.right.isCount {
+            if node.right.isZeroIfMissing(in: node.operation) {
                 (matching.fillRight, node.right) = (0, node.right.withZeroTerms)
             }
             node.matching = matching
@@ -50,6 +50,21 @@ extension Expression {
         default: return self
         }
         return mapOperands(\.withZeroTerms)
+    }
+
+    /// Whether this term of a sum or difference counts as 0 when it has no result.
+    private func isZeroIfMissing(in operation: BinaryOperator) -> Bool {
+        // A sum such as `value + -threshold` or `value - threshold + margin` is a difference too.
+        let isNegated = contains {
+            switch $0 {
+            case .unary, .number: $0.description.hasPrefix("-")
+            default: false
+            }
+        }
+        let subtracts = contains {
+            if case .binary(let node) = $0 { node.operation == .subtract } else { false }
+        }
+        return !isNegated && (isCount || (operation == .add && !subtracts))
     }
 
     private var hasOffset: Bool {

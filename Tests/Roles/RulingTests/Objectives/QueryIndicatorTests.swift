@@ -45,7 +45,11 @@ import Testing
 
     /// Five jobs wait all the time; the limit is 8 at first, then unknown, and 4 for the last two intervals.
     @Test(
-        arguments: ["max_over_time(waitingW)", "sum_over_time(waitingW) / 5"],
+        arguments: [
+            "max_over_time(waitingW) - T", "sum_over_time(waitingW) / 5 - T",
+            "max_over_time(waitingW) + -T", "max_over_time(waitingW) + T * -1",
+            "max_over_time(waitingW) + (0 - T)", "0 * waiting - T + max_over_time(waitingW)",
+        ],
         [
             "allowed", "last_over_time(allowedW)", "sum(avg_over_time(allowedW))",
             "(2 * min_over_time(allowedW) / 2)", "(allowed + 0 * waiting)",
@@ -53,12 +57,13 @@ import Testing
             "sum_over_time(allowedW) / count_over_time(allowedW)",
         ]
     )
-    func `a missing threshold does not count as 0`(value: String, threshold: String) async throws {
+    func `a missing threshold does not count as 0`(excess: String, threshold: String) async throws {
         let series = try [("waiting", "5x59"), ("allowed", "8x19 _x30 4x9")].map {
             try SeriesNotation.series($0, $1, from: ObjectiveBench.time(1), step: 60_000)
         }
         let fields =
-            "total: 'count_over_time(waitingW)', bad: 'clamp_min(\(value) - \(threshold), 0)'"
+            "total: 'count_over_time(waitingW)', bad: 'clamp_min(\(excess), 0)'"
+            .replacing("T", with: threshold)
             .replacing("W", with: "[{{.window}}]")
         let row = try await ObjectiveBench(fields, series).rows(at: 60)[0]
         #expect(row.counts == [60, 2, 0])
