@@ -19,6 +19,14 @@ extension Expression {
         }
     }
 
+    /// Whether the expression contains a sum in which a missing term counts as 0.
+    var addsMissingSeries: Bool {
+        contains {
+            guard case .binary(let node) = $0, node.operation == .add else { return false }
+            return node.matching?.fillLeft == 0 || node.matching?.fillRight == 0
+        }
+    }
+
     /// The expression with 0 for each missing term of a sum or difference of events, which PromQL would drop as a whole.
     var withZeroTerms: Expression {
         switch self {

@@ -143,6 +143,11 @@ struct QueryIndicator: Sendable {
                 "A query subtracts a count. If the series of that count are missing, as after a failed scrape, nothing is subtracted."
             )
         }
+        if queries.contains(where: \.addsMissingSeries) {
+            texts.append(
+                "A query adds two vectors. If one of them lacks a series, as after a failed scrape, that term counts as 0."
+            )
+        }
         if queries.contains(where: \.hasSparseSubquery) {
             texts.append(
                 "A subquery has a longer step than its range, so it misses some intervals."

@@ -72,6 +72,8 @@ import Testing
 
     @Test(arguments: [
         ("bad: 'sum_over_time(failuresW) - sum_over_time(timeoutsW)'", "nothing is subtracted"),
+        ("bad: 'clamp_min(sum_over_time(failuresW) + correction, 0)'", "that term counts as 0"),
+        ("bad: 'sum_over_time(correctionW) + sum_over_time(failuresW)'", "that term counts as 0"),
         ("bad: 'sum_over_time(failuresW) * sum_over_time(timeoutsW)'", "has no default"),
         ("good: 'sum_over_time(sucesses{le=\"1\"}W)'", "No event is good"),
         (
