@@ -1,6 +1,7 @@
 import JSONCoding
 import MetricsModel
 import QueryScripts
+import Ruling
 import Testing
 
 /// A job runs each minute for an hour, and fails six times; `timeouts` never exists.
@@ -41,6 +42,27 @@ import Testing
         let fields =
             "total: 'sum_over_time(runs[{{.window}}])', bad: 'failures - failures offset {{.window}}'"
         #expect(try await ObjectiveBench(fields, series).rows(at: 60)[0].counts == [60, 0, 0])
+    }
+
+    @Test func `a rule shows only five warnings of its queries`() async throws {
+        let runs = try SeriesNotation.series(
+            "runs",
+            "0+1x59",
+            from: ObjectiveBench.time(1),
+            step: 60_000
+        )
+        let fields = """
+            total: 'R + R - R', bad: '-1 * R * max_over_time(runs[{{.window}}:10m])'
+            """
+        var bench = try ObjectiveBench(
+            fields.replacing("R", with: "rate(runs[{{.window}}])"),
+            [runs]
+        )
+        _ = try await bench.alerts(at: 60)
+        let warning = try #require(bench.state.rules.compactMap(\.warning).first)
+        #expect(warning.hasSuffix("The report has more warnings."))
+        #expect(!warning.contains("PromQL computes"))
+        #expect(try await bench.rows(at: 60)[0].warnings.contains("PromQL computes"))
     }
 
     /// Five jobs wait all the time; the limit is 8 at first, then unknown, and 4 for the last two intervals.
