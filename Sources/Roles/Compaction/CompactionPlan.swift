@@ -71,7 +71,12 @@ public struct CompactionPlan: Sendable, Equatable {
             // The held block stays, or more late samples will come, so the day's blocks are left alone.
             jobs =
                 fresh.count >= Self.lateCount
-                ? [.merge(Array(fresh.prefix(settings.maximumInputs)), level: Self.windowLevel)]
+                ? [
+                    .merge(
+                        Self.smallest(settings.maximumInputs, of: fresh),
+                        level: Self.windowLevel
+                    )
+                ]
                 : []
         } else if isMoved {
             jobs = Self.late(fresh, beside: merged, isQuiet: isQuiet, settings)
@@ -151,7 +156,7 @@ public struct CompactionPlan: Sendable, Equatable {
             guard blocks.count >= smallCount, !overflows, isOver(end, now, settings.delay) else {
                 return nil
             }
-            return .merge(Array(blocks.prefix(settings.maximumInputs)), level: windowLevel)
+            return .merge(smallest(settings.maximumInputs, of: blocks), level: windowLevel)
         }
     }
 

@@ -112,22 +112,39 @@ import Testing
         #expect(blocks.first?.level == 2)
     }
 
-    @Test func `a day with very many blocks is written at most twice`() {
-        var blocks = (0..<312).map { block(UInt64($0), hour: Int64($0 % 24)) }
-        blocks.sort { ($0.range.start, $0.id) < ($1.range.start, $1.id) }
-        let total = blocks.reduce(0) { $0 + $1.size }
+    /// Runs all jobs that are due, and returns the number of bytes that they write.
+    private func merge(
+        _ blocks: inout [BlockRecord],
+        held: [BlockRecord] = [],
+        at now: Int64
+    ) -> Int {
         var written = 0
-        while case .merge(let parents, let level)? = jobs(blocks, at: dayEnd + settings.lateTime)
-            .first
-        {
-            let size = parents.reduce(0) { $0 + $1.size }
-            written += size
-            blocks.removeAll { parents.contains($0) }
-            // It begins when its first parent does, and so it is the first one of the catalog.
-            blocks.insert(block(UInt64(written), level: level, size: size), at: 0)
+        while true {
+            blocks.sort { ($0.range.start, $0.id) < ($1.range.start, $1.id) }
+            let plan = CompactionPlan(
+                day: day,
+                blocks: blocks,
+                held: held,
+                now: now,
+                settings: settings
+            )
+            guard case .merge(let parents, let level)? = plan.jobs.first else { return written }
+            var child = parents[0]
+            child.level = level
+            child.size = parents.reduce(0) { $0 + $1.size }
+            child.range = parents.reduce(child.range) { $0.union($1.range) }
+            blocks = blocks.filter { !parents.contains($0) } + [child]
+            written += child.size
         }
-        #expect(blocks.map(\.size) == [total])
-        #expect(written <= 2 * total)
+    }
+
+    @Test(arguments: [3, 72] as [Int64], [false, true])
+    func `very many blocks are written at most twice`(hour: Int64, isDayHeld: Bool) {
+        var blocks = (0..<312).map { block(UInt64($0)) }
+        let held = isDayHeld ? [block(999, level: 2)] : []
+        let written = merge(&blocks, held: held, at: DayFixture.day + hour * DayFixture.hour)
+        #expect(blocks.map(\.size) == [312_000])
+        #expect(written <= 2 * 312_000)
     }
 
     @Test func `late blocks are merged separately if a day has too many blocks for one merge`() {
