@@ -26,6 +26,10 @@ public struct CompactionPlan: Sendable, Equatable {
     static let smallSize = 8 << 20
     /// The number of small blocks in a window that makes a merge worthwhile.
     static let smallCount = 4
+    /// The number of small flushed blocks that are merged without waiting for the end of their window.
+    static let earlyCount = 16
+    /// The milliseconds for which a flushed block stays unmerged, so that replicas can compare their series with it.
+    static let comparisonTime: Int64 = 300_000
     /// The number of blocks with late samples that makes a merge with the day's blocks worthwhile.
     static let lateCount = 8
     /// The maximum size in bytes of late blocks that wait in the database while their day is in the bucket.
@@ -151,12 +155,18 @@ public struct CompactionPlan: Sendable, Equatable {
     ) -> [Job] {
         let small = fresh.filter { $0.size <= smallSize }
         let byWindow = Dictionary(grouping: small) { $0.range.start / window }
+        // The start of the newest block shows how far the flushes have come, whatever the ingesters' flush delay is.
+        let flushedUntil = min(now, fresh.map(\.range.start).max() ?? .min)
         return byWindow.sorted { $0.key < $1.key }.compactMap { number, blocks in
             let (end, overflows) = ((number + 1).multipliedReportingOverflow(by: window))
-            guard blocks.count >= smallCount, !overflows, isOver(end, now, settings.delay) else {
-                return nil
+            let isComplete = !overflows && isOver(end, now, settings.delay)
+            // Results of early merges wait for the complete window, so that samples are not rewritten each time.
+            let due = blocks.filter {
+                isComplete
+                    || $0.level < windowLevel && isOver($0.range.end, flushedUntil, comparisonTime)
             }
-            return .merge(smallest(settings.maximumInputs, of: blocks), level: windowLevel)
+            guard due.count >= (isComplete ? smallCount : earlyCount) else { return nil }
+            return .merge(smallest(settings.maximumInputs, of: due), level: windowLevel)
         }
     }
 

@@ -164,6 +164,7 @@ public final class Compactor: Sendable {
     private func dueDays() async throws -> [CompactionDay] {
         /// Bytes of the blocks that may have to be merged.
         var days: [CompactionDay: Int] = [:]
+        let latestEnd = now() - min(settings.delay, CompactionPlan.comparisonTime)
         var last: BlockRecord?
         repeat {
             let page = try await store.liveBlocks(
@@ -174,8 +175,7 @@ public final class Compactor: Sendable {
             last = page.last
             for block in page {
                 let day = CompactionDay(tenant: block.tenant, containing: block.range.start)
-                // Skips blocks of windows that are still written to, which are most blocks below the day's level.
-                if block.range.end <= now() - settings.delay { days[day, default: 0] += block.size }
+                if block.range.end <= latestEnd { days[day, default: 0] += block.size }
             }
         } while last != nil && days.count < Self.maximumQueue
         let ordered = order(days.keys.sorted { ($0.tenant, $0.number) < ($1.tenant, $1.number) })

@@ -165,6 +165,35 @@ import Testing
         #expect(jobs(large, at: end).isEmpty)
     }
 
+    /// Three ingesters each flush a block per minute.
+    @Test(arguments: [0, 5, 30] as [Int64])
+    func `short blocks do not pile up, and replicas still find the newest ones`(
+        flushDelayMinutes: Int64
+    ) {
+        var (blocks, written) = ([BlockRecord](), 0)
+        for minute in 0..<360 as Range<Int64> {
+            let start = DayFixture.day + minute * 60_000
+            for ingester in 0..<3 as Range<Int64> {
+                var flushed = block(UInt64(3 * minute + ingester))
+                flushed.range = TimeRange(start: start, end: start + 60_000)
+                blocks.append(flushed)
+            }
+            written += merge(&blocks, at: start + (1 + flushDelayMinutes) * 60_000)
+            let newest = blocks.filter { $0.level == 0 && $0.range.start > start - 300_000 }
+            #expect(newest.count == 3 * min(5, Int(minute) + 1))
+            #expect(blocks.count <= 70)
+        }
+        #expect(blocks.reduce(0) { $0 + $1.size } == 1_080_000)
+        #expect(written <= 2 * 1_080_000)
+    }
+
+    @Test func `blocks of two hours from many ingesters wait until their window is complete`() {
+        let blocks = (0..<40).map { block(UInt64($0)) }
+        let end = DayFixture.day + 2 * DayFixture.hour + settings.delay
+        #expect(jobs(blocks, at: end - 1).isEmpty)
+        #expect(jobs(blocks, at: end) == [.merge(blocks, level: 1)])
+    }
+
     @Test func `blocks of other days and tenants are left alone`() throws {
         var stranger = block(2)
         stranger.tenant = try TenantID("other")
