@@ -148,6 +148,7 @@ package struct RoleBuilder: Sendable {
         return CompactionService(
             compaction,
             store: store,
+            follower: follower,
             environment: environment,
             retention: Retention(
                 policy: { [retention, appliesRetention] in appliesRetention() ? retention($0) : nil

@@ -6,7 +6,7 @@ extension Compactor {
     /// Retires a tenant's blocks that are past its longest retention, and removes expired series from newer blocks.
     func applyRetention(of tenant: TenantID, _ tally: PassTally) async throws {
         guard let policy = retention.policy(tenant) else { return }
-        let plan = try await plan(policy, of: tenant)
+        let plan = try await checkedPlan(policy, of: tenant)
         let retires = try await hasBlocks(of: tenant, endingBy: plan.retiredEnd)
         var jobs: [RetentionPass.Job] = []
         if let marks = retentionSupport?.store {
@@ -38,12 +38,29 @@ extension Compactor {
         try await store.releaseLease(lease)
     }
 
-    /// Records the policy, and makes a plan that also respects earlier policies whose delay is not over.
-    private func plan(_ policy: RetentionPolicy, of tenant: TenantID) async throws -> RetentionPlan
-    {
+    private func checkedPlan(
+        _ policy: RetentionPolicy,
+        of tenant: TenantID
+    ) async throws -> RetentionPlan {
         guard let support = retentionSupport else {
             return RetentionPlan(policies: [policy], now: retention.now())
         }
+        guard let follower = support.follower else {
+            return try await plan(policy, of: tenant, support)
+        }
+        let sleep: (Duration) async throws -> Void = { [clock] in try await clock.sleep(for: $0) }
+        // A failover may have lost a longer retention. The check for lost commits then restarts the change delay.
+        return try await follower.inCheckedTerm(sleep: sleep) {
+            try await plan(policy, of: tenant, support)
+        }
+    }
+
+    /// Records the policy, and makes a plan that also respects earlier policies whose delay is not over.
+    private func plan(
+        _ policy: RetentionPolicy,
+        of tenant: TenantID,
+        _ support: RetentionSupport
+    ) async throws -> RetentionPlan {
         let before = try await support.store.history(of: tenant)
         // Write only on a change: most passes find nothing new, and in SQLite a write has to wait for others.
         let isChanged = before.recording(policy).entries != before.entries

@@ -21,7 +21,7 @@ public final class Compactor: Sendable {
     private let filter: SampleFilter
     let deletions: DeletionSupport?
     private let now: @Sendable () -> Int64
-    private let clock: any Clock<Duration>
+    let clock: any Clock<Duration>
     private let order: @Sendable ([CompactionDay]) -> [CompactionDay]
     let onEvent: @Sendable (CompactionEvent) -> Void
     private let board = StatusBoard()

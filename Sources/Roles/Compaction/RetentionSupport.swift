@@ -7,6 +7,8 @@ package struct RetentionSupport: Sendable {
     let parse: RetentionPolicy.Parse
     /// The event handler, which must return at once.
     let onEvent: @Sendable (TenantID, RetentionEvent) -> Void
+    /// Detects commits that a failover has lost; nil for SQLite and for commands.
+    package var follower: StoreFollower?
 
     package init(
         store: any RetentionStore,

@@ -1,4 +1,5 @@
 import ClusterInterface
+import Compaction
 import Foundation
 import HashRing
 import LocalFiles
@@ -157,6 +158,39 @@ final class RestoredDatabaseTests {
         #expect(try await follower.look().lostMark != nil)
         let history = try await store.retention.record(short, of: .anonymous)
         #expect(try history.holdingBack(short) { _ in [] }.map(\.policy) == [.forever])
+        await store.close()
+    }
+
+    @Test func `no block expires before the process has checked for lost commits`() async throws {
+        let follower = StoreFollower(history: store, losses: store, timeout: 3_600_000) {
+            [uptime] in
+            uptime.now.add(1000, ordering: .relaxed).newValue
+        }
+        let (short, block) = (RetentionPolicy(period: 86_400_000), Self.block(1))
+        _ = try await store.retention.record(short, of: .anonymous)
+        _ = try await store.publish(block)
+        try backUp()
+        _ = try await follower.look()
+        try restore()
+        var support = RetentionSupport.parsing(store: store.retention) { _, _ in }
+        support.follower = follower
+        let now = block.record.range.end + 2 * 86_400_000
+        let compactor = Compactor(
+            settings: CompactionSettings(),
+            store: store,
+            workers: workers,
+            retention: Retention(policy: { _ in short }, now: { now }),
+            retentionSupport: support,
+            deletions: nil,
+            now: { now },
+            onEvent: { _ in }
+        )
+        let early = try await compactor.runPass()
+        #expect(early.expired == 0)
+        #expect(early.failures.contains { $0.contains("whether commits were lost") })
+        _ = try await follower.look()
+        // This policy has no change delay.
+        #expect(try await compactor.runPass().expired == 1)
         await store.close()
     }
 

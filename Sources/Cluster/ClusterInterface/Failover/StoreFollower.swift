@@ -34,6 +34,8 @@ public final class StoreFollower: Sendable {
 
     /// How long a query waits before it asks again whether the check is done.
     private static let pause = Duration.milliseconds(50)
+    /// The maximum number of attempts of ``inCheckedTerm(sleep:_:)``.
+    private static let maximumAttempts = 4
 
     /// - Parameters:
     ///   - timeout: How long after a loss of commits an ingester is given up, in milliseconds.
@@ -147,7 +149,7 @@ public final class StoreFollower: Sendable {
         _ store: any BlockStore,
         sleep: @escaping @Sendable (Duration) async throws -> Void
     ) -> any BlockStore {
-        GuardedBlocks(store: store, history: history, follower: self, sleep: sleep)
+        GuardedBlocks(store: store, follower: self, sleep: sleep)
     }
 
     /// Waits until the catalog and the ring of the current term may be used.
@@ -173,6 +175,21 @@ public final class StoreFollower: Sendable {
             }
         }
         return nil
+    }
+
+    /// Runs `body` after ``awaitCheck(sleep:)``, and repeats both if the term has changed meanwhile.
+    package func inCheckedTerm<Value>(
+        sleep: (Duration) async throws -> Void,
+        _ body: () async throws -> Value
+    ) async throws -> Value {
+        for _ in 0..<Self.maximumAttempts {
+            let term = try await awaitCheck(sleep: sleep)
+            let value = try await body()
+            if history.currentTerm == term { return value }
+        }
+        throw StoreError.unavailable(
+            "its server has changed \(Self.maximumAttempts) times in a row"
+        )
     }
 
     func verdict(in term: String) -> CatalogWait.Verdict {
@@ -229,20 +246,13 @@ public final class StoreFollower: Sendable {
 /// A block store that lists blocks only when ``CatalogWait`` allows it.
 private struct GuardedBlocks: BlockStore {
     let store: any BlockStore
-    let history: any StoreHistory
     let follower: StoreFollower
     let sleep: @Sendable (Duration) async throws -> Void
 
-    /// The maximum number of catalog reads for one call; a read is repeated if the term changed during it.
-    private static let maximumReads = 4
-
     func blocks(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockRecord] {
-        for _ in 0..<Self.maximumReads {
-            let term = try await follower.awaitCheck(sleep: sleep)
-            let blocks = try await store.blocks(of: tenant, overlapping: range)
-            if history.currentTerm == term { return blocks }
+        try await follower.inCheckedTerm(sleep: sleep) {
+            try await store.blocks(of: tenant, overlapping: range)
         }
-        throw StoreError.unavailable("its server has changed \(Self.maximumReads) times in a row")
     }
 
     func publish(_ block: NewBlock) async throws -> Bool { try await store.publish(block) }

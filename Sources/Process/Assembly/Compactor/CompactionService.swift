@@ -16,18 +16,23 @@ package struct CompactionService: Service {
     init(
         _ settings: CompactionSettings,
         store: any RoleStore,
+        follower: StoreFollower?,
         environment: ProcessEnvironment,
         retention: Retention,
         deletions: DeletionSupport,
         logger: Logger
     ) {
         let clock = environment.clock
+        var support = RetentionSupport.parsing(store: store.retention) {
+            Self.log($1, of: $0, logger)
+        }
+        support.follower = follower
         compactor = Compactor(
             settings: settings,
             store: store,
             workers: environment.threads.startInBackground(count: settings.concurrency),
             retention: retention,
-            retentionSupport: .parsing(store: store.retention) { Self.log($1, of: $0, logger) },
+            retentionSupport: support,
             deletions: deletions,
             now: { clock.wallClock },
             clock: environment.timer,
