@@ -21,6 +21,20 @@ extension EmbeddedStore {
         try SQLiteConnection.reader(of: path, EmbeddedSettings()).execute("vacuum into \(target)")
     }
 
+    /// Leaves only the database file of a store that its main writer has closed, so that the file can be moved.
+    package static func makeSelfContained(_ path: String) throws {
+        var status = stat()
+        guard stat(path + "-wal", &status) != 0 || status.st_size == 0 else {
+            throw StoreError.unavailable("SQLite could not copy its write-ahead log into \(path)")
+        }
+        removeAuxiliaryFiles(of: path)
+    }
+
+    /// Removes the lock file, SQLite's write-ahead log and the index of that log.
+    package static func removeAuxiliaryFiles(of path: String) {
+        for ending in ["-lock", "-wal", "-shm"] { unlink(path + ending) }
+    }
+
     /// Reads which access tokens a file has, without changing it; it blocks its thread.
     ///
     /// - Returns: Their IDs; nil unless the file belongs to `cluster` and its tokens are newer than `version`.

@@ -46,10 +46,11 @@ struct Backup {
             let isConsistent = try await copy.flushedDeletionCount() == deletions
             if isConsistent { try await verify(copy, &result, &line) }
             await copy.close()
-            for ending in ["-lock", "-wal", "-shm"] + (isConsistent ? [] : [""]) {
-                unlink(copyPath + ending)
+            try EmbeddedStore.makeSelfContained(copyPath)
+            guard isConsistent else {
+                unlink(copyPath)
+                continue
             }
-            guard isConsistent else { continue }
             try finish(&result, &line)
             return result
         }

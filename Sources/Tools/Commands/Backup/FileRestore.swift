@@ -13,9 +13,15 @@ struct FileRestore {
 
     private static let unfinished = EmbeddedStore.unfinishedRestoreEnding
 
-    /// - Parameter replaces: Whether existing data may be renamed to make room for the backup.
-    /// - Returns: The new paths of the existing data, and among them that of the SQLite file if there was one.
-    func run(replaces: Bool) throws -> (paths: [String], database: String?) {
+    /// - Parameters:
+    ///   - replaces: Whether existing data may be renamed to make room for the backup.
+    ///   - prepare: Changes the copied database before a server can open it. It also gets the path of the existing
+    ///     SQLite file, if there is one.
+    /// - Returns: The new paths of the existing data.
+    func run(
+        replaces: Bool,
+        prepare: (EmbeddedStore, _ formerDatabase: String?) async throws -> Void
+    ) async throws -> [String] {
         let directories = [folder, Self.parent(of: path), Self.parent(of: logDirectory)].map {
             URL(fileURLWithPath: $0).resolvingSymlinksInPath().path
         }
@@ -32,17 +38,23 @@ struct FileRestore {
         }
         defer { lock.release() }
         let files: [String] = [path, "\(path)-wal", "\(path)-shm", logDirectory]
-        let present = files.filter {
-            access($0, F_OK) == 0
-        }
+        var present: [String] { files.filter { access($0, F_OK) == 0 } }
         guard replaces || present.isEmpty else {
             throw CommandFailure(
                 "\(present[0]) exists; with --force, the data that is there is set aside"
             )
         }
+        let wasInterrupted = access(path + Self.unfinished, F_OK) == 0
         removeUnfinished()
-        defer { removeUnfinished() }
-        try copy()
+        do {
+            try copy()
+            try await changeCopy { try await prepare($0, present.contains(path) ? path : nil) }
+        } catch {
+            removeUnfinished()
+            // The earlier restore may have moved some of the files, so a server must still refuse to start.
+            if wasInterrupted { _ = try FileHandle.creating(path + Self.unfinished) }
+            throw error
+        }
         // All files get the same suffix, so that the names of a database and its log still match.
         let mark = ".replaced-\(SystemClock.now())"
         let moves = present.map {
@@ -55,7 +67,7 @@ struct FileRestore {
             }
         }
         for file in [path, logDirectory] { try LocalDirectory.sync(Self.parent(of: file)) }
-        return (moves.map(\.1), present.contains(path) ? path + mark : nil)
+        return moves.map(\.1)
     }
 
     /// Verifies the size and checksum of each file of a backup, and copies the files for which `target` returns a path.
@@ -91,7 +103,20 @@ struct FileRestore {
         try LocalDirectory.sync(logDirectory + Self.unfinished)
     }
 
+    private func changeCopy(_ change: (EmbeddedStore) async throws -> Void) async throws {
+        let store = try EmbeddedStore(path: path + Self.unfinished, settings: .alone)
+        do {
+            try await change(store)
+        } catch {
+            await store.close()
+            throw error
+        }
+        await store.close()
+        try EmbeddedStore.makeSelfContained(path + Self.unfinished)
+    }
+
     private func removeUnfinished() {
+        EmbeddedStore.removeAuxiliaryFiles(of: path + Self.unfinished)
         for file in [path, logDirectory] {
             try? FileManager.default.removeItem(atPath: file + Self.unfinished)
         }

@@ -26,6 +26,9 @@ struct RestoreCommand: AsyncParsableCommand {
             """
     )
 
+    static let retentionAdvice =
+        "the restored retention may be outdated; check it within limits.retentionChangeDelay, after which samples expire again"
+
     @Argument(help: "A directory that engram backup has written.", completion: .directory)
     var directory: String?
 
@@ -71,29 +74,37 @@ struct RestoreCommand: AsyncParsableCommand {
             path: path,
             logDirectory: log
         )
-        let (replaced, formerDatabase) = try restore.run(replaces: force)
-        print("the state of \(time) is restored into \(settings.roles.directory)")
-        if !replaced.isEmpty { print("the former data is in \(replaced.joined(separator: ", "))") }
-        try await StoreAccess.open(flags.arguments, compacts: true) { access in
-            _ = try await access.migrate()
-            try await access.delayRetention()
+        var notices: [String] = []
+        let replaced = try await restore.run(replaces: force) { store, formerDatabase in
+            try await store.migrate()
+            if try await store.restartRetentionDelays() { notices.append(Self.retentionAdvice) }
             let since = TimeRange(start: manifest.time, end: max(manifest.time, SystemClock.now()))
             let loss = DataLoss(arrivedIn: since, cause: .databaseWentBack)
-            try await access.database.record(loss)
-            print("\(loss.sentence); see engram losses")
-            try await repeatRevocations(of: formerDatabase, access)
-            try await recover(access, from: .none)
+            try await store.record(loss)
+            notices.append("\(loss.sentence); see engram losses")
+            notices += try await repeatRevocations(of: formerDatabase, in: store)
+        }
+        print("the state of \(time) is restored into \(settings.roles.directory)")
+        if !replaced.isEmpty { print("the former data is in \(replaced.joined(separator: ", "))") }
+        for notice in notices { print(notice) }
+        try await StoreAccess.open(flags.arguments, compacts: true) {
+            try await recover($0, from: .none)
         }
     }
 
     /// Revokes the restored access tokens that the replaced database no longer had.
-    private func repeatRevocations(of replaced: String?, _ access: StoreAccess) async throws {
-        guard let restored = try await access.accessTokens.accessTokens(changedSince: nil),
+    ///
+    /// - Returns: Messages for the operator.
+    private func repeatRevocations(
+        of replaced: String?,
+        in store: EmbeddedStore
+    ) async throws -> [String] {
+        guard let restored = try await store.accessTokens(changedSince: nil),
             !restored.tokens.isEmpty
-        else { return }
+        else { return [] }
         let advice = "revoke again the access tokens that were revoked after the backup"
-        guard let replaced else { return print("there is no former database; \(advice)") }
-        let cluster = try await access.database.clusterID()
+        guard let replaced else { return ["there is no former database; \(advice)"] }
+        let cluster = try await store.clusterID()
         let kept: [String]?
         do {
             kept = try EmbeddedStore.accessTokenIDs(
@@ -102,12 +113,13 @@ struct RestoreCommand: AsyncParsableCommand {
                 after: restored.version
             )
         } catch {
-            return print("the former database cannot be read (\(error)); \(advice)")
+            return ["the former database cannot be read (\(error)); \(advice)"]
         }
-        guard let kept else { return }
-        for id in restored.tokens.map(\.definition.id) where !kept.contains(id) {
-            _ = try await access.accessTokens.revokeAccessToken(id)
-            print("access token \(id) is revoked, because the former database no longer had it")
+        guard let kept else { return [] }
+        let revoked = restored.tokens.map(\.definition.id).filter { !kept.contains($0) }
+        for id in revoked { _ = try await store.revokeAccessToken(id) }
+        return revoked.map {
+            "access token \($0) is revoked, because the former database no longer had it"
         }
     }
 

@@ -3,6 +3,7 @@ internal import ClusterInterface
 internal import ConfigurationText
 internal import HashRing
 internal import Querying
+internal import StorageSchema
 
 extension RingCommand {
     /// `engram ring forget`.
@@ -96,7 +97,9 @@ extension RingCommand {
 
     /// Lets processes use a restored database, even if they have seen a later state of it.
     static func acceptAsRestored(_ access: StoreAccess) async throws {
-        try await access.delayRetention()
+        if try await access.database.restartRetentionDelays() {
+            print(RestoreCommand.retentionAdvice)
+        }
         let withdrawn = try await access.acceptAsRestored()
         if withdrawn > 0 {
             print(

@@ -148,14 +148,6 @@ struct StoreAccess: Sendable {
         return try await (opened.kind as? PostgresStore)?.acceptAsRestored() ?? 0
     }
 
-    /// Gives the operator of a restored database the time to correct an outdated retention, and says so.
-    func delayRetention() async throws {
-        guard try await opened.kind.restartRetentionDelays() else { return }
-        print(
-            "the restored retention may be outdated; check it within limits.retentionChangeDelay, after which samples expire again"
-        )
-    }
-
     /// Checks the schema, and adds the limits in the store to ``limits``.
     func loadLimits() async throws {
         try await opened.check()
