@@ -198,7 +198,7 @@ simulate: dependencies ## a cluster on virtual time with faults and checks: SEED
 # tests that wait for each other would pass their time limits.
 sanitize: system-dependencies ## core and role tests under the thread and the address sanitizer (SANITIZERS='thread')
 	@for sanitizer in $(SANITIZERS); do \
-		swift build --build-tests --disable-index-store -j $(JOBS) --sanitize=$$sanitizer --scratch-path .build-$$sanitizer && \
+		swift build --build-tests $(DEBUG) --sanitize=$$sanitizer --scratch-path .build-$$sanitizer && \
 		TSAN_OPTIONS="suppressions=$(CURDIR)/scripts/thread-sanitizer-suppressions.txt" \
 		LSAN_OPTIONS="suppressions=$(CURDIR)/scripts/leak-sanitizer-suppressions.txt" \
 		scripts/run-tests --build .build-$$sanitizer/debug --timeout 3600 \
