@@ -62,15 +62,37 @@ import Testing
         let first = queue.takeDue(at: 5 * Self.minute, atMost: 4) { _ in true }
         #expect(first.count == 4)
 
-        for number in 0..<2 {
+        for number in 0..<3 {
             groups[try Self.key("calm", number)] = RuleGroup(name: "g\(number)")
         }
         queue.replaceGroups(groups, at: 5 * Self.minute)
         let second = queue.takeDue(at: 6 * Self.minute, atMost: 4) { _ in true }
-        #expect(second.map(\.key.tenant.name) == ["calm"])
-        for group in first.prefix(2) { queue.end(group.key) }
-        // Both have one group less than they could have; the calm tenant has fewer.
+        try #require(second.map(\.key.tenant.name) == ["calm", "calm"])
+        // One slow group of the calm tenant does not block its other groups.
+        queue.end(second[1].key)
         let third = queue.takeDue(at: 6 * Self.minute, atMost: 4) { _ in true }
         #expect(third.map(\.key.tenant.name) == ["calm"])
+
+        for group in first.prefix(2) + third { queue.end(group.key) }
+        // The usual maximum allows one more evaluation, and the calm tenant has fewer.
+        let fourth = queue.takeDue(at: 6 * Self.minute, atMost: 4) { _ in true }
+        #expect(fourth.map(\.key.tenant.name) == ["calm"])
+    }
+
+    @Test func `tenants that arrive one by one each begin a group, up to a limit`() throws {
+        var groups: [RuleGroupKey: RuleGroup] = [:]
+        var queue = GroupQueue(settings: RulingSettings())
+        queue.begin(queue.keep(HeldPartition.all), with: [:], at: 0)
+        var counts: [Int] = []
+        for tenant in 0..<12 as Range<Int64> {
+            for number in 0..<5 {
+                groups[try Self.key("t\(tenant)", number)] = RuleGroup(name: "g\(number)")
+            }
+            queue.replaceGroups(groups, at: tenant * Self.minute)
+            counts.append(
+                queue.takeDue(at: (tenant + 1) * Self.minute, atMost: 4) { _ in true }.count
+            )
+        }
+        #expect(counts == [4, 2, 2, 1, 1, 1, 1, 1, 1, 1, 1, 0])
     }
 }

@@ -235,8 +235,7 @@ package struct GroupQueue: Sendable {
     /// A group is not returned again until ``end(_:)`` is called.
     ///
     /// - Parameters:
-    ///   - count: The maximum number of concurrent evaluations. A tenant without a running evaluation may exceed it, up
-    ///     to a total of `4 * count`.
+    ///   - count: The usual maximum of concurrent evaluations; see ``limitFactor(for:running:)``.
     ///   - mayBegin: Whether this worker may evaluate a partition now.
     package mutating func takeDue(
         at now: Int64,
@@ -257,7 +256,7 @@ package struct GroupQueue: Sendable {
         var taken: [DueGroup] = []
         while let tenant = Self.next(waiting.compactMapValues(\.first?.value), running: counts),
             let group = waiting[tenant]?.popFirst(),
-            running.count < (counts[tenant] == nil ? 4 * count : count)
+            running.count < count * Self.limitFactor(for: tenant, running: counts)
         {
             guard let entry = due[group.key],
                 entry.isProven
@@ -271,6 +270,15 @@ package struct GroupQueue: Sendable {
             counts[tenant, default: 0] += 1
         }
         return taken
+    }
+
+    /// The factor by which all running evaluations may exceed their usual maximum when a tenant begins one.
+    ///
+    /// A group that catches up can run for minutes. So a tenant does not wait for others if it has no running
+    /// evaluation, or fewer than half as many as the busiest tenant.
+    private static func limitFactor(for tenant: TenantID, running: [TenantID: Int]) -> Int {
+        guard let own = running[tenant] else { return 4 }
+        return running.values.contains { $0 > 2 * own } ? 2 : 1
     }
 
     /// The tenant with the fewest running evaluations, and among equals with the most overdue group.
