@@ -57,6 +57,10 @@ extension MemoryTenant: TrafficStorage {
         matching(matchers, in: range).compactMap { $0.labels.value(of: label) }.distinctByBytes()
     }
 
+    package func seriesLabels(_ matchers: [LabelMatcher], until time: Int64) -> [Labels] {
+        matching(matchers, in: TimeRange(start: .min, end: time + 1)).map(\.labels)
+    }
+
     /// The input of a rule test has no exemplars.
     package func exemplars(
         _ matchers: [LabelMatcher],

@@ -12,7 +12,7 @@ struct CountingTimes: Sendable {
     /// The times of successful scrapes, for those targets that were looked up.
     var scrapes: [Labels: [Int64]] = [:]
 
-    /// A count looks for earlier samples at most this many milliseconds before its range.
+    /// A count reads samples at most this many milliseconds before its range; beyond that, it reads only the index.
     static let longestLookback = 32 * Slots.day
     /// A sample can affect the recorded counts of this many milliseconds after it.
     ///

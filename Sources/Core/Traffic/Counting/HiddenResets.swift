@@ -54,12 +54,14 @@ struct HiddenResets {
         guard wasScraped(in: gap) else {
             return (false, !gap.hasMarker || failedScrapes.contains(gap.middle))
         }
-        if restarts.length(within: gap.span) > 0 { return (true, true) }
+        if hasRestart(in: gap.span) { return (true, true) }
         return (
             gap.hasMarker && !Births.isBurst(gap.after, followedBy: gap.rate, interval: interval),
             false
         )
     }
+
+    func hasRestart(in span: ClosedRange<Int64>) -> Bool { restarts.length(within: span) > 0 }
 
     /// Whether the target is known to have been scraped while a series was absent.
     func wasScraped(in gap: Lifetime.Interruption) -> Bool {

@@ -24,7 +24,7 @@ struct Instrument: Sendable {
     var isOfDeltas: Bool { labels.value(of: "__temporality__") == "delta" }
 
     static let targetNames = ["__tenant_id__", "cluster", "instance", "job", "namespace", "pod"]
-    private static let targetLabels = LabelNameSet(targetNames)
+    static let targetLabels = LabelNameSet(targetNames)
 
     /// Groups the series of a metric into instruments, ignoring `le` and the replica labels.
     static func all(

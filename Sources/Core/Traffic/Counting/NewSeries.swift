@@ -5,7 +5,7 @@ internal import PromQL
 struct NewSeries: Sendable {
     /// A series that has earlier samples, and is not certain to have been reset since.
     struct Return: Sendable {
-        /// From its last earlier sample to its first sample in the range.
+        /// The time in which it had no samples, cut off at the start of the longest lookback.
         let gap: ClosedRange<Int64>
         /// The fraction of its first value that counts as new.
         var newShare: Double
@@ -31,56 +31,73 @@ struct NewSeries: Sendable {
         }
     }
 
-    /// The series that return from the month before a time.
+    /// The series that return from before a time.
     ///
-    /// - Parameter withNewTargets: Whether to look up the series of targets that seem to be new, too.
+    /// - Parameter withNewTargets: Whether targets that seem to be new may have samples in the longest lookback.
     func returns(
         before time: Int64,
         withNewTargets: Bool,
         _ storage: any TrafficStorage
     ) async throws -> [Labels: Return] {
-        let wanted = starts.filter { withNewTargets || !$0.value.hasNewTarget }
-        guard !wanted.isEmpty else { return [:] }
-        let (span, memory) = (time - CountingTimes.longestLookback...time, storage.memory.part())
-        let starts = try await Self.removingNewHistograms(
-            from: wanted,
-            after: span,
-            storage,
-            memory
-        )
         guard !starts.isEmpty else { return [:] }
-        let source = try await Self.summaries(
-            including: Array(starts.keys),
+        let (span, memory) = (time - CountingTimes.longestLookback...time, storage.memory.part())
+        let wanted = starts.filter { withNewTargets || !$0.value.hasNewTarget }
+        let counts = try await Self.newCountSeries(of: wanted, after: span, storage, memory)
+        let lastSamples = try await Self.lastSamples(
+            of: Set(wanted.keys).subtracting(counts.keys),
             in: span,
             storage,
             memory
         )
-        guard source.count > 0 else { return [:] }
-        let returns: [Labels: Return] = try await storage.compute { check in
-            var reading = CounterReading(in: memory)
-            return try (0..<source.count).reduce(into: [:]) { returns, series in
-                try check()
-                let labels = source.labels(at: series)
-                guard let start = starts[labels] else { return }
-                try reading.read([series], of: source, within: TimeRange(after: span))
-                guard let last = reading.points.last, 0 < last.value, last.value <= start.value
-                else { return }
+        let older = try await storage.existing(
+            among: Set(starts.keys.filter { lastSamples[$0] == nil }.map { counts[$0] ?? $0 }),
+            until: span.lowerBound
+        )
+        var returns: [Labels: Return] = [:]
+        for (labels, start) in starts {
+            if let last = lastSamples[labels] {
+                guard 0 < last.value, last.value <= start.value else { continue }
                 returns[labels] = Return(
                     gap: last.time...start.time,
                     newShare: (start.value - last.value) / start.value
                 )
+            } else if older.contains(counts[labels] ?? labels) {
+                returns[labels] = Return(gap: span.lowerBound...start.time, newShare: 1)
             }
         }
         return try await Self.applyingHiddenResets(to: returns, storage, memory)
     }
 
-    /// Leaves out the buckets whose series `_count` begins after a span; its index is much smaller than that of buckets.
-    private static func removingNewHistograms(
-        from starts: Starts,
+    private static func lastSamples(
+        of series: Set<Labels>,
+        in span: ClosedRange<Int64>,
+        _ storage: any TrafficStorage,
+        _ memory: MemoryAccount
+    ) async throws -> [Labels: CounterReading.Point] {
+        guard !series.isEmpty else { return [:] }
+        let source = try await summaries(including: Array(series), in: span, storage, memory)
+        guard source.count > 0 else { return [:] }
+        return try await storage.compute { check in
+            var reading = CounterReading(in: memory)
+            return try (0..<source.count).reduce(into: [:]) { samples, index in
+                try check()
+                let labels = source.labels(at: index)
+                guard series.contains(labels) else { return }
+                try reading.read([index], of: source, within: TimeRange(after: span))
+                samples[labels] = reading.points.last
+            }
+        }
+    }
+
+    /// Maps buckets to their series `_count` if it has samples after a span, but none within it.
+    ///
+    /// That series can be looked up in place of the buckets, and its index is much smaller.
+    private static func newCountSeries(
+        of starts: Starts,
         after span: ClosedRange<Int64>,
         _ storage: any TrafficStorage,
         _ memory: MemoryAccount
-    ) async throws -> Starts {
+    ) async throws -> [Labels: Labels] {
         let buckets = Dictionary(
             grouping: starts.keys.filter { $0.first(of: Labels.metricName).hasSuffix("_bucket") }
         ) {
@@ -89,7 +106,7 @@ struct NewSeries: Sendable {
                 to: $0.first(of: Labels.metricName).dropLast("bucket".count) + "count"
             )
         }
-        guard !buckets.isEmpty, let end = starts.values.map(\.time).max() else { return starts }
+        guard !buckets.isEmpty, let end = starts.values.map(\.time).max() else { return [:] }
         let source = try await summaries(
             including: Array(buckets.keys),
             in: span.lowerBound...end,
@@ -97,14 +114,15 @@ struct NewSeries: Sendable {
             memory
         )
         return try await storage.compute { check in
-            var (starts, reading) = (starts, CounterReading(in: memory))
+            var (counts, reading) = ([Labels: Labels](), CounterReading(in: memory))
             for series in 0..<source.count {
                 try check()
-                guard let own = buckets[source.labels(at: series)] else { continue }
+                let labels = source.labels(at: series)
+                guard let own = buckets[labels] else { continue }
                 try reading.read([series], of: source, within: TimeRange(after: span))
-                for bucket in own where reading.points.isEmpty { starts[bucket] = nil }
+                for bucket in own where reading.points.isEmpty { counts[bucket] = labels }
             }
-            return starts
+            return counts
         }
     }
 
@@ -127,7 +145,7 @@ struct NewSeries: Sendable {
         )
         return try await storage.compute { check in
             var (births, reading, returns) = (Births(), CounterReading(in: memory), returns)
-            var found: [(series: Labels, target: Labels, gap: Lifetime.Interruption)] = []
+            var found: [(series: Labels, target: Labels, gap: Lifetime.Interruption?)] = []
             for instrument in try Instrument.all(in: source, memory, check: check) {
                 for part in instrument.parts {
                     try check()
@@ -135,19 +153,22 @@ struct NewSeries: Sendable {
                     guard let life = try Lifetime(reading, in: memory) else { continue }
                     births.add(life, of: instrument.target)
                     for labels in part.replicas.map(source.labels(at:)) {
-                        guard let end = returns[labels]?.gap.upperBound,
-                            let gap = life.interruptions.first(where: { $0.span.upperBound == end })
-                        else { continue }
+                        guard let end = returns[labels]?.gap.upperBound else { continue }
+                        let gap = life.interruptions.first { $0.span.upperBound == end }
                         found.append((labels, instrument.target, gap))
                     }
                 }
             }
             births.finish(scrapes: [:])
             for (series, target, gap) in found {
-                guard let verdict = births.hiddenResets(of: target)?.verdict(on: gap),
-                    verdict.isReset
-                else { continue }
-                returns[series] = verdict.isCertain ? nil : Return(gap: gap.span, newShare: 1)
+                guard let resets = births.hiddenResets(of: target) else { continue }
+                if let gap {
+                    let verdict = resets.verdict(on: gap)
+                    guard verdict.isReset else { continue }
+                    returns[series] = verdict.isCertain ? nil : Return(gap: gap.span, newShare: 1)
+                } else if let absence = returns[series]?.gap, resets.hasRestart(in: absence) {
+                    returns[series] = nil
+                }
             }
             return returns
         }

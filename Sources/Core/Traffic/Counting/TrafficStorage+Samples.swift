@@ -16,6 +16,22 @@ extension TrafficStorage {
         return false
     }
 
+    /// Those of the given series that have samples up to a time, however long ago.
+    func existing(among series: Set<Labels>, until time: Int64) async throws -> Set<Labels> {
+        let targets = Dictionary(grouping: series) { $0.keeping(Instrument.targetLabels) }
+            .sorted { $0.key < $1.key }
+        // The names of more targets may not fit into a selector, which would then match all targets of the past.
+        let batchSize = 200
+        var found: Set<Labels> = []
+        for start in stride(from: 0, to: targets.count, by: batchSize) {
+            let selector = try LabelMatcher.selector(
+                including: targets[start...].prefix(batchSize).flatMap(\.value)
+            )
+            found.formUnion(try await seriesLabels(selector, until: time).filter(series.contains))
+        }
+        return found
+    }
+
     /// The start of the first hour with samples, clamped to `span`; nil if there are no samples.
     ///
     /// - Parameter lookback: Samples of this many milliseconds before `span` count as samples of its first hour.

@@ -42,6 +42,11 @@ package protocol TrafficStorage: Sendable {
         in range: TimeRange
     ) async throws -> [String]
 
+    /// The matching series that have samples up to a time, from the index alone.
+    ///
+    /// The request gets no warnings about losses of that past, which would otherwise never end.
+    func seriesLabels(_ matchers: [LabelMatcher], until time: Int64) async throws -> [Labels]
+
     /// The exemplars of matching series; only the newest ones if the range has too many.
     func exemplars(
         _ matchers: [LabelMatcher],

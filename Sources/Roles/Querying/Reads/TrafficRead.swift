@@ -79,6 +79,16 @@ struct TrafficRead: TrafficStorage {
         return values
     }
 
+    func seriesLabels(_ matchers: [LabelMatcher], until time: Int64) async throws -> [Labels] {
+        try read.check()
+        let range = TimeRange(start: TimeRange.all.start, end: time + 1)
+        var series: [Labels] = []
+        for selection in read.selectionsWithoutLossWarnings(matchers, in: range) {
+            series += try await selection.series()
+        }
+        return series
+    }
+
     func exemplars(
         _ matchers: [LabelMatcher],
         in range: TimeRange

@@ -55,6 +55,14 @@ final class TenantRead: Sendable {
         return selections(matchers, in: range, fetcher)
     }
 
+    /// The selections for a lookup outside the range that the answer is about.
+    func selectionsWithoutLossWarnings(
+        _ matchers: [LabelMatcher],
+        in range: TimeRange
+    ) -> [TenantSelection] {
+        selections(matchers, in: range, fetcher)
+    }
+
     /// The selections including samples that retention hides but has not removed, for requests about what is stored.
     func storedSelections(_ matchers: [LabelMatcher], in range: TimeRange) -> [TenantSelection] {
         var fetcher = fetcher

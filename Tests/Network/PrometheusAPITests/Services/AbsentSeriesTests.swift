@@ -11,11 +11,14 @@ import Testing
 @Suite struct AbsentSeriesTests {
     enum Cause: CaseIterable { case restart, expiry, dropped }
 
-    /// Four days of a counter; `value` gets the minutes relative to the end.
-    private func series(_ labels: Labels, _ value: (Int64) -> Double?) -> ServiceReportTests.Series
-    {
+    /// Some days of a counter; `value` gets the minutes relative to the end.
+    private func series(
+        _ labels: Labels,
+        days: Int64 = 4,
+        _ value: (Int64) -> Double?
+    ) -> ServiceReportTests.Series {
         var series = ServiceReportTests.series(labels) { _ in nil }
-        for minute in stride(from: Int64(-96 * 60), through: 0, by: 5) {
+        for minute in stride(from: -days * 1440, through: 0, by: 5) {
             guard let value = value(minute) else { continue }
             series.samples.append(
                 timestamp: MeshNode.end + minute * MeshNode.minute,
@@ -106,12 +109,68 @@ import Testing
         )
     }
 
+    enum Past: CaseIterable { case dropped, restarted, unscraped, otherSeries }
+
+    @Test(arguments: Past.allCases, [31, 40] as [Int64])
+    func `a series that may have continued has a warning, however long it was absent`(
+        past: Past,
+        days: Int64
+    ) async throws {
+        let (node, recorded) = (MeshNode(), MeshNode())
+        let absence = -days * 1440 ..< -25
+        let all = [
+            series(["pod": "web-2"], days: days + 1) { 1e6 + Double($0) },
+            series([:], days: days + 1) {
+                switch past {
+                case .unscraped: absence.contains($0) ? nil : 1
+                case .restarted where $0 > -3000: Double($0 + 3000)
+                default: 1e6 + Double($0)
+                }
+            },
+            series(["response_code": past == .otherSeries ? "500" : "503"], days: days + 1) {
+                $0 < absence.lowerBound ? 6 : nil
+            },
+            series(["response_code": "503"]) { $0 < absence.upperBound ? nil : 8 },
+        ]
+        for one in all { try await node.write([one]) }
+        _ = await node.node.ingester.flushAll()
+        let objective = try MeshNode.objective(
+            #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}', period: 1h"#
+        )
+        try await node.record([objective.indicator.recording], alsoIn: recorded)
+        let isNew = past == .restarted || past == .otherSeries
+        #expect(try await node.report().text(of: "warnings").isEmpty == isNew)
+        for target in [node, recorded] {
+            let budget = try await target.budget(of: objective)
+            #expect(budget.text(of: "warnings").isEmpty == isNew)
+            #expect(budget["bad"]?.number == (isNew || days > 32 ? 8 : 2))
+        }
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func `durations from before the longest lookback have a warning`(
+        isOld: Bool,
+        hasCount: Bool
+    ) async throws {
+        let node = try await durations(absentFor: isOld ? 40 : nil, hasCount: hasCount)
+        let objective = try MeshNode.objective("workload: shop/cart, latency: 10ms, period: 1h")
+        let warnings = try await node.budget(of: objective).text(of: "warnings")
+        #expect(warnings.contains(HiddenResets.warning.string) == isOld)
+    }
+
     @Test(arguments: [false, true], [false, true])
     func `old durations count once, with or without the series of their count`(
         isOld: Bool,
         hasCount: Bool
     ) async throws {
-        let node = MeshNode()
+        let node = try await durations(absentFor: isOld ? 2 : nil, hasCount: hasCount)
+        let objective = try MeshNode.objective("workload: shop/cart, latency: 10ms, period: 1h")
+        #expect(try await node.events(of: objective) == [isOld ? 62 : 68, 0])
+    }
+
+    /// A histogram appears with 8 observations; with `days`, it had 6 of them that long ago.
+    private func durations(absentFor days: Int64?, hasCount: Bool) async throws -> MeshNode {
+        let (node, length) = (MeshNode(), (days ?? 2) + 2)
         for (suffix, le) in [("bucket", "10"), ("bucket", "+Inf")]
             + (hasCount ? [("count", "")] : [])
         {
@@ -119,14 +178,13 @@ import Testing
                 "__name__": "istio_request_duration_milliseconds_\(suffix)", "le": le,
             ]
             try await node.write([
-                series(labels) { 1e6 + Double($0) },
-                series(labels.setting("response_code", to: "503")) {
-                    $0 > -25 ? 8 : isOld && $0 < -3000 ? 6 : nil
+                series(labels, days: length) { 1e6 + Double($0) },
+                series(labels.setting("response_code", to: "503"), days: length) { minute in
+                    minute > -25 ? 8 : days.flatMap { minute < -1440 * $0 ? 6 : nil }
                 },
             ])
         }
         _ = await node.node.ingester.flushAll()
-        let objective = try MeshNode.objective("workload: shop/cart, latency: 10ms, period: 1h")
-        #expect(try await node.events(of: objective) == [isOld ? 62 : 68, 0])
+        return node
     }
 }

@@ -75,6 +75,10 @@ import Testing
             try await next(range).values(of: label, matching: matchers, in: range)
         }
 
+        func seriesLabels(_ matchers: [LabelMatcher], until time: Int64) async throws -> [Labels] {
+            try await next(.all).seriesLabels(matchers, until: time)
+        }
+
         func compute<Value: Sendable>(
             _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
         ) async throws -> Value {
