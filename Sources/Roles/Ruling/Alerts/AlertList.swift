@@ -128,7 +128,7 @@ package struct AlertList: Sendable, Equatable, Codable {
     ///
     /// - Parameters:
     ///   - delay: How long after it was sent an alert is sent again, in milliseconds.
-    ///   - isCatchUp: Whether a later evaluation follows at once. Only alerts that have just ended are due then, because
+    ///   - isCatchUp: Whether a later evaluation is already due. Only alerts that have just ended are due then, because
     ///     the next evaluation may replace them.
     mutating func takeDue(at time: Int64, resendDelay delay: Int64, isCatchUp: Bool) -> [Alert] {
         var due: [Alert] = []

@@ -3,7 +3,7 @@ internal import Scheduling
 
 /// What the ruler knows about one evaluation of a group; the defaults give an evaluation as in Prometheus.
 package struct EvaluationOptions: Sendable {
-    /// Whether a later evaluation follows at once; firing alerts are then not sent yet.
+    /// Whether a later evaluation is already due; firing alerts are then not sent yet.
     package var isCatchUp = false
     /// How many milliseconds this evaluation time lies before the newest one that is due.
     package var delay: Int64 = 0

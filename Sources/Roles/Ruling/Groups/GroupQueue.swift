@@ -230,7 +230,7 @@ package struct GroupQueue: Sendable {
     // MARK: Evaluations
 
     /// Takes groups whose evaluation time has come: first those of tenants with the fewest running evaluations, and of
-    /// these the most overdue.
+    /// these the groups whose last turn is longest ago.
     ///
     /// A group is not returned again until ``end(_:)`` is called.
     ///
@@ -247,7 +247,7 @@ package struct GroupQueue: Sendable {
         let due = entries.filter { key, entry in
             entry.isDue(at: now) && !running.contains(key) && allowed.contains(entry.partition)
         }
-        let overdue = due.mapValues { $0.last(at: now) }.sorted {
+        let overdue = due.mapValues { $0.lastTurn(at: now) }.sorted {
             $0.value == $1.value ? $0.key.names < $1.key.names : $0.value < $1.value
         }
         let isSuspectDue = due.values.contains(where: \.isSuspect)
@@ -266,7 +266,7 @@ package struct GroupQueue: Sendable {
                         at: now
                     )
             else { continue }
-            if let due = take(group.key, after: group.value, now) { taken.append(due) }
+            if let due = take(group.key, at: now) { taken.append(due) }
             counts[tenant, default: 0] += 1
         }
         return taken
@@ -274,16 +274,16 @@ package struct GroupQueue: Sendable {
 
     /// The factor by which all running evaluations may exceed their usual maximum when a tenant begins one.
     ///
-    /// A group that catches up can run for minutes. So a tenant does not wait for others if it has no running
+    /// A single evaluation can run for minutes. So a tenant does not wait for others if it has no running
     /// evaluation, or fewer than half as many as the busiest tenant.
     private static func limitFactor(for tenant: TenantID, running: [TenantID: Int]) -> Int {
         guard let own = running[tenant] else { return 4 }
         return running.values.contains { $0 > 2 * own } ? 2 : 1
     }
 
-    /// The tenant with the fewest running evaluations, and among equals with the most overdue group.
+    /// The tenant with the fewest running evaluations, and among equals with the earliest time in `last`.
     ///
-    /// - Parameter last: For each tenant the last evaluation time of its most overdue group.
+    /// - Parameter last: For each tenant, the last turn of its first waiting group.
     private static func next(_ last: [TenantID: Int64], running: [TenantID: Int]) -> TenantID? {
         last.min { left, right in
             (running[left.key] ?? 0, left.value, left.key.name)
@@ -291,13 +291,14 @@ package struct GroupQueue: Sendable {
         }?.key
     }
 
-    private mutating func take(_ key: RuleGroupKey, after last: Int64, _ now: Int64) -> DueGroup? {
+    private mutating func take(_ key: RuleGroupKey, at now: Int64) -> DueGroup? {
         guard var entry = entries[key] else { return nil }
         let oldest = now - settings.catchUpTime
-        let (times, missed) = entry.schedule.due(after: last, at: now, since: oldest)
+        let (times, missed) = entry.schedule.due(after: entry.last(at: now), at: now, since: oldest)
         guard let first = times.first else { return nil }
         entry.state.lastSlot = first - entry.schedule.interval
         entry.state.missedCount += missed
+        entry.takenAt = now
         entries[key] = entry
         running.insert(key)
         if !entry.isProven { probation.begin(key, isSuspect: entry.isSuspect, at: now) }

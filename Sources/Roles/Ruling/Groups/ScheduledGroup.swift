@@ -12,6 +12,8 @@ struct ScheduledGroup: Sendable {
     let partition: HeldPartition
     /// The earliest time of the next evaluation.
     var retryAt: Int64 = 0
+    /// When the group was last taken from the queue.
+    var takenAt: Int64 = .min
     /// Whether the cluster did not answer in the last evaluation.
     var isPostponed = false
     /// Whether a rule may have had alerts in another group, which are looked for before the next evaluation.
@@ -63,6 +65,12 @@ struct ScheduledGroup: Sendable {
         let lastSlot = state.lastSlot ?? latest
         let isSetBack = lastSlot > latest + max(schedule.interval, GroupQueue.clockTolerance)
         return isSetBack ? latest - schedule.interval : lastSlot
+    }
+
+    /// The time that orders the queue; a group that is catching up goes to the back after each turn.
+    func lastTurn(at now: Int64) -> Int64 {
+        // A time in the future means that the clock was set back.
+        takenAt > now ? last(at: now) : max(last(at: now), takenAt)
     }
 
     func isDue(at now: Int64) -> Bool {

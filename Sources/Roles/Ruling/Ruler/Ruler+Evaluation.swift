@@ -13,8 +13,10 @@ extension Ruler {
     private static let stopDelay = Duration.seconds(2)
     /// How long after an outage recordings may still be catching up, in milliseconds.
     private static let recoveryTime: Int64 = 300_000
+    /// After this time, a group that is catching up goes back into the queue, so that other groups get their turn.
+    private static let turnSeconds = 2.0
 
-    /// The groups whose evaluation time has come, the most overdue first; each must then be given to ``evaluate(_:at:)``.
+    /// The groups whose evaluation time has come; each must then be given to ``evaluate(_:at:)``.
     func takeDue(at now: Int64) -> [DueGroup] {
         queue.withLock { $0.takeDue(at: now, atMost: Self.maximumConcurrent, if: mayBegin) }
     }
@@ -26,7 +28,9 @@ extension Ruler {
         claims.withLock { claims in for key in ended { claims[key] = nil } }
     }
 
-    /// Evaluates a group at all times that have passed since its last evaluation, as far as their samples have arrived.
+    /// Evaluates a group at the times that have passed since its last evaluation, as far as their samples have arrived.
+    ///
+    /// The times that do not fit into ``turnSeconds`` stay due.
     ///
     /// While a group with ``DueGroup/isWatched`` is evaluated, its stored state has a mark, which the next process
     /// finds after a crash.
@@ -43,6 +47,7 @@ extension Ruler {
             return await postpone(due, from: state, error, hasIngesters: false, at: now)
         }
         let times = await admittedTimes(of: due, &state, newestSent: sent, at: now)
+        let began = evaluator.clock()
         for slot in times {
             guard !Task.isShuttingDownGracefully else { return await leave(due, state) }
             if await isDeleted(due.key.tenant, since: state) {
@@ -66,12 +71,14 @@ extension Ruler {
             } catch {
                 return await postpone(due, from: state, error, hasIngesters: true, at: now)
             }
-            if due.isWatched, slot != times.last { state.beginEvaluation(by: process) }
+            let isLast = slot == times.last || abs(evaluator.clock() - began) >= Self.turnSeconds
+            if due.isWatched, !isLast { state.beginEvaluation(by: process) }
             switch await save(state, of: due.key, due.partition) {
             case .saved: queue.withLock { $0.saved(due.key) }
             case .failed: break
             case .lost: return
             }
+            if isLast { return }
         }
     }
 

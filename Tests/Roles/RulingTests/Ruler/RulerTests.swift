@@ -23,6 +23,8 @@ import Testing
         /// Expressions with this text are not answered, and neither are writes of this metric.
         let unavailable = Mutex<String?>(nil)
         let newest = Mutex<Int64?>(nil)
+        /// The evaluator's clock, which each expression with the text `slow` advances by a second.
+        let seconds = Mutex(0.0)
 
         func newestSent(by tenant: TenantID) async throws -> Int64? {
             if isAway.withLock({ $0 }) { throw Away() }
@@ -48,6 +50,7 @@ import Testing
             at time: Int64
         ) async throws -> [SampledSeries] {
             if unavailable.withLock({ $0.map(expression.contains) }) == true { throw Away() }
+            if expression.contains("slow") { seconds.withLock { $0 += 1 } }
             return try await memory.evaluate(expression, of: tenant, at: time)
         }
 
@@ -84,7 +87,7 @@ import Testing
                 evaluator: tenant,
                 writer: tenant,
                 settings: settings,
-                clock: { 0 }
+                clock: { tenant.seconds.withLock { $0 } }
             ),
             store: store,
             deletions: store as? any DeletionStore,
@@ -114,6 +117,33 @@ import Testing
 
     private func evaluateDue(_ ruler: Ruler, at now: Int64) async {
         for due in ruler.takeDue(at: now) { await ruler.evaluate(due, at: now) }
+    }
+
+    @Test func `groups that catch up take turns, and miss no evaluation`() async throws {
+        try await withStore { store in
+            let (tenant, start) = (Tenant(), 1000 * Self.minute)
+            let names = (0..<Ruler.maximumConcurrent).map { "m\($0)" }
+            var rules: [RuleGroupKey: RuleGroup] = [:]
+            for name in names {
+                rules.merge(try groups("  - {record: \(name), expr: absent(slow)}\n", name: name)) {
+                    $1
+                }
+            }
+            let ruler = try await ruler(tenant, store, rules, at: start)
+            rules.merge(try groups("  - {record: quick, expr: vector(1)}\n")) { $1 }
+            ruler.replaceGroups(rules, at: start + 19 * Self.minute)
+            let now = start + 20 * Self.minute
+            await evaluateDue(ruler, at: now)
+            #expect(names.allSatisfy { tenant.timestamps(of: $0).count == 2 })
+            await evaluateDue(ruler, at: now)
+            #expect(tenant.timestamps(of: "quick").count == 1)
+
+            // A group that waits for its turn is not blamed for a crash.
+            let next = try await self.ruler(tenant, store, rules, at: now)
+            #expect(next.groups(of: .anonymous).values.allSatisfy { $0.state.deathCount == 0 })
+            for _ in 0..<9 { await evaluateDue(next, at: now) }
+            #expect(names.allSatisfy { tenant.timestamps(of: $0).count == 20 })
+        }
     }
 
     @Test func `every evaluation time has a sample, whatever was away`() async throws {
