@@ -13,6 +13,9 @@ struct FileRestore {
 
     private static let unfinished = EmbeddedStore.unfinishedRestoreEnding
 
+    /// The path of the backup's SQLite file while it is copied and prepared.
+    private var copyPath: String { path + Self.unfinished + "-copy" }
+
     /// - Parameters:
     ///   - replaces: Whether existing data may be renamed to make room for the backup.
     ///   - prepare: Changes the copied database before a server can open it. It also gets the path of the existing
@@ -44,15 +47,17 @@ struct FileRestore {
                 "\(present[0]) exists; with --force, the data that is there is set aside"
             )
         }
-        let wasInterrupted = access(path + Self.unfinished, F_OK) == 0
-        removeUnfinished()
+        // No server starts while the marker exists. An interrupted restore may have moved files, so its marker stays.
+        let marker = path + Self.unfinished
+        let wasInterrupted = access(marker, F_OK) == 0
+        if !wasInterrupted { _ = try FileHandle.creating(marker) }
+        removeCopies()
         do {
             try copy()
             try await changeCopy { try await prepare($0, present.contains(path) ? path : nil) }
         } catch {
-            removeUnfinished()
-            // The earlier restore may have moved some of the files, so a server must still refuse to start.
-            if wasInterrupted { _ = try FileHandle.creating(path + Self.unfinished) }
+            removeCopies()
+            if !wasInterrupted { unlink(marker) }
             throw error
         }
         // All files get the same suffix, so that the names of a database and its log still match.
@@ -60,8 +65,12 @@ struct FileRestore {
         let moves = present.map {
             ($0, $0 == logDirectory ? $0 + mark : path + mark + $0.dropFirst(path.count))
         }
-        // The SQLite file is copied first and renamed last, so that a half-restored store cannot be opened.
-        for (old, new) in moves + [logDirectory, path].map({ ($0 + Self.unfinished, $0) }) {
+        // The copy becomes the marker, so that the last rename both completes the store and removes the marker.
+        let renames =
+            [(copyPath, marker)] + moves + [
+                (logDirectory + Self.unfinished, logDirectory), (marker, path),
+            ]
+        for (old, new) in renames {
             guard rename(old, new) == 0 else {
                 throw CommandFailure("\(old): \(String(cString: strerror(errno)))")
             }
@@ -97,14 +106,14 @@ struct FileRestore {
         try LocalDirectory.create(logDirectory + Self.unfinished)
         try Self.verify(manifest, in: folder) { name in
             name == BackupManifest.databaseName
-                ? path + Self.unfinished
+                ? copyPath
                 : logDirectory + Self.unfinished + name.dropFirst(BackupManifest.logFolder.count)
         }
         try LocalDirectory.sync(logDirectory + Self.unfinished)
     }
 
     private func changeCopy(_ change: (EmbeddedStore) async throws -> Void) async throws {
-        let store = try EmbeddedStore(path: path + Self.unfinished, settings: .alone)
+        let store = try EmbeddedStore(path: copyPath, settings: .alone)
         do {
             try await change(store)
         } catch {
@@ -112,13 +121,13 @@ struct FileRestore {
             throw error
         }
         await store.close()
-        try EmbeddedStore.makeSelfContained(path + Self.unfinished)
+        try EmbeddedStore.makeSelfContained(copyPath)
     }
 
-    private func removeUnfinished() {
-        EmbeddedStore.removeAuxiliaryFiles(of: path + Self.unfinished)
-        for file in [path, logDirectory] {
-            try? FileManager.default.removeItem(atPath: file + Self.unfinished)
+    private func removeCopies() {
+        EmbeddedStore.removeAuxiliaryFiles(of: copyPath)
+        for file in [copyPath, logDirectory + Self.unfinished] {
+            try? FileManager.default.removeItem(atPath: file)
         }
     }
 
