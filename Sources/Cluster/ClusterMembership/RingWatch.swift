@@ -141,9 +141,14 @@ package final class RingWatch: IngesterDirectory {
     /// Returns the tenants whose queries may skip an ingester, because their shards have not included it recently.
     ///
     /// - Returns: nil if the shard sizes or the ring's recent past are unknown, or the ring does not list the ingester.
-    package func strayTenants(among tenants: [TenantID], on instance: String) -> [TenantID]? {
+    package func strayTenants(
+        among tenants: [TenantID],
+        on instance: String,
+        margin: RingHistory.Margin = .long
+    ) -> [TenantID]? {
         let (ring, history) = work.withLock { ($0.observed.ring, $0.observed.history) }
-        guard shards.areKnown, let lookBack = history.lookBackOfWrites(on: ring, at: clock.uptime),
+        guard shards.areKnown,
+            let lookBack = history.lookBackOfWrites(on: ring, at: clock.uptime, margin: margin),
             let index = ring.members.firstIndex(where: { $0.instance == instance })
         else { return nil }
         return tenants.filter {

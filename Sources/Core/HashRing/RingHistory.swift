@@ -77,15 +77,22 @@ public struct RingHistory: Sendable {
         )
     }
 
-    /// The look-back that covers every write of a process that follows the ring and the limits.
+    /// The time by which writes to a former member of a shard count as stray before queriers stop asking it.
     ///
-    /// It spans three quarters of the lag. The last quarter leaves time to tell queriers of writes outside this
-    /// look-back, before they stop asking a former member of a shard.
+    /// The values are eighths of the lag.
+    package enum Margin: Int64 {
+        /// The margin for refusing writes; it is shorter, so that continuous writes are announced and never refused.
+        case short = 1
+        /// The margin for announcing writes to queriers.
+        case long = 2
+    }
+
+    /// The look-back that covers every write of a process that follows the ring and the limits.
     ///
     /// - Returns: nil if this process has not watched the ring for that long, and the store has not told it since when
     ///   each member has held its place.
-    package func lookBackOfWrites(on ring: HashRing, at now: Int64) -> LookBack? {
-        let since = now - lag / 4 * 3
+    package func lookBackOfWrites(on ring: HashRing, at now: Int64, margin: Margin) -> LookBack? {
+        let since = now - lag + lag / 8 * margin.rawValue
         guard let began else { return nil }
         let seen = ring.members.map { sightings[$0.instance] ?? Sighting() }
         let hasWatched = began <= since

@@ -22,7 +22,9 @@ extension ServiceProcess {
         parts.statistics = statisticsAPI(node.watch)
 
         var services = shared + assembly.storeServices() + [clients] + node.services
-        services.append(ShardComparison(of: node.watch, in: store.kind, assembly.roles))
+        services.append(
+            ShardComparison(of: node.watch, assembly.roles, holders: store.kind.leaseHolders)
+        )
         return await run(services + server(parts))
     }
 }

@@ -29,7 +29,9 @@ extension ServiceProcess {
         services.append(
             FlushRequestService(store.kind, ingesters: node.watch, clock: assembly.roles.clock)
         )
-        services.append(ShardComparison(of: node.watch, in: store.kind, assembly.roles))
+        services.append(
+            ShardComparison(of: node.watch, assembly.roles, holders: store.kind.leaseHolders)
+        )
         var parts = parts(title: "Engram querier")
         parts.ring = ringAPI(node.watch)
         reportConnections(of: node.watch)

@@ -1,7 +1,7 @@
 public import ClusterInterface
 internal import CoreMetrics
 internal import HeadStorage
-internal import MetricsModel
+package import MetricsModel
 internal import Scheduling
 internal import Synchronization
 internal import Telemetry
@@ -37,6 +37,7 @@ public final class Ingester: IngesterClient {
     let heartbeats = Mutex(RuleHeartbeats())
     private let compareStamp = Mutex<@Sendable (Int64) -> Int64>({ _ in 0 })
     private let onMissedWrites = Mutex<@Sendable (String) -> Void>({ _ in })
+    private let writeAdmission = Mutex<WriteAdmission?>(nil)
     let deletionSource = Mutex<DeletionSource?>(nil)
     /// The backoff for early flushes that failed to free enough memory.
     let relief = Mutex(FlushBackoff())
@@ -131,6 +132,11 @@ public final class Ingester: IngesterClient {
 
     public func logStamp(lastSeen: Int64) -> Int64 { compareStamp.withLock { $0 }(lastSeen) }
 
+    /// Sets a check that each write has to pass before it is stored.
+    package func admitWrites(with admit: @escaping @Sendable (TenantID) async throws -> Void) {
+        writeAdmission.withLock { $0 = WriteAdmission(admit: admit) }
+    }
+
     package func observeMissedWrites(_ body: @escaping @Sendable (_ instance: String) -> Void) {
         onMissedWrites.withLock { $0 = body }
     }
@@ -138,6 +144,9 @@ public final class Ingester: IngesterClient {
     public func noteMissedWrites(of instance: String) { onMissedWrites.withLock { $0 }(instance) }
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
+        if batch.withdrawnReceipt == nil, let admission = writeAdmission.withLock({ $0 }) {
+            try await admission.admit(batch.tenant)
+        }
         let life = life
         // The last writes before a stop can be withdrawn until they are flushed.
         guard life.takesWrites || life.takesReads && batch.withdrawnReceipt != nil else {
@@ -280,4 +289,9 @@ public final class Ingester: IngesterClient {
         metrics.metadataOfFullMetrics.increment(by: exemplars.metadataOfFullMetrics)
         return ticket
     }
+}
+
+/// Wraps the closure, because a mutex can add a thunk to a bare closure with each access.
+private struct WriteAdmission {
+    let admit: @Sendable (TenantID) async throws -> Void
 }

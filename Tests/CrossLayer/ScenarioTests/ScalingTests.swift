@@ -1,4 +1,7 @@
 import Assembly
+import ClusterInterface
+import Ingestion
+import MetricsModel
 import ServerAssembly
 import Testing
 
@@ -75,9 +78,43 @@ import Testing
                 scenario.cluster.network.cut(from: distributor.name, to: "database", true)
             }
             member.setReadOnly(false)
-            scenario.wait(300)
-            #expect(scenario.write())
+            try scenario.withoutFailures { scenario.wait(300) }
             #expect(scenario.logged("writes outside a tenant's shard") == (isCutOff ? 1 : 0))
+            scenario.cluster.network.healAll()
+        }
+    }
+
+    @Test(arguments: [12, 300] as [Int64])
+    func `the first stray write of a quiet tenant succeeds only once queries find it`(
+        retryDelay: Int64
+    ) throws {
+        try Scenario.play(ingestersPerZone: 2) { scenario in
+            let quiet = scenario.cluster.clients[1]
+            func write() -> Bool { scenario.succeeds { await quiet.write(tries: 1) } }
+            scenario.database.setShardSize(3, of: quiet.tenant)
+            scenario.wait(300)
+            try watchStrayWrites(of: scenario.ingesters, in: scenario)
+            try compareShards(in: scenario)
+            #expect(write())
+            let shard = scenario.ingesters.filter {
+                $0.ingester?.newestTimes.contains { tenant, _ in tenant == quiet.tenant } == true
+            }
+            try #require(shard.count == 3)
+            for member in shard { member.setReadOnly(true) }
+            scenario.wait(30)
+            for distributor in scenario.cluster.distributors {
+                scenario.cluster.network.cut(from: distributor.name, to: "database", true)
+            }
+            for member in shard { member.setReadOnly(false) }
+            scenario.wait(400)
+            #expect(scenario.flush())
+            scenario.wait(30)
+            // Each answer is compared with the acknowledged samples.
+            #expect(!write())
+            #expect(scenario.query(as: quiet) == [true, true])
+            scenario.wait(retryDelay)
+            #expect(write())
+            #expect(scenario.query(as: quiet) == [true, true])
             scenario.cluster.network.healAll()
         }
     }
@@ -124,6 +161,23 @@ import Testing
                 scenario.wait(20)
             }
             #expect(scenario.query(as: scenario.cluster.clients[1]) == [false, false])
+        }
+    }
+
+    private func compareShards(in scenario: Scenario) throws {
+        for querier in scenario.cluster.queriers {
+            let server = try #require(scenario.cluster.servers[querier.name])
+            let watch = try #require(querier.role).watch
+            let comparison = ShardComparison(of: watch, server.assembly.roles) {
+                [database = scenario.database] prefix in
+                // The name of such a lease ends with its holder and a number.
+                database.leases.filter {
+                    $0.key.contains(prefix) && $0.value.expiresAt >= database.now
+                }
+                .compactMap { $0.key.split(separator: "/").dropLast().last.map(String.init) }
+            }
+            let task = scenario.cluster.simulator.spawn { _ = try? await comparison.run() }
+            server.process.atEnd { task.cancel() }
         }
     }
 

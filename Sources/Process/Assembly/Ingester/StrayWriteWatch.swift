@@ -12,29 +12,30 @@ internal import ServiceLifecycle
 package struct StrayWriteWatch: Service {
     private let node: RingIngester
     private let builder: RoleBuilder
-    private let leases: ShardLeases
+    private let gate: StrayWriteGate
 
     private static let reminderInterval = Duration.seconds(600)
 
     package init(of node: RingIngester, _ builder: RoleBuilder) {
         self.node = node
         self.builder = builder
-        leases = ShardLeases(builder)
+        gate = StrayWriteGate(on: node.watch, builder)
+        node.ingester.admitWrites { [weak gate] in try await gate?.admit($0) }
     }
 
     package func run() async throws {
-        let clock = builder.clock
+        let (clock, interval) = (builder.clock, ShardLeases(builder).interval)
         var reminder = Reminder(every: Self.reminderInterval, on: clock)
         // The log does not say when its samples arrived, so the first round after the replay checks all tenants.
         var checkedThrough = Int64.min
-        await PeriodicJob(every: leases.interval, on: clock).run {
+        await PeriodicJob(every: interval, on: clock).run {
             guard node.ingester.life.takesReads else { return }
             let began = clock.wallClock
             // Other services report a store that does not answer, and the next round checks these writes again.
             guard let tenants = try? await announceStrays(since: checkedThrough) else { return }
             let isAfterReplay = checkedThrough == .min
             // Rounds overlap, because a write reads the clock before it reaches the head.
-            checkedThrough = began - leases.interval.milliseconds
+            checkedThrough = began - interval.milliseconds
             guard let tenant = tenants.first else { return }
             if isAfterReplay {
                 builder.logger.info(
@@ -52,6 +53,7 @@ package struct StrayWriteWatch: Service {
 
     /// - Returns: The tenants with writes outside their shard since `time`; nil if that is not known yet.
     private func announceStrays(since time: Int64) async throws -> [TenantID]? {
+        if gate.expectsRetry { try await gate.announce() }
         let (watch, instance) = (node.watch, builder.settings.instanceID)
         let written = node.ingester.tenants(writtenSince: time)
         guard let suspects = watch.strayTenants(among: written, on: instance) else { return nil }
@@ -59,7 +61,7 @@ package struct StrayWriteWatch: Service {
         // The writer may have a newer ring, in which this ingester has replaced a member of the shard.
         try await watch.refreshNow()
         let strays = watch.strayTenants(among: suspects, on: instance)
-        if strays?.isEmpty == false { try await leases.announce(ShardLeases.strayDigest) }
+        if strays?.isEmpty == false { try await gate.announce() }
         return strays
     }
 }

@@ -4,19 +4,25 @@ package import ClusterMembership
 internal import Logging
 internal import MetricsModel
 internal import ServiceLifecycle
-package import StorageSchema
 
 /// Publishes a digest of the tenant shard sizes in the store, and compares it with the digests of other distributors
 /// and queriers.
 package struct ShardComparison: Service {
     private let shards: TenantShards
-    private let store: any SQLStore & RoleStore
+    private let holders: @Sendable (_ prefix: String) async throws -> [String]
     private let leases: ShardLeases
     private let clock: any ProcessClock
     private let logger: Logger
 
-    package init(of watch: RingWatch, in store: any SQLStore & RoleStore, _ builder: RoleBuilder) {
-        (shards, self.store, clock, logger) = (watch.shards, store, builder.clock, builder.logger)
+    /// - Parameter holders: Lists the holders of the leases whose names have a prefix.
+    package init(
+        of watch: RingWatch,
+        _ builder: RoleBuilder,
+        holders: @escaping @Sendable (_ prefix: String) async throws -> [String]
+    ) {
+        (shards, self.holders, clock, logger) = (
+            watch.shards, holders, builder.clock, builder.logger
+        )
         leases = ShardLeases(builder)
         shards.setAnnounced(false)
     }
@@ -57,6 +63,6 @@ package struct ShardComparison: Service {
     /// Returns the digests of all processes.
     private func exchange(_ own: String, renewing: Bool) async throws -> [String] {
         if renewing { try await leases.announce(own) }
-        return try await store.leaseHolders(ShardLeases.prefix)
+        return try await holders(ShardLeases.prefix)
     }
 }
