@@ -35,9 +35,7 @@ public final class Ingester: IngesterClient {
     let latestChange: Atomic<UInt64>
     private let storedBefore: Mutex<StoredPast>
     let heartbeats = Mutex(RuleHeartbeats())
-    private let compareStamp = Mutex<@Sendable (Int64) -> Int64>({ _ in 0 })
-    private let onMissedWrites = Mutex<@Sendable (String) -> Void>({ _ in })
-    private let writeAdmission = Mutex<WriteAdmission?>(nil)
+    private let callbacks = Mutex(Callbacks())
     let deletionSource = Mutex<DeletionSource?>(nil)
     /// The backoff for early flushes that failed to free enough memory.
     let relief = Mutex(FlushBackoff())
@@ -127,25 +125,29 @@ public final class Ingester: IngesterClient {
 
     /// Sets the function that answers ``logStamp(lastSeen:)``; only the owner of the disk knows the stamp.
     package func compareStamps(with compare: @escaping @Sendable (Int64) -> Int64) {
-        compareStamp.withLock { $0 = compare }
+        callbacks.withLock { $0.compareStamp = compare }
     }
 
-    public func logStamp(lastSeen: Int64) -> Int64 { compareStamp.withLock { $0 }(lastSeen) }
+    public func logStamp(lastSeen: Int64) -> Int64 {
+        callbacks.withLock { $0 }.compareStamp(lastSeen)
+    }
 
     /// Sets a check that each write has to pass before it is stored.
     package func admitWrites(with admit: @escaping @Sendable (TenantID) async throws -> Void) {
-        writeAdmission.withLock { $0 = WriteAdmission(admit: admit) }
+        callbacks.withLock { $0.admitWrite = admit }
     }
 
     package func observeMissedWrites(_ body: @escaping @Sendable (_ instance: String) -> Void) {
-        onMissedWrites.withLock { $0 = body }
+        callbacks.withLock { $0.onMissedWrites = body }
     }
 
-    public func noteMissedWrites(of instance: String) { onMissedWrites.withLock { $0 }(instance) }
+    public func noteMissedWrites(of instance: String) {
+        callbacks.withLock { $0 }.onMissedWrites(instance)
+    }
 
     public func write(_ batch: WriteBatch) async throws -> WriteAnswer {
-        if batch.withdrawnReceipt == nil, let admission = writeAdmission.withLock({ $0 }) {
-            try await admission.admit(batch.tenant)
+        if batch.withdrawnReceipt == nil, let admit = callbacks.withLock({ $0 }).admitWrite {
+            try await admit(batch.tenant)
         }
         let life = life
         // The last writes before a stop can be withdrawn until they are flushed.
@@ -291,7 +293,9 @@ public final class Ingester: IngesterClient {
     }
 }
 
-/// Wraps the closure, because a mutex can add a thunk to a bare closure with each access.
-private struct WriteAdmission {
-    let admit: @Sendable (TenantID) async throws -> Void
+/// A mutex must not hold a closure directly: each access would wrap it again, until a call overflows the stack.
+private struct Callbacks {
+    var compareStamp: @Sendable (Int64) -> Int64 = { _ in 0 }
+    var onMissedWrites: @Sendable (String) -> Void = { _ in }
+    var admitWrite: (@Sendable (TenantID) async throws -> Void)?
 }

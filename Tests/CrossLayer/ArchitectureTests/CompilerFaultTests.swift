@@ -1,6 +1,6 @@
 import Testing
 
-/// Code that Swift 6.3 compiles wrongly only when it optimises, so that no other test would notice.
+/// Code that Swift 6.3 compiles wrongly in ways that other tests would not notice.
 @Suite struct CompilerFaultTests {
     /// A task that returns `(index, await value())` may lose the index: https://github.com/swiftlang/swift/pull/91911.
     @Test func `no tuple is built around an await`() throws {
@@ -10,6 +10,14 @@ import Testing
                 !Self.awaitsInTuple(file.text),
                 "\(file.path): await first, then build the tuple"
             )
+        }
+    }
+
+    /// Each access wraps such a closure again, until a call overflows the stack.
+    @Test func `no mutex holds a closure directly`() throws {
+        for file in try SourceTree.read().files.values.joined() {
+            let isFound = ["Mutex<@", "Mutex<(@", "Mutex({"].contains { file.text.hasBytes(of: $0) }
+            #expect(!isFound, "\(file.path): put the closure into a struct")
         }
     }
 
