@@ -161,6 +161,22 @@ final class RestoredDatabaseTests {
         await store.close()
     }
 
+    @Test(arguments: [3, 100])
+    func `a command waits up to five seconds for the checks of ingesters`(needed: Int) async throws
+    {
+        _ = try await store.status(advancing: .always)
+        try backUp()
+        try restore()
+        var pauses = 0
+        try await store.waitForChecks { _ in
+            pauses += 1
+            guard pauses == needed, let term = store.currentTerm else { return }
+            try await store.noteChecked("a", in: term, isComplete: true)
+        }
+        #expect(pauses == min(needed, 20))
+        await store.close()
+    }
+
     @Test func `no block expires before the process has checked for lost commits`() async throws {
         let follower = StoreFollower(history: store, losses: store, timeout: 3_600_000) {
             [uptime] in

@@ -165,6 +165,8 @@ struct StoreAccess: Sendable {
         onEvent: @escaping @Sendable (CompactionEvent) -> Void
     ) async throws -> Compactor {
         try await loadLimits()
+        // A failover may have lost a longer retention. The check for lost commits then restarts the change delay.
+        try await (opened.kind as? any StoreHistory)?.waitForChecks(sleep: SystemClock().sleep)
         return Compactor(
             settings: compaction,
             store: opened.kind,
