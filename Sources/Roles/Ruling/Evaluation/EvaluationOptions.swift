@@ -5,6 +5,8 @@ internal import Scheduling
 package struct EvaluationOptions: Sendable {
     /// Whether a later evaluation is already due; firing alerts are then not sent yet.
     package var isCatchUp = false
+    /// Whether the group may never reach the present, so that its alerts are sent even during a catch-up.
+    var isFallingBehind = false
     /// How many milliseconds this evaluation time lies before the newest one that is due.
     package var delay: Int64 = 0
     /// Whether the results may be stored already, by an evaluation that was interrupted.

@@ -143,7 +143,7 @@ package struct GroupEvaluator: Sendable {
         return alerts.takeDue(
             at: slot,
             resendDelay: settings.resendDelay,
-            isCatchUp: options.isCatchUp
+            isCatchUp: options.isCatchUp && !options.isFallingBehind
         )
     }
 

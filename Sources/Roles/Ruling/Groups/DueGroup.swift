@@ -21,4 +21,9 @@ package struct DueGroup: Sendable {
     let interruptedAt: Int64
     /// See ``EvaluationOptions/skipsUnavailable``.
     let skipsUnavailable: Bool
+    /// See ``ScheduledGroup/unfinishedCount``.
+    let unfinishedCount: Int?
+
+    /// Whether the last turn has not brought the group closer to the present.
+    var isFallingBehind: Bool { unfinishedCount.map { times.count >= $0 } ?? false }
 }

@@ -299,6 +299,7 @@ package struct GroupQueue: Sendable {
         entry.state.lastSlot = first - entry.schedule.interval
         entry.state.missedCount += missed
         entry.takenAt = now
+        let unfinishedCount = entry.unfinishedCount.take()
         entries[key] = entry
         running.insert(key)
         if !entry.isProven { probation.begin(key, isSuspect: entry.isSuspect, at: now) }
@@ -314,7 +315,8 @@ package struct GroupQueue: Sendable {
             interruptedAt: entry.interruptedAt,
             skipsUnavailable: entry.unavailableSince.map {
                 abs(now - $0) >= ScheduledGroup.patience
-            } ?? false
+            } ?? false,
+            unfinishedCount: unfinishedCount
         )
     }
 

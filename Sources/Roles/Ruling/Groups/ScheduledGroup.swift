@@ -14,6 +14,8 @@ struct ScheduledGroup: Sendable {
     var retryAt: Int64 = 0
     /// When the group was last taken from the queue.
     var takenAt: Int64 = .min
+    /// The number of evaluation times that were due in the last turn; nil unless that turn ran out of time.
+    var unfinishedCount: Int?
     /// Whether the cluster did not answer in the last evaluation.
     var isPostponed = false
     /// Whether a rule may have had alerts in another group, which are looked for before the next evaluation.

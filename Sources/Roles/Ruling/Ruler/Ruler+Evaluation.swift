@@ -15,6 +15,10 @@ extension Ruler {
     private static let recoveryTime: Int64 = 300_000
     /// After this time, a group that is catching up goes back into the queue, so that other groups get their turn.
     private static let turnSeconds = 2.0
+    /// The rules of a group that needs several turns get a warning from this delay on, in milliseconds.
+    private static let longDelay: Int64 = 30_000
+    private static let delayWarning =
+        "The group's evaluations are behind their schedule, so its results and alerts are late. If this lasts, give the tenant's slow groups longer intervals."
 
     /// The groups whose evaluation time has come; each must then be given to ``evaluate(_:at:)``.
     func takeDue(at now: Int64) -> [DueGroup] {
@@ -78,7 +82,9 @@ extension Ruler {
             case .failed: break
             case .lost: return
             }
-            if isLast { return }
+            if isLast, slot != times.last {
+                return queue.withLock { $0.entries[due.key]?.unfinishedCount = due.times.count }
+            }
         }
     }
 
@@ -110,6 +116,9 @@ extension Ruler {
         metrics.evaluations.increment()
         if options.isCatchUp { metrics.catchUps.increment() } else { state.noteLag(at: slot) }
         noteFailures(due, state, before: before)
+        if due.unfinishedCount != nil, options.delay >= Self.longDelay {
+            warnOfDelay(due, &state, before: before)
+        }
         logger.note(rulesWithoutSeries: state.takeRulesWithoutSeries(), in: due.key)
         state.endEvaluation(isComplete: true)
         queue.withLock { queue in
@@ -136,6 +145,7 @@ extension Ruler {
         }
         options.namespace = due.key.namespace
         options.isCatchUp = slot != due.times.last
+        options.isFallingBehind = due.isFallingBehind
         options.delay = (due.times.last ?? slot) - slot
         // Without the store, another process may evaluate the group too.
         options.mayBeRepeated =
@@ -172,6 +182,18 @@ extension Ruler {
         var state = marked
         state.endEvaluation(isComplete: false)
         if state != marked { _ = await save(state, of: due.key, due.partition) }
+    }
+
+    private func warnOfDelay(_ due: DueGroup, _ state: inout GroupState, before: GroupState) {
+        func isWarned(_ rule: RuleState) -> Bool {
+            rule.warning?.hasPrefix(Self.delayWarning) == true
+        }
+        for index in state.rules.indices where !isWarned(state.rules[index]) {
+            state.rules[index].warning = [Self.delayWarning, state.rules[index].warning]
+                .compactMap(\.self).joined(separator: " ")
+        }
+        guard !before.rules.contains(where: isWarned) else { return }
+        logger.warning("a rule group is behind its schedule", metadata: due.key.metadata())
     }
 
     /// Logs the errors and warnings that rules did not have before.

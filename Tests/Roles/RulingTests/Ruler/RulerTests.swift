@@ -146,6 +146,29 @@ import Testing
         }
     }
 
+    /// Each turn has two evaluations, so the group gains time only if less than two minutes lie between its turns.
+    @Test(arguments: [1, 2, 3] as [Int64])
+    func `a slow group warns, and holds back its alerts only while it gains time`(
+        minutes: Int64
+    ) async throws {
+        try await withStore { store in
+            let (tenant, sink, start) = (Tenant(), RecordingSink(), 1000 * Self.minute)
+            let rules = try groups("  - {alert: A, expr: absent(slow)}\n")
+            let ruler = try await ruler(tenant, store, rules, at: start, sink: sink)
+            func warning() -> String? {
+                ruler.groups(of: .anonymous).values.first?.state.rules[0].warning
+            }
+            await evaluateDue(ruler, at: start + 10 * Self.minute)
+            #expect(sink.take().isEmpty && warning() == nil)
+            let now = start + (10 + minutes) * Self.minute
+            await evaluateDue(ruler, at: now)
+            #expect(sink.take().isEmpty == (minutes == 1))
+            #expect(warning()?.contains("behind their schedule") == true)
+            for _ in 0..<5 { await evaluateDue(ruler, at: now) }
+            #expect(!sink.take().isEmpty && warning() == nil)
+        }
+    }
+
     @Test func `every evaluation time has a sample, whatever was away`() async throws {
         try await withStore { store in
             let tenant = Tenant()
