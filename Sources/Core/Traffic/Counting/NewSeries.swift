@@ -11,7 +11,9 @@ struct NewSeries: Sendable {
         var newShare: Double
     }
 
-    private typealias Starts = [Labels: (time: Int64, value: Double, hasNewTarget: Bool)]
+    private typealias Starts = [Labels: (
+        time: Int64, value: Double, hasNewTarget: Bool, isBurst: Bool
+    )]
 
     /// The labels that a series shares with the series that can show a restart of its target.
     private static let siblingLabels = LabelNameSet(
@@ -26,7 +28,12 @@ struct NewSeries: Sendable {
         guard !births.hasJustStarted(target) else { return }
         for series in instrument.parts[part].replicas {
             starts[instrument.source.labels(at: series)] = (
-                life.start, life.firstValue, !births.isScraped(target, at: life.start)
+                life.start, life.firstValue, !births.isScraped(target, at: life.start),
+                Births.isBurst(
+                    life.firstValue,
+                    followedBy: life.firstRate,
+                    interval: births.interval(of: target)
+                )
             )
         }
     }
@@ -53,6 +60,13 @@ struct NewSeries: Sendable {
             among: Set(starts.keys.filter { lastSamples[$0] == nil }.map { counts[$0] ?? $0 }),
             until: span.lowerBound
         )
+        let expired = try await Self.mayHaveExpired(
+            starts.filter { lastSamples[$0] == nil && $1.isBurst && !$1.hasNewTarget }
+                .map { counts[$0.key] ?? $0.key },
+            before: time,
+            storage
+        )
+        let possiblyOld = older.union(expired)
         var returns: [Labels: Return] = [:]
         for (labels, start) in starts {
             if let last = lastSamples[labels] {
@@ -61,11 +75,34 @@ struct NewSeries: Sendable {
                     gap: last.time...start.time,
                     newShare: (start.value - last.value) / start.value
                 )
-            } else if older.contains(counts[labels] ?? labels) {
+            } else if possiblyOld.contains(counts[labels] ?? labels) {
                 returns[labels] = Return(gap: span.lowerBound...start.time, newShare: 1)
             }
         }
         return try await Self.applyingHiddenResets(to: returns, storage, memory)
+    }
+
+    /// The series whose targets are older than the retention, which may thus have removed their earlier samples.
+    private static func mayHaveExpired(
+        _ series: [Labels],
+        before time: Int64,
+        _ storage: any TrafficStorage
+    ) async throws -> [Labels] {
+        guard !series.isEmpty else { return [] }
+        let selector = try LabelMatcher.selector(
+            including: series.map { $0.keeping(siblingLabels) }
+        )
+        let removals = try await storage.removals(
+            of: [selector],
+            in: TimeRange(after: min(0, time)...time)
+        )
+        guard let cutoff = removals.cutoffs.filter({ 0 < $0 && $0 < time }).max() else { return [] }
+        let oldest = try await storage.seriesLabels(
+            selector,
+            until: cutoff + Slots.hour
+        )
+        let targets = Set(oldest.map { $0.keeping(siblingLabels) })
+        return series.filter { targets.contains($0.keeping(siblingLabels)) }
     }
 
     private static func lastSamples(

@@ -1,3 +1,4 @@
+import ClusterInterface
 import Ingestion
 import JSONCoding
 import MetricsModel
@@ -107,6 +108,38 @@ import Testing
             try await node.report().text(of: "warnings")
                 == (isOld ? HiddenResets.warning.string : "")
         )
+    }
+
+    @Test(
+        arguments: [(4, 500, true), (4, 3, false), (1, 500, false)] as [(Int64, Double, Bool)],
+        [false, true]
+    )
+    func `a high first value has a warning if its pod is older than the retention`(
+        pod: (days: Int64, failures: Double, isDoubtful: Bool),
+        isByRule: Bool
+    ) async throws {
+        var limits = TenantLimits()
+        let (name, period) = (
+            "istio_requests_total", TestNode.now - MeshNode.end + 48 * MeshNode.hour
+        )
+        if isByRule {
+            limits.retentionRules = [
+                RetentionRule(selector: name, matchers: [.metric(name)], period: period)
+            ]
+        } else {
+            limits.retentionMilliseconds = period
+        }
+        let node = MeshNode(limits: limits)
+        _ = try await node.offer([
+            series([:], days: pod.days) { 1e6 + Double($0) },
+            series(["response_code": "503"]) { $0 < -25 ? nil : pod.failures },
+        ])
+        _ = await node.node.ingester.flushAll()
+        let budget = try await node.budget(
+            of: try MeshNode.objective("workload: shop/cart, period: 1h")
+        )
+        #expect(budget["bad"]?.number == pod.failures)
+        #expect(budget.text(of: "warnings") == (pod.isDoubtful ? HiddenResets.warning.string : ""))
     }
 
     enum Past: CaseIterable { case dropped, restarted, unscraped, otherSeries }
