@@ -130,7 +130,7 @@ struct QueryIndicator: Sendable {
             $0.calls(Self.counterFunctions) && $0.selectors.contains { TrafficMetric($0) == nil }
         }) {
             texts.append(
-                "The queries are not plain sums of counters, so PromQL computes them. It misses the first value of a new series, and an empty result counts as no events."
+                "The queries are not plain sums of counters, so PromQL computes them. It extrapolates, it misses the first value of a new series, and an empty result counts as no events."
             )
         }
         if total != nil, queries.contains(where: \.dropsUnmatchedSeries) {
