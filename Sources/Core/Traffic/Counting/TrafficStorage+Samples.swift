@@ -16,7 +16,7 @@ extension TrafficStorage {
         return false
     }
 
-    /// Those of the given series that have samples up to a time, however long ago.
+    /// Returns the members of `series` that have any stored sample at or before `time`.
     func existing(among series: Set<Labels>, until time: Int64) async throws -> Set<Labels> {
         let targets = Dictionary(grouping: series) { $0.keeping(Instrument.targetLabels) }
             .sorted { $0.key < $1.key }
