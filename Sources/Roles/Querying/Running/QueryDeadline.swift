@@ -36,7 +36,13 @@ final class QueryDeadline: Sendable {
 
     var wasCancelled: Bool { isCancelled.load(ordering: .relaxed) }
 
-    var isOver: Bool { hasExpired || now() >= end }
+    /// Whether the time limit is reached.
+    ///
+    /// It also records the expiry, so that work that stops because of it ends as a timeout and not as a cancellation.
+    var isOver: Bool {
+        if now() >= end { expire() }
+        return hasExpired
+    }
 
     /// Whether the query was cancelled, or was found to be at its time limit; it reads no clock.
     var wasToldToEnd: Bool { wasCancelled || hasExpired }

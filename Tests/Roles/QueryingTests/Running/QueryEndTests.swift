@@ -36,6 +36,48 @@ import Testing
         await expect(.cancelled, of: task)
     }
 
+    /// Advances by a millisecond whenever it is read, and never wakes a sleeper, like a machine whose timers are late.
+    private struct SteppingClock: Clock {
+        private let base = ManualClock()
+
+        var minimumResolution: Duration { base.minimumResolution }
+        var now: ManualClock.Instant {
+            base.advance(by: .milliseconds(1))
+            return base.now
+        }
+
+        func sleep(until deadline: ManualClock.Instant, tolerance: Duration?) async throws {
+            try await hangUntilCancelled()
+        }
+    }
+
+    @Test func `a query ends as a timeout wherever it notices its time limit`() async throws {
+        let (store, times) = (MemoryStore(), Array(stride(from: Int64(0), to: 600_000, by: 1000)))
+        let samples = SampleColumns(timestamps: times, values: times.map { Double($0) })
+        try store.add(number: 1, (0..<5).map { (["__name__": "load", "pod": "\($0)"], samples) })
+        for timeout in Int64(1)... {
+            let querier = Querier(FixedDirectory(ingesters: []), store, clock: SteppingClock())
+            do {
+                _ = try await querier.query(
+                    QueryRequest(
+                        "sum(rate(load[5m]))",
+                        at: 0,
+                        to: 600_000,
+                        step: 60_000,
+                        timeout: timeout
+                    )
+                )
+                #expect(timeout > 5)
+                return
+            } catch {
+                try #require(
+                    "\(error)" == "query timed out in query execution",
+                    "after \(timeout) ms"
+                )
+            }
+        }
+    }
+
     @Test func `queries above the limit are refused`() async throws {
         let querier = Querier(hanging) {
             $0.maximumConcurrent = 1
