@@ -279,7 +279,8 @@ import Testing
     func `a querier that fails or hangs costs no answer, and is then left out`(
         mood: MemoryIngester.Mood
     ) async throws {
-        let team = Team(try Self.counters(), [.well, mood])
+        // The clock also advances while the first querier computes, which must not use up the time limit.
+        let team = Team(try Self.counters(), [.well, mood]) { $0.timeout = 365 * Self.day }
         let first = Task { await team.compare(Self.sum) }
         if mood == .hanging {
             try await eventually { team.peers[0].results.withLock { !$0.isEmpty } }
