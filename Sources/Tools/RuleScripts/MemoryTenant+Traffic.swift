@@ -57,8 +57,8 @@ extension MemoryTenant: TrafficStorage {
         matching(matchers, in: range).compactMap { $0.labels.value(of: label) }.distinctByBytes()
     }
 
-    package func seriesLabels(_ matchers: [LabelMatcher], until time: Int64) -> [Labels] {
-        matching(matchers, in: TimeRange(start: .min, end: time + 1)).map(\.labels)
+    package func seriesLabels(_ matchers: [LabelMatcher], in range: TimeRange) -> [Labels] {
+        matching(matchers, in: range).map(\.labels)
     }
 
     /// The input of a rule test has no exemplars.

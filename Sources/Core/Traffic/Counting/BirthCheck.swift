@@ -48,7 +48,7 @@ struct BirthCheck {
         where !returns.targets.contains(time) {
             counts.addDoubt(HiddenResets.warning, at: time)
         }
-        return counts
+        return returns.isComplete ? counts : unchecked(counts)
     }
 
     private func needsLongerLookback(_ counts: TrafficCounts) async throws -> Bool {
@@ -60,15 +60,16 @@ struct BirthCheck {
     /// The times at which targets return from before the lookback, and the series that do.
     private func returns(
         in counts: TrafficCounts
-    ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return]) {
+    ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return], isComplete: Bool) {
         let start = counts.slots.range.lowerBound
         let targets = try await counts.newTargets.returns(of: sources, before: start, in: storage)
-        let series = try await counts.newSeries.returns(
+        let (series, isComplete) = try await counts.newSeries.returns(
+            of: sources,
             before: start,
             withNewTargets: !targets.isEmpty,
             storage
         )
-        return (Set(targets), series)
+        return (Set(targets), series, isComplete)
     }
 
     private func unchecked(_ counts: TrafficCounts) -> TrafficCounts {

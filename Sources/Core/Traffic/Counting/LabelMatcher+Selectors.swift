@@ -17,6 +17,17 @@ extension LabelMatcher {
         )
     }
 
+    /// Selectors that together match all given series, each for a batch of their targets.
+    static func selectors(including series: Set<Labels>) throws -> [[LabelMatcher]] {
+        let targets = Dictionary(grouping: series) { $0.keeping(Instrument.targetLabels) }
+            .sorted { $0.key < $1.key }
+        // The names of more targets may not fit into a selector, which would then match all targets.
+        let batchSize = 200
+        return try stride(from: 0, to: targets.count, by: batchSize).map {
+            try selector(including: targets[$0...].prefix(batchSize).flatMap(\.value))
+        }
+    }
+
     /// One selector that matches all given series, and few others.
     static func selector(including series: [Labels]) throws -> [LabelMatcher] {
         try (series.min()?.pairs ?? []).compactMap { label in

@@ -11,7 +11,7 @@ struct NewSeries: Sendable {
         var newShare: Double
     }
 
-    private typealias Starts = [Labels: (
+    typealias Starts = [Labels: (
         time: Int64, value: Double, hasNewTarget: Bool, isBurst: Bool
     )]
 
@@ -41,12 +41,14 @@ struct NewSeries: Sendable {
     /// The series that return from before a time.
     ///
     /// - Parameter withNewTargets: Whether targets that seem to be new may have samples in the longest lookback.
+    /// - Returns: `isComplete` is false if only the longest lookback could be searched.
     func returns(
+        of sources: [[LabelMatcher]],
         before time: Int64,
         withNewTargets: Bool,
         _ storage: any TrafficStorage
-    ) async throws -> [Labels: Return] {
-        guard !starts.isEmpty else { return [:] }
+    ) async throws -> (series: [Labels: Return], isComplete: Bool) {
+        guard !starts.isEmpty else { return ([:], true) }
         let (span, memory) = (time - CountingTimes.longestLookback...time, storage.memory.part())
         let wanted = starts.filter { withNewTargets || !$0.value.hasNewTarget }
         let counts = try await Self.newCountSeries(of: wanted, after: span, storage, memory)
@@ -56,17 +58,15 @@ struct NewSeries: Sendable {
             storage,
             memory
         )
-        let older = try await storage.existing(
-            among: Set(starts.keys.filter { lastSamples[$0] == nil }.map { counts[$0] ?? $0 }),
-            until: span.lowerBound
+        let history = UnreadHistory(
+            storage: storage,
+            sources: sources,
+            lookbackStart: span.lowerBound
         )
-        let expired = try await Self.mayHaveExpired(
-            starts.filter { lastSamples[$0] == nil && $1.isBurst && !$1.hasNewTarget }
-                .map { counts[$0.key] ?? $0.key },
-            before: time,
-            storage
+        let unreadEnds = try? await history.ends(
+            of: starts.filter { lastSamples[$0.key] == nil },
+            substitutes: counts
         )
-        let possiblyOld = older.union(expired)
         var returns: [Labels: Return] = [:]
         for (labels, start) in starts {
             if let last = lastSamples[labels] {
@@ -75,34 +75,13 @@ struct NewSeries: Sendable {
                     gap: last.time...start.time,
                     newShare: (start.value - last.value) / start.value
                 )
-            } else if possiblyOld.contains(counts[labels] ?? labels) {
-                returns[labels] = Return(gap: span.lowerBound...start.time, newShare: 1)
+            } else if let end = unreadEnds?[labels] {
+                returns[labels] = Return(gap: min(end, start.time)...start.time, newShare: 1)
             }
         }
-        return try await Self.applyingHiddenResets(to: returns, storage, memory)
-    }
-
-    /// The series whose targets are older than the retention, which may thus have removed their earlier samples.
-    private static func mayHaveExpired(
-        _ series: [Labels],
-        before time: Int64,
-        _ storage: any TrafficStorage
-    ) async throws -> [Labels] {
-        guard !series.isEmpty else { return [] }
-        let selector = try LabelMatcher.selector(
-            including: series.map { $0.keeping(siblingLabels) }
+        return (
+            try await Self.applyingHiddenResets(to: returns, storage, memory), unreadEnds != nil
         )
-        let removals = try await storage.removals(
-            of: [selector],
-            in: TimeRange(after: min(0, time)...time)
-        )
-        guard let cutoff = removals.cutoffs.filter({ 0 < $0 && $0 < time }).max() else { return [] }
-        let oldest = try await storage.seriesLabels(
-            selector,
-            until: cutoff + Slots.hour
-        )
-        let targets = Set(oldest.map { $0.keeping(siblingLabels) })
-        return series.filter { targets.contains($0.keeping(siblingLabels)) }
     }
 
     private static func lastSamples(
@@ -170,7 +149,7 @@ struct NewSeries: Sendable {
         _ memory: MemoryAccount
     ) async throws -> [Labels: Return] {
         let gaps = Coverage(returns.values.map(\.gap)).spans
-        guard let first = gaps.first, let last = gaps.last else { return [:] }
+        guard let first = gaps.first, let last = gaps.last else { return returns }
         let span =
             first.lowerBound - CounterReading.longestPause...last.upperBound
             + CounterReading.longestPause

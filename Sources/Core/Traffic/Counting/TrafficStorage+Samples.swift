@@ -16,18 +16,11 @@ extension TrafficStorage {
         return false
     }
 
-    /// Returns the members of `series` that have any stored sample at or before `time`.
-    func existing(among series: Set<Labels>, until time: Int64) async throws -> Set<Labels> {
-        let targets = Dictionary(grouping: series) { $0.keeping(Instrument.targetLabels) }
-            .sorted { $0.key < $1.key }
-        // The names of more targets may not fit into a selector, which would then match all targets of the past.
-        let batchSize = 200
+    /// Returns the members of `series` that have samples in a range.
+    func existing(among series: Set<Labels>, in range: TimeRange) async throws -> Set<Labels> {
         var found: Set<Labels> = []
-        for start in stride(from: 0, to: targets.count, by: batchSize) {
-            let selector = try LabelMatcher.selector(
-                including: targets[start...].prefix(batchSize).flatMap(\.value)
-            )
-            found.formUnion(try await seriesLabels(selector, until: time).filter(series.contains))
+        for selector in try LabelMatcher.selectors(including: series) {
+            found.formUnion(try await seriesLabels(selector, in: range).filter(series.contains))
         }
         return found
     }

@@ -42,10 +42,10 @@ package protocol TrafficStorage: Sendable {
         in range: TimeRange
     ) async throws -> [String]
 
-    /// The matching series that have samples up to a time, from the index alone.
+    /// The matching series that have samples in a range, from the index alone.
     ///
-    /// The request gets no warnings about losses of that past, which would otherwise never end.
-    func seriesLabels(_ matchers: [LabelMatcher], until time: Int64) async throws -> [Labels]
+    /// The request gets no warnings about losses in that range, which may be far from the range of the answer.
+    func seriesLabels(_ matchers: [LabelMatcher], in range: TimeRange) async throws -> [Labels]
 
     /// The exemplars of matching series; only the newest ones if the range has too many.
     func exemplars(

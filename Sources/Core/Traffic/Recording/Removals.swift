@@ -2,15 +2,30 @@ package import MetricsModel
 
 /// The times at which a recording may have events that the stored series no longer have.
 package struct Removals: Sendable {
+    package struct Deletion: Sendable {
+        let range: TimeRange
+        private let selectors: [[LabelMatcher]]
+
+        package init(_ selectors: [[LabelMatcher]], in range: TimeRange) {
+            (self.selectors, self.range) = (selectors, range)
+        }
+
+        func matches(_ series: Labels) -> Bool {
+            selectors.contains { $0.allSatisfy { $0.matches(series.first(of: $0.name)) } }
+        }
+    }
+
     /// The times before which the retention or one of its rules removes samples, in milliseconds since the Unix epoch.
     package var cutoffs: [Int64] = []
     /// All earlier samples of a single selector have expired, whatever their other labels are.
     package var keptFrom = Int64.min
-    package var deleted: [TimeRange] = []
+    package var deletions: [Deletion] = []
     /// A removed sample also affects the counts of this many milliseconds after it; see ``Recording/lookback``.
     var lookback: Int64 = 0
 
     package init() {}
+
+    var deleted: [TimeRange] { deletions.map(\.range) }
 
     /// Counts of earlier times may need samples that have expired.
     var expiredUntil: Int64 { (cutoffs.max() ?? .min) + lookback }

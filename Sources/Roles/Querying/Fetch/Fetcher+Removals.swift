@@ -27,7 +27,12 @@ extension Fetcher {
                 deletion.range.start,
                 min(deletion.range.end, deletion.finishedAt ?? .max)
             )
-            removals.deleted.append(TimeRange(start: deletion.range.start, end: end))
+            removals.deletions.append(
+                Removals.Deletion(
+                    deletion.parsedSelectors,
+                    in: TimeRange(start: deletion.range.start, end: end)
+                )
+            )
         }
     }
 }
@@ -36,14 +41,17 @@ extension SeriesDeletion {
     /// Returns false only if the selector's equality matchers rule out all series of the deletion.
     package func mayConcern(_ selector: [LabelMatcher]) -> Bool {
         let fixed = selector.filter { $0.operation == .equal }
-        return selectors.isEmpty
-            || selectors.contains { text in
-                let own = (try? Parser.parseSelector(text).matchers) ?? []
-                return !own.contains { matcher in
-                    fixed.contains {
-                        $0.name.hasSameBytes(as: matcher.name) && !matcher.matches($0.value)
-                    }
+        return parsedSelectors.contains { own in
+            !own.contains { matcher in
+                fixed.contains {
+                    $0.name.hasSameBytes(as: matcher.name) && !matcher.matches($0.value)
                 }
             }
+        }
+    }
+
+    /// The matchers of each selector; a list without matchers stands for all series.
+    fileprivate var parsedSelectors: [[LabelMatcher]] {
+        selectors.isEmpty ? [[]] : selectors.map { (try? Parser.parseSelector($0).matchers) ?? [] }
     }
 }

@@ -23,7 +23,7 @@ struct TrafficRead: TrafficStorage {
 
     func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals {
         var removals = Removals()
-        for selection in selectors.flatMap({ read.selections($0, in: range) }) {
+        for selection in selectors.flatMap({ read.selectionsWithoutLossWarnings($0, in: range) }) {
             try await selection.addRemovals(to: &removals)
         }
         return removals
@@ -79,9 +79,8 @@ struct TrafficRead: TrafficStorage {
         return values
     }
 
-    func seriesLabels(_ matchers: [LabelMatcher], until time: Int64) async throws -> [Labels] {
+    func seriesLabels(_ matchers: [LabelMatcher], in range: TimeRange) async throws -> [Labels] {
         try read.check()
-        let range = TimeRange(start: TimeRange.all.start, end: time + 1)
         var series: [Labels] = []
         for selection in read.selectionsWithoutLossWarnings(matchers, in: range) {
             series += try await selection.series()

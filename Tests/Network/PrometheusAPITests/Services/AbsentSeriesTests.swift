@@ -1,7 +1,9 @@
 import ClusterInterface
+import EmbeddedStorage
 import Ingestion
 import JSONCoding
 import MetricsModel
+import StorageSchema
 import TestSupport
 import Testing
 
@@ -140,6 +142,70 @@ import Testing
         )
         #expect(budget["bad"]?.number == pod.failures)
         #expect(budget.text(of: "warnings") == (pod.isDoubtful ? HiddenResets.warning.string : ""))
+    }
+
+    @Test func `a series that begins where a retention rule cuts it has a warning`() async throws {
+        var limits = TenantLimits()
+        limits.retentionRules = [
+            RetentionRule(
+                selector: "{}",
+                matchers: [LabelMatcher(name: "response_code", equals: "503")],
+                period: TestNode.now - MeshNode.end + 32 * MeshNode.minute
+            )
+        ]
+        let node = MeshNode(limits: limits)
+        _ = try await node.offer([
+            series([:]) { 1e6 + Double($0) }, series(["response_code": "503"]) { _ in 3 },
+        ])
+        _ = await node.node.ingester.flushAll()
+        let budget = try await node.budget(
+            of: try MeshNode.objective("workload: shop/cart, period: 1h")
+        )
+        #expect(budget.text(of: "warnings") == HiddenResets.warning.string)
+    }
+
+    /// What a deletion has removed before failures appear; only in the first three cases are the failures old.
+    enum Deleted: CaseIterable {
+        case series, pod, seriesAfterRestart, seriesBeforeRestart, otherSeries, earlierPods
+    }
+
+    @Test(arguments: Deleted.allCases, [(-30, 3), (-2000, 500)] as [(Int64, Double)])
+    func `a counter has a warning if a deletion may have removed its earlier samples`(
+        deleted: Deleted,
+        past: (end: Int64, failures: Double)
+    ) async throws {
+        let isOld = [.series, .pod, .seriesAfterRestart].contains(deleted)
+        let end = deleted == .series || deleted == .seriesAfterRestart ? past.end : past.end - 200
+        let restart = [.seriesAfterRestart: end - 100, .seriesBeforeRestart: end + 100][deleted]
+        let selector = [.pod: #"{pod="web-1"}"#, .otherSeries: #"{user=~".+"}"#][deleted]
+        try await TemporaryStore.with { store in
+            let (node, recorded) = (MeshNode(deletions: store), MeshNode())
+            try await node.write([
+                series(["pod": "web-1"]) {
+                    if let restart, $0 > restart { return Double($0 - restart) }
+                    return deleted == .earlierPods && $0 < end + 100 ? nil : 1e6 + Double($0)
+                },
+                series(["pod": "web-1", "response_code": "503"]) {
+                    $0 >= -25 || isOld && (end - 50...end).contains($0) ? past.failures : nil
+                },
+            ])
+            _ = try await store.order(
+                [selector ?? #"{response_code=~"5.."}"#],
+                of: .anonymous,
+                in: TimeRange(start: 0, end: MeshNode.end + end * MeshNode.minute + 1)
+            )
+            let objective = try MeshNode.objective(
+                #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}', period: 1h"#
+            )
+            try await node.record([objective.indicator.recording], alsoIn: recorded)
+            let expected = isOld ? HiddenResets.warning.string : ""
+            #expect(try await node.report().text(of: "warnings") == expected)
+            for target in [node, recorded] {
+                let budget = try await target.budget(of: objective)
+                #expect(budget["bad"]?.number == past.failures)
+                #expect(budget.text(of: "warnings") == expected)
+            }
+        }
     }
 
     enum Past: CaseIterable { case dropped, restarted, unscraped, otherSeries }

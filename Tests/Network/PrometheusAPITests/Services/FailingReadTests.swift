@@ -75,8 +75,9 @@ import Testing
             try await next(range).values(of: label, matching: matchers, in: range)
         }
 
-        func seriesLabels(_ matchers: [LabelMatcher], until time: Int64) async throws -> [Labels] {
-            try await next(.all).seriesLabels(matchers, until: time)
+        func seriesLabels(_ matchers: [LabelMatcher], in range: TimeRange) async throws -> [Labels]
+        {
+            try await next(range).seriesLabels(matchers, in: range)
         }
 
         func compute<Value: Sendable>(
@@ -129,6 +130,31 @@ import Testing
             warnedCount += 1
         }
         #expect(warnedCount >= 3)
+    }
+
+    @Test func `a counter continues from the last month although older blocks cannot be read`()
+        async throws
+    {
+        let node = MeshNode()
+        try await node.write([
+            ServiceReportTests.steady(1),
+            ServiceReportTests.series(["response_code": "503"]) {
+                $0 < -6000 ? 200 : $0 < -100 ? nil : 280
+            },
+            ServiceReportTests.series(["response_code": "503", "path": "new"]) {
+                $0 < -100 ? nil : 1
+            },
+        ])
+        let counts = try await node.read {
+            try await TrafficCounter(
+                storage: FailingStorage($0, before: MeshNode.end - 40 * Slots.day)
+            ).count(
+                TrafficSelection(kind: .istio, measure: .requests),
+                in: Slots(edges: [MeshNode.end - 5 * MeshNode.minute, MeshNode.end])
+            )
+        }
+        #expect(counts.flows.map { $0.values.sum.rounded() }.sorted() == [81, 300])
+        #expect(counts.doubts == [TrafficCounts.unreadPast, HiddenResets.warning])
     }
 
     @Test func `the window of an alert is counted from ten minutes of samples`() async throws {

@@ -23,11 +23,11 @@ struct MeshNode {
     var parts: HTTPServer.Parts
     private let writer: TenantWriter
 
-    init(limits: TenantLimits = TenantLimits()) {
+    init(limits: TenantLimits = TenantLimits(), deletions: (any DeletionStore)? = nil) {
         var limits = limits
         limits.lateWindowMilliseconds = 1000 * Self.hour
         node = TestNode(limits: LimitsTable(defaults: limits))
-        parts = node.parts {
+        parts = node.parts(deletions: deletions) {
             $0.retention = Retention(
                 policy: { [limits] _ in limits.retentionPolicy },
                 now: { TestNode.now }

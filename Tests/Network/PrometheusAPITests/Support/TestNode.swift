@@ -90,6 +90,7 @@ struct TestNode: RingView, IngesterDirectory {
 
     /// What the node serves.
     func parts(
+        deletions: (any DeletionStore)? = nil,
         maximumBodySize: Int = 1 << 20,
         change: (inout QueryingSettings) -> Void = { _ in }
     ) -> HTTPServer.Parts {
@@ -110,6 +111,7 @@ struct TestNode: RingView, IngesterDirectory {
                 settings: querying,
                 directory: self,
                 store: store,
+                deletions: deletions,
                 workers: InlineWorkers()
             ),
             limits: limits,

@@ -1,0 +1,80 @@
+internal import MetricsModel
+
+/// Finds out whether series that seem to be new may have had samples that a count cannot read.
+///
+/// Such samples are older than the longest lookback, or they were deleted or lost, or have expired.
+struct UnreadHistory {
+    let storage: any TrafficStorage
+    /// The selectors of the series that are counted.
+    let sources: [[LabelMatcher]]
+    /// The start of the longest lookback.
+    let lookbackStart: Int64
+
+    /// For each series that may have had such samples, the latest time at which they can end.
+    ///
+    /// - Parameter substitutes: The series that are looked up in the index in place of others.
+    func ends(
+        of starts: NewSeries.Starts,
+        substitutes: [Labels: Labels]
+    ) async throws -> [Labels: Int64] {
+        let older = try await storage.existing(
+            among: Set(starts.keys.map { substitutes[$0] ?? $0 }),
+            in: Self.history(until: lookbackStart)
+        )
+        var ends = starts.filter { older.contains(substitutes[$0.key] ?? $0.key) }
+            .mapValues { _ in lookbackStart }
+        for (end, series) in try await seriesByLastRemoval(starts) {
+            // The removal may have taken all earlier samples of a target, which then appears right after it.
+            let targets = try await targets(of: series, in: Self.history(until: end + Slots.hour))
+            for labels in series where targets.contains(labels.keeping(Instrument.targetLabels)) {
+                ends[labels] = max(end, lookbackStart)
+            }
+        }
+        return ends
+    }
+
+    /// Groups the series by the end of the last removal that may have taken samples of them.
+    private func seriesByLastRemoval(_ starts: NewSeries.Starts) async throws -> [Int64: [Labels]] {
+        guard let last = starts.values.map(\.time).max() else { return [:] }
+        let removals = try await storage.removals(
+            of: [LabelMatcher.selector(including: Array(starts.keys))],
+            in: Self.history(until: last)
+        )
+        // Losses within the lookback have a warning of their own.
+        let hasLoss = await storage.lossWarning(in: Self.history(until: lookbackStart)) != nil
+        let cutoffs = removals.cutoffs.filter { $0 > 0 } + (hasLoss ? [lookbackStart] : [])
+        guard !cutoffs.isEmpty || !removals.deletions.isEmpty else { return [:] }
+        return try await storage.compute { check in
+            try starts.reduce(into: [:]) { groups, entry in
+                let (labels, start) = entry
+                let deleted = try removals.deletions.filter {
+                    try check()
+                    return $0.range.start < start.time && $0.matches(labels)
+                }.map { min($0.range.end, last) }
+                // Every series has a cutoff behind it, so a low value that appears long after it is no cause for doubt.
+                let expired = cutoffs.filter {
+                    !start.hasNewTarget && $0 <= start.time
+                        && (start.isBurst || start.time - $0 <= CounterReading.longestPause)
+                }
+                if let end = (deleted + expired).max() { groups[end, default: []].append(labels) }
+            }
+        }
+    }
+
+    /// The targets of `series` that have samples of any source in a range.
+    private func targets(of series: [Labels], in range: TimeRange) async throws -> Set<Labels> {
+        let wanted = Set(series.map { $0.keeping(Instrument.targetLabels) })
+        var found: Set<Labels> = []
+        for source in sources {
+            for selector in try LabelMatcher.selectors(including: wanted.subtracting(found)) {
+                let stored = try await storage.seriesLabels(source + selector, in: range)
+                found.formUnion(stored.map { $0.keeping(Instrument.targetLabels) })
+            }
+        }
+        return found.intersection(wanted)
+    }
+
+    private static func history(until time: Int64) -> TimeRange {
+        TimeRange(start: TimeRange.all.start, end: time + 1)
+    }
+}
