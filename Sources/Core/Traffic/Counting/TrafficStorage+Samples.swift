@@ -25,6 +25,27 @@ extension TrafficStorage {
         return found
     }
 
+    /// Returns a time by which each series of `span` has its next sample, ignoring those that have none until `end`.
+    func latestReturn(
+        of selectors: [[LabelMatcher]],
+        after span: ClosedRange<Int64>,
+        until end: Int64
+    ) async throws -> Int64 {
+        var absent: Set<Labels> = []
+        for matchers in selectors {
+            absent.formUnion(try await seriesLabels(matchers, in: TimeRange(after: span)))
+        }
+        // The first step is short, because most series continue at once.
+        var (latest, step) = (span.upperBound, span.upperBound...span.upperBound + Slots.hour)
+        while !absent.isEmpty, step.lowerBound < end {
+            let found = try await existing(among: absent, in: TimeRange(after: step))
+            if !found.isEmpty { latest = step.upperBound }
+            absent.subtract(found)
+            step = step.upperBound...step.upperBound + CountingTimes.longestLookback
+        }
+        return latest
+    }
+
     /// The start of the first hour with samples, clamped to `span`; nil if there are no samples.
     ///
     /// - Parameter lookback: Samples of this many milliseconds before `span` count as samples of its first hour.

@@ -17,6 +17,8 @@ package struct RecordingRound: Sendable {
     private var unchecked = UncheckedDays()
     /// The hours that remain to be looked at; nil before the first step.
     private var pending: [ClosedRange<Int64>]?
+    /// The changed days before `bounds`, which are not recorded themselves but can affect recorded hours.
+    private var earlierDays: ArraySlice<ClosedRange<Int64>> = []
     private var stepLength = 6 * Slots.hour
     /// Recorded hours that have to be counted again before the changed hours that precede them.
     ///
@@ -65,6 +67,14 @@ package struct RecordingRound: Sendable {
             followers = span.upperBound...followers.upperBound
             return
         }
+        if let day = earlierDays.first {
+            if let later = try await affectedHours(after: day, storage) {
+                followers = later
+            } else {
+                earlierDays.removeFirst()
+            }
+            return
+        }
         guard let rest = pending?.first else { return try await finish(reader, write) }
         guard
             let start = try await storage.firstHour(
@@ -79,7 +89,7 @@ package struct RecordingRound: Sendable {
         let span = stepSpan(of: start...rest.upperBound)
         let hours = try await changedHours(in: span, followsChange: false, reader)
         if hours.contains(where: { $0.hasGrown && !$0.isProtected }),
-            let later = try await affectedHours(after: span.upperBound, storage)
+            let later = try await affectedHours(after: span, storage)
         {
             followers = later
             return
@@ -99,16 +109,34 @@ package struct RecordingRound: Sendable {
             )
     }
 
-    /// The recorded hours that a change before `time` can affect; nil if this round has counted them all again.
+    /// The next recorded hours that a change in `span` can affect; nil if this round has counted them all again.
+    ///
+    /// Beyond ``CountingTimes/longestEffect``, a change can only add a warning to an hour in which a series returns.
     private func affectedHours(
-        after time: Int64,
+        after span: ClosedRange<Int64>,
         _ storage: any TrafficStorage
     ) async throws -> ClosedRange<Int64>? {
-        let later = (time...time + CountingTimes.longestEffect).clamped(
-            to: followers.upperBound...Int64.max
-        ).clamped(to: bounds)
-        return try await storage.firstHour(of: [recording.selector(Recording.hoursName)], in: later)
+        func recordedHours(until end: Int64) async throws -> ClosedRange<Int64>? {
+            let later = (span.upperBound...end).clamped(to: followers.upperBound...Int64.max)
+                .clamped(to: bounds)
+            return try await storage.firstHour(
+                of: [recording.selector(Recording.hoursName)],
+                in: later
+            )
             .map { $0...later.upperBound }
+        }
+        if let near = try await recordedHours(until: span.upperBound + CountingTimes.longestEffect)
+        {
+            return near
+        }
+        guard try await recordedHours(until: .max) != nil else { return nil }
+        return try await recordedHours(
+            until: storage.latestReturn(
+                of: recording.sources,
+                after: span,
+                until: bounds.upperBound
+            )
+        )
     }
 
     private mutating func begin(_ reader: RecordingReader) async throws {
@@ -129,8 +157,7 @@ package struct RecordingRound: Sendable {
             // Recorded hours are corrected even if they have moved beyond the reach of a first round.
             (start, bounds) = (oldest, oldest...bounds.upperBound)
         }
-        // Readers also look at the days before the first recorded hour, so these are marked as checked too.
-        if start == bounds.lowerBound { start -= CountingTimes.longestEffect }
+        if start == bounds.lowerBound { start = min(0, start) }
         unchecked = try await UncheckedDays(
             in: start...bounds.upperBound,
             inMemoryUntil: now - Self.unflushedTime,
@@ -141,7 +168,24 @@ package struct RecordingRound: Sendable {
         for span in unchecked.spans {
             spans.add(span.lowerBound...span.upperBound + recording.lookback)
         }
+        earlierDays = try await changedDaysBeforeBounds(reader)[...]
         (pending, hasSeries) = (spans.spans.map { $0.clamped(to: bounds) }, last != nil)
+    }
+
+    /// Leaves out the days that the retention may have changed, and all days if no hour is recorded.
+    private func changedDaysBeforeBounds(
+        _ reader: RecordingReader
+    ) async throws -> [ClosedRange<Int64>] {
+        let days = unchecked.spans.filter { $0.lowerBound < bounds.lowerBound }
+        guard let first = days.first,
+            try await reader.storage.hasSamples(
+                [recording.selector(Recording.hoursName)],
+                in: bounds
+            )
+        else { return [] }
+        let removals = try await reader.removals(around: first.lowerBound...bounds.lowerBound)
+        return days.filter { $0.lowerBound > removals.expiredUntil }
+            .map { $0.lowerBound...min($0.upperBound, bounds.lowerBound) }
     }
 
     /// Whether days before the recent ones have to be checked, which also happens once a day.

@@ -246,6 +246,38 @@ import Testing
         }
     }
 
+    @Test(arguments: [20, 40] as [Int64], [10, 400] as [Int64])
+    func `a recording agrees with its sources after an import of a series' distant past`(
+        days: Int64,
+        reach: Int64
+    ) async throws {
+        let (node, recorded) = (MeshNode(), MeshNode())
+        let objective = try MeshNode.objective(
+            #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}', period: 1h"#
+        )
+        var recording = objective.indicator.recording
+        recording.reach = reach * Slots.day
+        try await node.write([
+            series([:], days: 1) { 1e6 + Double($0) },
+            series(["response_code": "503"]) { $0 < -25 ? nil : 8 },
+        ])
+        _ = await node.node.ingester.flushAll()
+        try await node.record([recording], alsoIn: recorded)
+        #expect(try await recorded.budget(of: objective).text(of: "warnings") == "")
+
+        try await node.write([
+            series(["response_code": "503"], days: days) { $0 < 60 - days * 1440 ? 6 : nil }
+        ])
+        _ = await node.node.ingester.flushAll()
+        try await node.record([recording], alsoIn: recorded)
+        for target in [node, recorded] {
+            let budget = try await target.budget(of: objective)
+            #expect(budget["bad"]?.number == (days > 32 ? 8 : 2))
+            #expect(budget.text(of: "warnings").contains(HiddenResets.warning.string))
+        }
+        #expect(try await !node.record([recording], alsoIn: recorded))
+    }
+
     @Test(arguments: [false, true], [false, true])
     func `durations from before the longest lookback have a warning`(
         isOld: Bool,
