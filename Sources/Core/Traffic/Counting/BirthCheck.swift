@@ -44,9 +44,8 @@ struct BirthCheck {
             counts = try await count(times, isLonger)
         }
         for time in returns.targets { counts.addDoubt(unscraped, at: time) }
-        for time in returns.series.values.map(\.gap.upperBound)
-        where !returns.targets.contains(time) {
-            counts.addDoubt(HiddenResets.warning, at: time)
+        for series in returns.series.values where !returns.targets.contains(series.gap.upperBound) {
+            counts.addDoubt(series.warning, at: series.gap.upperBound)
         }
         return returns.isComplete ? counts : unchecked(counts)
     }

@@ -3,12 +3,13 @@ internal import PromQL
 
 /// The series whose first values in a range count as new events; earlier samples show whether they have only paused.
 struct NewSeries: Sendable {
-    /// A series that has earlier samples, and is not certain to have been reset since.
+    /// A series that may have earlier samples, and is not certain to have been reset since.
     struct Return: Sendable {
         /// The time in which it had no samples, cut off at the start of the longest lookback.
         let gap: ClosedRange<Int64>
         /// The fraction of its first value that counts as new.
         var newShare: Double
+        var warning: ByteString = HiddenResets.warning
     }
 
     typealias Starts = [Labels: (
@@ -58,26 +59,36 @@ struct NewSeries: Sendable {
             storage,
             memory
         )
+        var (returns, lookups) = ([Labels: Return](), [Labels: Labels]())
+        for (labels, start) in starts {
+            guard let last = lastSamples[labels] else {
+                lookups[labels] = counts[labels] ?? labels
+                continue
+            }
+            guard 0 < last.value, last.value <= start.value else { continue }
+            returns[labels] = Return(
+                gap: last.time...start.time,
+                newShare: (start.value - last.value) / start.value
+            )
+        }
         let history = UnreadHistory(
             storage: storage,
             sources: sources,
             lookbackStart: span.lowerBound
         )
         let unreadEnds = try? await history.ends(
-            of: starts.filter { lastSamples[$0.key] == nil },
-            substitutes: counts
+            of: starts.filter { returns[$0.key] == nil },
+            lookups: lookups
         )
-        var returns: [Labels: Return] = [:]
         for (labels, start) in starts {
-            if let last = lastSamples[labels] {
-                guard 0 < last.value, last.value <= start.value else { continue }
-                returns[labels] = Return(
-                    gap: last.time...start.time,
-                    newShare: (start.value - last.value) / start.value
-                )
-            } else if let end = unreadEnds?[labels] {
-                returns[labels] = Return(gap: min(end, start.time)...start.time, newShare: 1)
+            guard let end = unreadEnds?[labels], end > lastSamples[labels]?.time ?? .min else {
+                continue
             }
+            returns[labels] = Return(
+                gap: min(end, start.time)...start.time,
+                newShare: 1,
+                warning: UnreadHistory.warning
+            )
         }
         return (
             try await Self.applyingHiddenResets(to: returns, storage, memory), unreadEnds != nil

@@ -10,19 +10,21 @@ struct UnreadHistory {
     /// The start of the longest lookback.
     let lookbackStart: Int64
 
+    static let warning: ByteString =
+        "Some counters were counted as new, but may have had earlier samples that were removed or are more than 32 days older. The counts may be too high."
+
     /// For each series that may have had such samples, the latest time at which they can end.
     ///
-    /// - Parameter substitutes: The series that are looked up in the index in place of others.
+    /// - Parameter lookups: For each series without samples in the lookback, the series to search for in older blocks.
     func ends(
         of starts: NewSeries.Starts,
-        substitutes: [Labels: Labels]
+        lookups: [Labels: Labels]
     ) async throws -> [Labels: Int64] {
         let older = try await storage.existing(
-            among: Set(starts.keys.map { substitutes[$0] ?? $0 }),
+            among: Set(lookups.values),
             in: Self.history(until: lookbackStart)
         )
-        var ends = starts.filter { older.contains(substitutes[$0.key] ?? $0.key) }
-            .mapValues { _ in lookbackStart }
+        var ends = lookups.compactMapValues { older.contains($0) ? lookbackStart : nil }
         for (end, series) in try await seriesByLastRemoval(starts) {
             // The removal may have taken all earlier samples of a target, which then appears right after it.
             let targets = try await targets(of: series, in: Self.history(until: end + Slots.hour))
@@ -51,7 +53,7 @@ struct UnreadHistory {
                     try check()
                     return $0.range.start < start.time && $0.matches(labels)
                 }.map { min($0.range.end, last) }
-                // Every series has a cutoff behind it, so a low value that appears long after it is no cause for doubt.
+                // A low value that appears long after a cutoff is the usual beginning of a series of failures.
                 let expired = cutoffs.filter {
                     !start.hasNewTarget && $0 <= start.time
                         && (start.isBurst || start.time - $0 <= CounterReading.longestPause)

@@ -3,6 +3,7 @@ import EmbeddedStorage
 import Ingestion
 import JSONCoding
 import MetricsModel
+import Querying
 import StorageSchema
 import TestSupport
 import Testing
@@ -141,7 +142,7 @@ import Testing
             of: try MeshNode.objective("workload: shop/cart, period: 1h")
         )
         #expect(budget["bad"]?.number == pod.failures)
-        #expect(budget.text(of: "warnings") == (pod.isDoubtful ? HiddenResets.warning.string : ""))
+        #expect(budget.text(of: "warnings") == (pod.isDoubtful ? UnreadHistory.warning.string : ""))
     }
 
     @Test func `a series that begins where a retention rule cuts it has a warning`() async throws {
@@ -161,7 +162,7 @@ import Testing
         let budget = try await node.budget(
             of: try MeshNode.objective("workload: shop/cart, period: 1h")
         )
-        #expect(budget.text(of: "warnings") == HiddenResets.warning.string)
+        #expect(budget.text(of: "warnings") == UnreadHistory.warning.string)
     }
 
     /// What a deletion has removed before failures appear; only in the first three cases are the failures old.
@@ -198,13 +199,54 @@ import Testing
                 #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}', period: 1h"#
             )
             try await node.record([objective.indicator.recording], alsoIn: recorded)
-            let expected = isOld ? HiddenResets.warning.string : ""
+            let expected = isOld ? UnreadHistory.warning.string : ""
             #expect(try await node.report().text(of: "warnings") == expected)
             for target in [node, recorded] {
                 let budget = try await target.budget(of: objective)
                 #expect(budget["bad"]?.number == past.failures)
                 #expect(budget.text(of: "warnings") == expected)
             }
+        }
+    }
+
+    @Test(arguments: [0, 900] as [Double])
+    func `a counter that grew in a deleted time has a warning`(valueBefore: Double) async throws {
+        try await TemporaryStore.with { store in
+            let node = MeshNode(deletions: store)
+            try await node.write([
+                series([:]) { 1e6 + Double($0) },
+                series(["response_code": "503"]) { $0 < -3000 ? valueBefore : 500 },
+            ])
+            _ = try await store.order(
+                [#"{response_code="503"}"#],
+                of: .anonymous,
+                in: TimeRange(
+                    start: MeshNode.end - 3000 * MeshNode.minute,
+                    end: MeshNode.end - 26 * MeshNode.minute
+                )
+            )
+            #expect(try await node.report().text(of: "warnings") == UnreadHistory.warning.string)
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `a high first value has a warning if old samples are lost`(isLost: Bool) async throws {
+        try await TemporaryStore.with { store in
+            let node = MeshNode(
+                losses: LossCopy(store: store, maximumAge: 0, revision: { 0 }, uptime: { 0 })
+            )
+            try await node.write([
+                series([:], days: 34) { 1e6 + Double($0) },
+                series(["response_code": "503"]) { $0 < -25 ? nil : 500 },
+            ])
+            let range = TimeRange(start: 0, end: MeshNode.end - 34 * Slots.day)
+            if isLost {
+                try await store.record(DataLoss(tenant: .anonymous, range: range, cause: .logsLost))
+            }
+            #expect(
+                try await node.report().text(of: "warnings")
+                    == (isLost ? UnreadHistory.warning.string : "")
+            )
         }
     }
 
@@ -273,7 +315,8 @@ import Testing
         for target in [node, recorded] {
             let budget = try await target.budget(of: objective)
             #expect(budget["bad"]?.number == (days > 32 ? 8 : 2))
-            #expect(budget.text(of: "warnings").contains(HiddenResets.warning.string))
+            let warning = days > 32 ? UnreadHistory.warning : HiddenResets.warning
+            #expect(budget.text(of: "warnings").contains(warning.string))
         }
         #expect(try await !node.record([recording], alsoIn: recorded))
     }
@@ -286,7 +329,7 @@ import Testing
         let node = try await durations(absentFor: isOld ? 40 : nil, hasCount: hasCount)
         let objective = try MeshNode.objective("workload: shop/cart, latency: 10ms, period: 1h")
         let warnings = try await node.budget(of: objective).text(of: "warnings")
-        #expect(warnings.contains(HiddenResets.warning.string) == isOld)
+        #expect(warnings.contains(UnreadHistory.warning.string) == isOld)
     }
 
     @Test(arguments: [false, true], [false, true])

@@ -23,11 +23,16 @@ struct MeshNode {
     var parts: HTTPServer.Parts
     private let writer: TenantWriter
 
-    init(limits: TenantLimits = TenantLimits(), deletions: (any DeletionStore)? = nil) {
+    init(
+        limits: TenantLimits = TenantLimits(),
+        deletions: (any DeletionStore)? = nil,
+        losses: LossCopy? = nil
+    ) {
         var limits = limits
         limits.lateWindowMilliseconds = 1000 * Self.hour
         node = TestNode(limits: LimitsTable(defaults: limits))
         parts = node.parts(deletions: deletions) {
+            $0.losses = losses
             $0.retention = Retention(
                 policy: { [limits] _ in limits.retentionPolicy },
                 now: { TestNode.now }
