@@ -15,7 +15,11 @@ struct BirthCheck {
         _ slots: Slots,
         _ count: (CountingTimes, _ hasLongerLookback: Bool) async throws -> TrafficCounts
     ) async throws -> TrafficCounts {
+        let span = slots.range.lowerBound - CountingTimes.longestLookback...slots.range.upperBound
+        let deletions = try? await storage.removals(of: sources, in: TimeRange(after: span))
+            .deletions
         var (times, isLonger) = (CountingTimes(slots), false)
+        times.deletions = deletions ?? []
         var counts = try await count(times, isLonger)
         if let lookbackSources {
             guard let isNeeded = try? await needsLongerLookback(counts) else {
@@ -27,6 +31,7 @@ struct BirthCheck {
                     before: slots.range.lowerBound
                 )
                 (times, isLonger) = (CountingTimes(slots, lookback: lookback), true)
+                times.deletions = deletions ?? []
                 counts = try await count(times, isLonger)
             }
         }
@@ -47,7 +52,7 @@ struct BirthCheck {
         for series in returns.series.values where !returns.targets.contains(series.gap.upperBound) {
             counts.addDoubt(series.warning, at: series.gap.upperBound)
         }
-        return returns.isComplete ? counts : unchecked(counts)
+        return returns.isComplete && deletions != nil ? counts : unchecked(counts)
     }
 
     private func needsLongerLookback(_ counts: TrafficCounts) async throws -> Bool {

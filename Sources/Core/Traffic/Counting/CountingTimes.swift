@@ -9,6 +9,8 @@ struct CountingTimes: Sendable {
     let samples: TimeRange
     /// The series that are known to continue from before ``samples``.
     var returns: [Labels: NewSeries.Return] = [:]
+    /// The deletions that may have removed samples of the counted series.
+    var deletions: [DeletedSamples] = []
     /// The times of successful scrapes, for those targets that were looked up.
     var scrapes: [Labels: [Int64]] = [:]
 
@@ -34,7 +36,8 @@ struct CountingTimes: Sendable {
     }
 
     var summaryUse: SummaryUse {
-        Self.summaryUse(edges: Set(slots.edges + cells.edges.dropFirst()))
+        let lastDeleted = deletions.map(\.range.end).filter(samples.contains).map { $0 - 1 }
+        return Self.summaryUse(edges: Set(slots.edges + cells.edges.dropFirst() + lastDeleted))
     }
 
     /// Keeps the samples around some times, and around all resets and pauses.

@@ -26,8 +26,8 @@ struct Growth {
     /// Whether the first value counts; see ``Births``.
     let isBorn: Bool
     /// The fraction of the first value that counts if ``isBorn`` is set.
-    var newShare = 1.0
-    /// The gaps in which the counter's target was not scraped, and whose events it does not count.
+    private let newShare: Double
+    /// The gaps whose events do not count, because the target was not scraped or the samples were deleted.
     private var skippedGaps = Coverage()
     /// The ends of the interruptions that count as resets, even if the next value is not lower.
     private var assumedResets: Set<Int64> = []
@@ -44,17 +44,45 @@ struct Growth {
     ///
     /// The first samples of a tenant are not listed, because nobody expects counts from before them.
     private(set) var omissions: [Int64] = []
+    /// The times of the first samples after deleted ones.
+    ///
+    /// Their increase does not count: it belongs to the deleted time, whose events a recording may already have.
+    let afterDeletions: Set<Int64>
 
-    init(_ form: StoredMetric.Form, of life: Lifetime, on target: Labels, _ births: Births) {
+    /// - Parameter part: The part of the instrument that `life` describes.
+    init(
+        _ form: StoredMetric.Form,
+        of life: Lifetime,
+        part: Int,
+        of instrument: Instrument,
+        _ births: Births,
+        _ times: CountingTimes
+    ) {
+        let (target, earlier) = (
+            instrument.target, times.returns.entry(forPart: part, of: instrument)
+        )
+        let deleted =
+            form == .delta || form == .rate
+            ? []
+            : times.deletions.gaps(
+                in: life,
+                absentSince: earlier?.gap.lowerBound,
+                part: part,
+                of: instrument
+            )
         self.form = form
         interval = life.interval ?? births.interval(of: target)
         isBorn = births.isNew(at: life.start, on: target)
+        afterDeletions = Set(deleted.map(\.upperBound))
+        newShare = deleted.first?.upperBound == life.start ? 0 : earlier?.newShare ?? 1
+        for gap in deleted { skippedGaps.add(gap.lowerBound...gap.upperBound - 1) }
         guard form == .counter else { return }
         if !isBorn, life.firstValue > 0, births.beginsLate(life) { omissions.append(life.start) }
         omissions += births.unscrapedRestarts(of: life, on: target)
         for gap in births.uncountedGaps(of: life, on: target) { skip(gap) }
+        omissions = omissions.filter { !afterDeletions.contains($0) }
         hiddenResets = births.hiddenResets(of: target)
-        for gap in life.interruptions {
+        for gap in life.interruptions where !afterDeletions.contains(gap.span.upperBound) {
             guard let verdict = hiddenResets?.verdict(on: gap) else { continue }
             if verdict.isReset { assumedResets.insert(gap.span.upperBound) }
             guard !verdict.isCertain else { continue }

@@ -1,3 +1,4 @@
+internal import MetricsModel
 internal import PromQL
 
 /// The time spans in which an instrument has samples, with its first and last values.
@@ -24,6 +25,8 @@ struct Lifetime {
     /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
     private(set) var interruptions: [Interruption] = []
+    /// The gaps of at least one missing scrape in which a deleted range ends, however short they are.
+    private(set) var gapsAtDeletions: [ClosedRange<Int64>] = []
     /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
     let interval: Int64?
     let firstValue: Double
@@ -34,7 +37,11 @@ struct Lifetime {
     /// The bytes that each element takes, together with what is derived from it for its target.
     private static let size = (run: 64, interruption: 160)
 
-    init?(_ reading: CounterReading, in memory: MemoryAccount) throws {
+    init?(
+        _ reading: CounterReading,
+        deletions: [DeletedSamples] = [],
+        in memory: MemoryAccount
+    ) throws {
         let points = reading.points
         guard let first = points.first else { return nil }
         try memory.charge(Self.size.run)
@@ -68,6 +75,14 @@ struct Lifetime {
             reading.interval, first.value, points[points.count - 1].value
         )
         firstRate = Self.initialRate(of: points[...])
+        for deletion in deletions {
+            let next = points.partitioningIndex(where: { $0.time >= deletion.range.end })
+            guard next > 0, next < points.count, !points[next].followsOmitted else { continue }
+            let gap = points[next - 1].time...points[next].time
+            guard gap.length > (reading.interval ?? 0) * 3 / 2 else { continue }
+            try memory.charge(Self.size.run)
+            gapsAtDeletions.append(gap)
+        }
     }
 
     var start: Int64 { runs[0].lowerBound }

@@ -217,12 +217,10 @@ struct NewSeries: Sendable {
 }
 
 extension [Labels: NewSeries.Return] {
-    /// The fraction of the first value of an instrument's part that is new.
-    func newShare(ofPart part: Int, of instrument: Instrument) -> Double {
-        isEmpty
-            ? 1
-            : instrument.parts[part].replicas.compactMap {
-                self[instrument.source.labels(at: $0)]?.newShare
-            }.min() ?? 1
+    /// The return of an instrument's part; among replicas, the one whose first value has the smallest new share.
+    func entry(forPart part: Int, of instrument: Instrument) -> NewSeries.Return? {
+        guard !isEmpty else { return nil }
+        return instrument.parts[part].replicas.compactMap { self[instrument.source.labels(at: $0)] }
+            .min { $0.newShare < $1.newShare }
     }
 }

@@ -114,8 +114,13 @@ struct SeriesCounting {
                 at: time
             )
         }
+        for time in growth.afterDeletions where range.contains(time) {
+            counts.addDoubt(DeletedSamples.warning, at: time)
+        }
         if growth.hasVanishedTarget { counts.vanishedTargets.insert(entry.instrument.target) }
-        guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
+        guard growth.form == .counter, life.firstValue > 0, range.contains(life.start),
+            !growth.afterDeletions.contains(life.start)
+        else {
             return
         }
         if growth.isBorn || isOnlyReporter(before: life.start) {

@@ -50,7 +50,9 @@ struct SeriesSurvey {
     /// - Parameter number: The index of the metric among the metrics of its measure.
     mutating func add(_ instrument: Instrument, of metric: StoredMetric, _ number: Int) throws {
         try read(instrument)
-        guard let life = try Lifetime(reading, in: memory) else { return }
+        guard let life = try Lifetime(reading, deletions: times.deletions, in: memory) else {
+            return
+        }
         births.add(life, of: instrument.target)
         guard var report = selection.kind.report(of: instrument.labels, for: selection.measure)
         else { return }
@@ -97,10 +99,13 @@ struct SeriesSurvey {
 
     private func growth(of entry: Entry) -> Growth {
         let (life, target) = (entry.life, entry.instrument.target)
-        var growth = Growth(entry.form, of: life, on: target, births)
-        growth.newShare = times.returns.newShare(
-            ofPart: entry.instrument.parts.count - 1,
-            of: entry.instrument
+        var growth = Growth(
+            entry.form,
+            of: life,
+            part: entry.instrument.parts.count - 1,
+            of: entry.instrument,
+            births,
+            times
         )
         for (before, after) in zip(life.runs, life.runs.dropFirst()) {
             let middle = (before.upperBound + after.lowerBound) / 2

@@ -88,7 +88,8 @@ struct EventCounting {
                     instrument.parts.count - 1
                 )
                 try reading.read(instrument.parts[part].replicas, of: source, within: times.samples)
-                guard let life = try Lifetime(reading, in: memory) else { return nil }
+                guard let life = try Lifetime(reading, deletions: times.deletions, in: memory)
+                else { return nil }
                 let target = instrument.target
                 births.add(life, of: target)
                 return Entry(
@@ -120,11 +121,12 @@ struct EventCounting {
         var growth = Growth(
             entry.instrument.isOfDeltas ? .delta : .counter,
             of: life,
-            on: entry.target,
-            births
+            part: entry.part,
+            of: entry.instrument,
+            births,
+            times
         )
         growth.end = end
-        growth.newShare = times.returns.newShare(ofPart: entry.part, of: entry.instrument)
         let (budget, coverage) = (
             entry.instrument.labels.keeping(grouping), life.coverage(interval: growth.interval)
         )
@@ -213,8 +215,13 @@ struct EventCounting {
         for time in growth.omissions where range.contains(time) {
             counts.addDoubt(Self.unscraped, at: time)
         }
+        for time in growth.afterDeletions where range.contains(time) {
+            counts.addDoubt(DeletedSamples.warning, at: time)
+        }
         if growth.hasVanishedTarget { counts.vanishedTargets.insert(entry.target) }
-        guard growth.form == .counter, life.firstValue > 0, range.contains(life.start) else {
+        guard growth.form == .counter, life.firstValue > 0, range.contains(life.start),
+            !growth.afterDeletions.contains(life.start)
+        else {
             return
         }
         counts.newTargets.add(life, on: entry.target, births)

@@ -1,25 +1,12 @@
-package import MetricsModel
+internal import MetricsModel
 
 /// The times at which a recording may have events that the stored series no longer have.
 package struct Removals: Sendable {
-    package struct Deletion: Sendable {
-        let range: TimeRange
-        private let selectors: [[LabelMatcher]]
-
-        package init(_ selectors: [[LabelMatcher]], in range: TimeRange) {
-            (self.selectors, self.range) = (selectors, range)
-        }
-
-        func matches(_ series: Labels) -> Bool {
-            selectors.contains { $0.allSatisfy { $0.matches(series.first(of: $0.name)) } }
-        }
-    }
-
     /// The times before which the retention or one of its rules removes samples, in milliseconds since the Unix epoch.
     package var cutoffs: [Int64] = []
     /// All earlier samples of a single selector have expired, whatever their other labels are.
     package var keptFrom = Int64.min
-    package var deletions: [Deletion] = []
+    package var deletions: [DeletedSamples] = []
     /// A removed sample also affects the counts of this many milliseconds after it; see ``Recording/lookback``.
     var lookback: Int64 = 0
 

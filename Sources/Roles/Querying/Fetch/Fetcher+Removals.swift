@@ -28,7 +28,7 @@ extension Fetcher {
                 min(deletion.range.end, deletion.finishedAt ?? .max)
             )
             removals.deletions.append(
-                Removals.Deletion(
+                DeletedSamples(
                     deletion.parsedSelectors,
                     in: TimeRange(start: deletion.range.start, end: end)
                 )

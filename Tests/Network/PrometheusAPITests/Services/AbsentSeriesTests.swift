@@ -170,7 +170,7 @@ import Testing
         case series, pod, seriesAfterRestart, seriesBeforeRestart, otherSeries, earlierPods
     }
 
-    @Test(arguments: Deleted.allCases, [(-30, 3), (-2000, 500)] as [(Int64, Double)])
+    @Test(arguments: Deleted.allCases, [(-60, 3), (-2000, 500)] as [(Int64, Double)])
     func `a counter has a warning if a deletion may have removed its earlier samples`(
         deleted: Deleted,
         past: (end: Int64, failures: Double)
@@ -215,14 +215,16 @@ import Testing
             let node = MeshNode(deletions: store)
             try await node.write([
                 series([:]) { 1e6 + Double($0) },
-                series(["response_code": "503"]) { $0 < -3000 ? valueBefore : 500 },
+                series(["response_code": "503"]) {
+                    $0 < -3000 ? valueBefore : (-100 ..< -25).contains($0) ? nil : 500
+                },
             ])
             _ = try await store.order(
                 [#"{response_code="503"}"#],
                 of: .anonymous,
                 in: TimeRange(
                     start: MeshNode.end - 3000 * MeshNode.minute,
-                    end: MeshNode.end - 26 * MeshNode.minute
+                    end: MeshNode.end - 100 * MeshNode.minute
                 )
             )
             #expect(try await node.report().text(of: "warnings") == UnreadHistory.warning.string)
