@@ -12,7 +12,7 @@ package struct TrafficRecorder: Sendable {
 
     private static let seriesPerWrite = 500
     private static let warning =
-        "Series of this time were deleted or have expired since it was recorded. The numbers still include them, and may be wrong for samples that came later."
+        "Series of this time were deleted or have expired. Its recorded counts are no longer corrected, so they may differ from the remaining samples."
 
     private var recording: Recording { reader.recording }
 
