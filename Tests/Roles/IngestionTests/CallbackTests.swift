@@ -1,3 +1,4 @@
+import Foundation
 import Synchronization
 import Testing
 
@@ -9,9 +10,8 @@ import Testing
         let ingester = Fixture().ingester
         let depths = Mutex<Set<Int>>([])
         @Sendable func noteDepth() {
-            var local = 0
-            let address = withUnsafePointer(to: &local) { Int(bitPattern: $0) }
-            depths.withLock { _ = $0.insert(address) }
+            let depth = Thread.callStackReturnAddresses.count
+            depths.withLock { _ = $0.insert(depth) }
         }
         ingester.compareStamps { stamp in
             noteDepth()
@@ -24,5 +24,7 @@ import Testing
             return depths.withLock { $0.count }
         }
         #expect(counts[0] > 0 && counts[99] == counts[0])
+        // Foundation lists at most 128 frames, so it would hide the growth of a deeper stack.
+        #expect(depths.withLock { $0.allSatisfy { $0 < 128 } })
     }
 }
