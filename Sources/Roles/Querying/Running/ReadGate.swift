@@ -218,13 +218,13 @@ final class ReadGate: Sendable {
         let watched = deadlines.add(read.deadline) { task.cancel() }
         defer {
             deadlines.remove(watched)
+            handle.clear()
             if let finished = register.finish(id) {
                 span?.describe(finished)
                 settings.onFinished(finished)
             }
         }
         var answer = try await Self.result(of: task, read.deadline)
-        // The account refers to the task, so the result of the task must not refer to the account.
         answer.memory = read.memory
         return answer
     }

@@ -133,6 +133,14 @@ import Testing
         #expect(querier.costs { _ in true }.map(\.count) == [1, 1])
     }
 
+    @Test func `a result that holds the memory account of its read is released`() async throws {
+        let querier = Querier(FixedDirectory(ingesters: []))
+        let subject = QuerySubject(.series, TenantSet(.anonymous), "", in: .all)
+        weak var account: MemoryAccount?
+        account = try await querier.gate.run(subject) { $0.memory }.value
+        try await eventually { account == nil }
+    }
+
     private enum End {
         case cancelled
         case tooManyWaiting
