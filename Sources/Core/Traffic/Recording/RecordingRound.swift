@@ -231,9 +231,10 @@ package struct RecordingRound: Sendable {
                 hour.mark > 0
                 && (hour.hasLostSamples || previous.hasLostSamples || removals.concern(hour.span))
             // Expired samples alone need no warning, because recordings are meant to outlive them.
+            let lossStart = (hour.hasLostSamples ? hour : previous).span.lowerBound
             hour.needsWarning =
                 (hour.isProtected || previous.hasLostSamples)
-                && (hour.hasGrown || followsChange || removals.expiredUntil <= previous.end)
+                && (hour.hasGrown || followsChange || removals.expiredUntil <= lossStart)
             hour.isAtCutoff = removals.hasCutoff(near: hour.span)
             let isDeleted = deleted.contains(where: TimeRange(after: hour.span).overlaps)
             if hour.hasGrown || hour.isProtected || followsChange || isDeleted {

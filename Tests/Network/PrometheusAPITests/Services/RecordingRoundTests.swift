@@ -229,6 +229,32 @@ import Testing
         #expect(report.text(of: "warnings").contains("have expired") == isImported)
     }
 
+    @Test(arguments: [8, 30, 50] as [Int64])
+    func `the hour after the cutoff of a retention rule has no warning`(minute: Int64) async throws
+    {
+        var limits = TenantLimits()
+        let cutoff: Int64 = MeshNode.end - 2 * MeshNode.hour + minute * MeshNode.minute
+        limits.retentionRules = [
+            RetentionRule(
+                selector: "istio_requests_total",
+                matchers: [.metric("istio_requests_total")],
+                period: TestNode.now - cutoff
+            )
+        ]
+        let (node, expired) = (MeshNode(), MeshNode(limits: limits))
+        for target in [node, expired] { try await target.write([Input.steady(1)]) }
+        try await node.record(alsoIn: expired)
+        try await expired.record(alsoIn: MeshNode())
+        let recorded = try await expired.read {
+            try await RecordingReader(recording: Recording.ofMesh[0], storage: $0).count(
+                Slots(edges: [MeshNode.end - 2 * MeshNode.hour, MeshNode.end]),
+                $0.memory
+            )
+        }
+        #expect(recorded.doubts.isEmpty)
+        #expect(recorded.flows.map(\.values.sum) == [7200])
+    }
+
     @Test func `other tenants are served while the step of one tenant lasts`() throws {
         let tenants = Set(try ["a", "b"].map { try TenantID($0) })
         var schedule = RecordingSchedule()
