@@ -48,9 +48,11 @@ package struct QueryClient: Sendable {
 
     /// Any path of the API, as text.
     package func get(_ path: String, _ parameters: [(String, String)] = []) throws -> HTTPAnswer {
+        // The client outwaits the default query timeout, so that a slow query can be told from a server that hangs.
         try HTTPConnection.send(
             HTTPRequest.get(prefix + path, parameters).tenant(tenant),
-            port: port
+            port: port,
+            timeout: 150
         )
     }
 

@@ -34,8 +34,22 @@ struct ReferenceBlocks {
     }
 
     /// All samples of the year 2026 that a server has.
+    ///
+    /// It asks for one metric at a time, because a debug build needs 12 s of CPU to encode all histograms.
     static func samples(of client: QueryClient) throws -> Samples {
-        let query = [("query", "{__name__=~\".+\"}[365d]"), ("time", "2027-01-01T00:00:00Z")]
+        let answer = try client.get(
+            "/api/v1/label/__name__/values",
+            [("start", "2026-01-01T00:00:00Z")]
+        )
+        guard answer.status == 200 else { throw TestSupportError(answer.text) }
+        return try JSONDecoder().decode(Names.self, from: Data(answer.body)).data.reduce(into: [:])
+        { all, name in
+            all.merge(try samples(ofMetric: name, client)) { $1 }
+        }
+    }
+
+    private static func samples(ofMetric name: String, _ client: QueryClient) throws -> Samples {
+        let query = [("query", "{__name__=`\(name)`}[365d]"), ("time", "2027-01-01T00:00:00Z")]
         let answer = try client.get("/api/v1/query", query)
         guard answer.status == 200 else { throw TestSupportError(answer.text) }
         var samples: Samples = [:]
@@ -84,6 +98,10 @@ struct ReferenceBlocks {
         let labels: [String: String]
         let samples: [Point<String>]?
         let histograms: [Histogram]?
+    }
+
+    private struct Names: Decodable {
+        let data: [String]
     }
 
     private struct Answer: Decodable {
