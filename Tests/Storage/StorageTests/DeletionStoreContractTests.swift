@@ -290,6 +290,13 @@ import Testing
             #expect((old.last?.number ?? 0) >= orders[0].number && old.last?.phase == .done)
             let all = try await store.deletions(of: red, overlapping: TimeRange(start: 0, end: 250))
             #expect(all.map(\.number) == orders[...2].map(\.number))
+            let page = try await store.deletions(
+                of: red,
+                overlapping: .all,
+                after: orders[0].number,
+                limit: 1
+            )
+            #expect(page == [all[1]])
             #expect(try await store.latestDeletions(of: blue, overlapping: .all).isEmpty)
         }
     }

@@ -34,6 +34,14 @@ public protocol DeletionStore: Sendable {
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion]
 
+    /// One page of ``deletions(of:overlapping:)``: the first `limit` deletions with a number above `number`.
+    func deletions(
+        of tenant: TenantID,
+        overlapping range: TimeRange,
+        after number: Int64,
+        limit: Int
+    ) async throws -> [SeriesDeletion]
+
     /// The tenant's newest deletions, processed ones included, newest first.
     func deletions(of tenant: TenantID, limit: Int) async throws -> [SeriesDeletion]
 
@@ -78,4 +86,16 @@ public protocol DeletionStore: Sendable {
 
     /// The number of rows that a tenant has, by table; tables without rows are included.
     func rowCounts(of tenant: TenantID) async throws -> [String: Int]
+}
+
+extension DeletionStore {
+    public func deletions(
+        of tenant: TenantID,
+        overlapping range: TimeRange,
+        after number: Int64,
+        limit: Int
+    ) async throws -> [SeriesDeletion] {
+        let all = try await deletions(of: tenant, overlapping: range)
+        return Array(all.drop { $0.number <= number }.prefix(limit))
+    }
 }

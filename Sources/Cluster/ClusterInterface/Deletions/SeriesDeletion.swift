@@ -57,7 +57,10 @@ public struct SeriesDeletion: Sendable, Equatable, Codable {
         return BlockID(of: Array(text.utf8), tenant: tenant).description
     }
 
-    /// Largest number of selectors, and largest size of each in bytes.
+    /// The approximate number of bytes that the request takes in memory.
+    package var size: Int { selectors.reduce(128) { $0 + 32 + $1.utf8.count } }
+
+    /// The maximum number of selectors in a request, and the maximum size of each in bytes.
     public static let maximumSelectors = 64
     public static let maximumSelectorSize = 16_384
 }

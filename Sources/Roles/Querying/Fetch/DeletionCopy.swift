@@ -55,7 +55,7 @@ public final class DeletionCopy: Sendable {
         var size = 0
         for tenant in try await store.tenantsWithDeletions() {
             let found = try await store.deletionsInForce(of: tenant, overlapping: .all)
-            size += found.reduce(0) { $0 + $1.selectors.reduce(64) { $0 + $1.utf8.count } }
+            size += found.reduce(0) { $0 + $1.size }
             guard size <= Self.maximumSize else {
                 // An incomplete copy would show deleted samples.
                 state.withLock { $0 = nil }

@@ -53,11 +53,21 @@ extension SQLStore {
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion] {
+        try await deletions(of: tenant, overlapping: range, after: .min, limit: .max)
+    }
+
+    package func deletions(
+        of tenant: TenantID,
+        overlapping range: TimeRange,
+        after number: Int64,
+        limit: Int
+    ) async throws -> [SeriesDeletion] {
         try await deletions(
             of: tenant,
             """
-            where tenant_id = \(tenant) and end_time > \(range.start) and start_time < \(range.end)
-            order by number
+            where tenant_id = \(tenant) and number > \(number)
+                and end_time > \(range.start) and start_time < \(range.end)
+            order by number limit \(limit)
             """
         )
     }
