@@ -17,17 +17,21 @@ package struct DeletionAPI: Sendable {
 
     private let querier: Querier
     private let store: any DeletionStore
+    private let backlog: DeletionBacklog
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
 
     /// The maximum number of deletion requests in one response.
     private static let maximumListed = 1000
+    private static let backlogIsFull =
+        "the tenant has too many unprocessed requests; nothing is deleted"
 
     /// - Parameter query: The query API, whose querier counts what a deletion request would delete.
     package init(_ query: QueryAPI, store: any DeletionStore) {
         querier = query.querier
         now = query.now
         self.store = store
+        backlog = DeletionBacklog(store, querier)
     }
 
     var routes: [Route] {
@@ -46,6 +50,7 @@ package struct DeletionAPI: Sendable {
                         "the request is stored, `X-Engram-Deletion` has its number; queries no longer see the samples",
                     200:
                         "with `dry_run`: `data` has `series`, `samples`, `firstTime` and `lastTime`",
+                    429: Self.backlogIsFull,
                 ],
                 delete
             ),
@@ -61,7 +66,10 @@ package struct DeletionAPI: Sendable {
                 // The paths that Cortex and Mimir use.
                 ["/purger/delete_tenant", "/compactor/delete_tenant"],
                 "Deletes all samples that the tenant has now, and the rule groups that it stored through the API.",
-                answers: [200: "the request is stored; queries no longer see the samples"],
+                answers: [
+                    200: "the request is stored; queries no longer see the samples",
+                    429: Self.backlogIsFull,
+                ],
                 deleteTenant
             ),
             route(
@@ -141,7 +149,6 @@ package struct DeletionAPI: Sendable {
         _ tenant: TenantID,
         _ parameters: QueryParameterReader
     ) async throws -> Response {
-        try await willDeleteTenant(tenant)
         _ = try await order(
             [],
             of: tenant,
@@ -156,7 +163,10 @@ package struct DeletionAPI: Sendable {
         of tenant: TenantID,
         in range: TimeRange
     ) async throws -> SeriesDeletion {
-        let deletion = try await store.order(selectors, of: tenant, in: range)
+        let deletion = try await backlog.admit(selectors, of: tenant) {
+            if selectors.isEmpty { try await willDeleteTenant(tenant) }
+            return try await store.order(selectors, of: tenant, in: range)
+        }
         try await Task.sleep(for: querier.settings.catalogCacheTime)
         return deletion
     }

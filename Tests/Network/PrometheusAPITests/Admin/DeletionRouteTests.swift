@@ -1,3 +1,4 @@
+import ClusterInterface
 import EmbeddedStorage
 import Foundation
 import HTTPTypes
@@ -61,6 +62,36 @@ enum TemporaryStore {
             let listed = try await client.get(list, tenant: "a").body
             #expect(listed.contains(#""number":1"#) && listed.contains(#""selectors":["up"]"#))
             #expect(try await client.get(list, tenant: "b").body.contains(#""data":[]"#))
+        }
+    }
+
+    @Test(arguments: ["selectors", "regular expressions"])
+    func `a full backlog refuses the requests of its tenant until it is processed`(
+        cause: String
+    ) async throws {
+        let selector =
+            cause == "selectors"
+            ? "{a=\"\(String(repeating: "x", count: 16_000))\"}" : #"{a=~"[a-z]{100}"}"#
+        try await TemporaryStore.with { store in
+            var parts = TestNode().parts()
+            parts.deletions = DeletionAPI(try #require(parts.query), store: store)
+            let tenant = try TenantID("a")
+            for _ in 0..<6 {
+                _ = try await store.order(
+                    Array(repeating: selector, count: 64),
+                    of: tenant,
+                    in: .all
+                )
+            }
+            try await Client.serve(parts.routes, authentication: .header) { client async throws in
+                let refusal = try await client.post(Self.path, "match[]=up", tenant: "a")
+                #expect(refusal.status == 429 && refusal.body.contains(cause))
+                #expect(try await client.post(Self.path, "match[]=up", tenant: "b").status == 204)
+                let pending = try await store.deletionsInForce(of: tenant, overlapping: .all)
+                #expect(pending.count == 6)
+                for deletion in pending { try await store.advance(deletion, to: .done) }
+                #expect(try await client.post(Self.path, "match[]=up", tenant: "a").status == 204)
+            }
         }
     }
 
