@@ -47,6 +47,7 @@ extension Fetcher {
                 blocks: Self.noBlocks,
                 senders: senders,
                 knownDeletions: known.deletions,
+                deletionSelectors: deletionSelectors,
                 retention: retention,
                 lists: lists,
                 clock: clock,

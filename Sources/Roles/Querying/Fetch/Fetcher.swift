@@ -25,6 +25,8 @@ struct Fetcher: Sendable {
     var deletions: (any DeletionStore)?
     /// The deletions to use if `deletions` is nil.
     var knownDeletions: [SeriesDeletion] = []
+    /// The selectors of deletions that the read has compiled; nil outside a read.
+    var deletionSelectors: CompiledSelectors?
     /// A copy of the deletions for answers without the store; nil if such answers are not allowed.
     var deletionCopy: DeletionCopy?
     /// The retention whose rules hide samples; the caller omits the times before the longest period.
@@ -148,70 +150,6 @@ struct Fetcher: Sendable {
             try await self.listRules(request, known, $0)
         }
         return SortedUnion.labels([asked.answer, stored])
-    }
-
-    /// The deletions that may affect the request, sorted by sequence number.
-    ///
-    /// They are read before ingesters and blocks. A deletion that is processed later has either removed its samples
-    /// from the blocks by then, or still hides them.
-    func deletions(_ request: SelectRequest) async throws -> [SeriesDeletion] {
-        guard let deletions else { return knownDeletions }
-        return try await QueryError.translating {
-            if let catalogCache {
-                return try await catalogCache.deletions(request, from: deletions)
-            }
-            return try await deletions.latestDeletions(
-                of: request.tenant,
-                overlapping: request.range
-            )
-        }
-    }
-
-    /// Decides which samples of blocks are deleted or expired.
-    ///
-    /// Usually no block has samples of a processed deletion. The exception is a block of an ingester that was
-    /// unavailable. So if a block has not seen the newest processed deletion, all processed deletions are read; see
-    /// `docs/design/deletions.md`.
-    ///
-    /// - Parameters:
-    ///   - known: The result of ``deletions(_:)``.
-    ///   - found: The blocks that the query reads.
-    func rules(
-        _ request: SelectRequest,
-        _ known: [SeriesDeletion],
-        _ found: [BlockRecord]
-    ) async throws -> DeletionRules {
-        guard let deletions, let newest = known.last(where: { $0.phase == .done })?.number,
-            found.contains(where: { $0.deletionsSeen < newest })
-        else { return try pendingRules(request, known) }
-        let inForce = known.filter { $0.phase != .done }
-        let numbers = Set(inForce.map(\.number))
-        let done = try await QueryError.translating {
-            try await deletions.deletions(of: request.tenant, overlapping: request.range)
-        }.filter { $0.number <= newest && !numbers.contains($0.number) }
-        return try Self.rules(inForce + done).hiding(cutoffs(request))
-    }
-
-    /// Decides which samples of ingesters are deleted or expired.
-    func pendingRules(_ request: SelectRequest, _ known: [SeriesDeletion]) throws -> DeletionRules {
-        try Self.rules(known.filter { $0.phase != .done }).hiding(cutoffs(request))
-    }
-
-    /// A reader of the blocks of a request, and the ``rules(_:_:_:)`` for exactly these blocks.
-    func blocksAndRules(
-        _ request: SelectRequest,
-        _ known: [SeriesDeletion]
-    ) async throws -> (BlockReader, DeletionRules) {
-        let found = try await QueryError.translating {
-            try await blocks.store.blocks(of: request.tenant, overlapping: request.range)
-        }
-        let rules = try await rules(request, known, found)
-        return (blocks.only(found), rules)
-    }
-
-    private static func rules(_ deletions: [SeriesDeletion]) throws -> DeletionRules {
-        guard !deletions.isEmpty else { return .none }
-        return try DeletionRules(deletions) { try Parser.parseSelector($0).matchers }
     }
 }
 

@@ -317,6 +317,7 @@ extension QueryError {
         if let error = error as? MemoryLimitExceeded {
             return QueryError.evaluation(.outOfMemory(error))
         }
+        if let error = error as? EvaluationError { return QueryError.evaluation(error) }
         if let error = error as? TrafficError { return QueryError.badData(error.description) }
         return switch error as? SchedulingError {
         case .cancelled: QueryError.cancelled

@@ -1,0 +1,108 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import PromQL
+
+/// Reads the deletion requests of a tenant.
+extension Fetcher {
+    /// The number of requests that are read at once; a request has at most one MiB of selectors.
+    private static let deletionsPerPage = 32
+
+    /// The deletions that may affect the request, sorted by sequence number.
+    ///
+    /// They are read before ingesters and blocks. A deletion that is processed later has either removed its samples
+    /// from the blocks by then, or still hides them.
+    func deletions(_ request: SelectRequest) async throws -> [SeriesDeletion] {
+        guard let deletions else { return knownDeletions }
+        return try await QueryError.translating {
+            if let catalogCache {
+                return try await catalogCache.deletions(request, from: deletions)
+            }
+            return try await deletions.latestDeletions(
+                of: request.tenant,
+                overlapping: request.range
+            )
+        }
+    }
+
+    /// Decides which samples of blocks are deleted or expired.
+    ///
+    /// Usually no block has samples of a processed deletion. The exception is a block of an ingester that was
+    /// unavailable. So if a block has not seen the newest processed deletion, the processed deletions are read; see
+    /// `docs/design/deletions.md`.
+    ///
+    /// - Parameters:
+    ///   - known: The result of ``deletions(_:)``.
+    ///   - found: The blocks that the query reads.
+    func rules(
+        _ request: SelectRequest,
+        _ known: [SeriesDeletion],
+        _ found: [BlockRecord]
+    ) async throws -> DeletionRules {
+        guard deletions != nil, let newest = known.last(where: { $0.phase == .done })?.number,
+            let seen = found.lazy.map(\.deletionsSeen).min(), seen < newest
+        else { return try pendingRules(request, known) }
+        var inForce = known.filter { $0.phase != .done }
+        let (numbers, memory) = (Set(inForce.map(\.number)), lists.part())
+        defer { extendLifetime(memory) }
+        try await forEachPageOfDeletions(request, after: seen) { page in
+            for done in page where done.number <= newest && !numbers.contains(done.number) {
+                let isUnseen = found.contains {
+                    $0.deletionsSeen < done.number && $0.range.overlaps(done.range)
+                }
+                guard isUnseen else { continue }
+                try memory.charge(done.size)
+                inForce.append(done)
+            }
+        }
+        return try rules(inForce).hiding(cutoffs(request))
+    }
+
+    /// Calls `body` with the deletions of a request's range, including the processed ones, which can be very many.
+    func forEachPageOfDeletions(
+        _ request: SelectRequest,
+        after number: Int64 = 0,
+        _ body: ([SeriesDeletion]) async throws -> Void
+    ) async throws {
+        guard let deletions else { return try await body(knownDeletions) }
+        var next: Int64? = number
+        while let number = next {
+            try Task.checkCancellation()
+            let page = try await QueryError.translating {
+                try await deletions.deletions(
+                    of: request.tenant,
+                    overlapping: request.range,
+                    after: number,
+                    limit: Self.deletionsPerPage
+                )
+            }
+            let memory = lists.part()
+            defer { extendLifetime(memory) }
+            try memory.charge(page.reduce(0) { $0 + $1.size })
+            try await body(page)
+            next = page.count < Self.deletionsPerPage ? nil : page.last?.number
+        }
+    }
+
+    /// Decides which samples of ingesters are deleted or expired.
+    func pendingRules(_ request: SelectRequest, _ known: [SeriesDeletion]) throws -> DeletionRules {
+        try rules(known.filter { $0.phase != .done }).hiding(cutoffs(request))
+    }
+
+    /// A reader of the blocks of a request, and the ``rules(_:_:_:)`` for exactly these blocks.
+    func blocksAndRules(
+        _ request: SelectRequest,
+        _ known: [SeriesDeletion]
+    ) async throws -> (BlockReader, DeletionRules) {
+        let found = try await QueryError.translating {
+            try await blocks.store.blocks(of: request.tenant, overlapping: request.range)
+        }
+        let rules = try await rules(request, known, found)
+        return (blocks.only(found), rules)
+    }
+
+    private func rules(_ deletions: [SeriesDeletion]) throws -> DeletionRules {
+        guard !deletions.isEmpty else { return .none }
+        let selectors = deletionSelectors ?? CompiledSelectors(in: lists)
+        return try DeletionRules(deletions, parse: selectors.matchers(of:))
+    }
+}
