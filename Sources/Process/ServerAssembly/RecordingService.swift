@@ -145,11 +145,8 @@ package final class RecordingService: Service {
         _ writer: any SampleWriter
     ) async throws -> Bool {
         let (store, clock) = (builder.store, builder.clock)
-        let own = recordings.withLock { $0[tenant] ?? [] }.lazy.flatMap(\.ownSelectors)
         // A pending deletion also removes samples written now, which could leave an hour partly recorded, so wait.
-        if try await store.deletionsInForce(of: tenant, overlapping: .all).contains(where: {
-            $0.phase == .ordered && own.contains(where: $0.mayConcern)
-        }) {
+        if try await isDeletingRecordings(of: tenant) {
             builder.logger.info(
                 "the recording of traffic waits for a deletion",
                 metadata: ["tenant": "\(tenant)"]
@@ -187,6 +184,28 @@ package final class RecordingService: Service {
         }
         try await store.releaseLease(lease)
         return true
+    }
+
+    private func isDeletingRecordings(of tenant: TenantID) async throws -> Bool {
+        let pending = try await builder.store.deletionsInForce(of: tenant, overlapping: .all)
+            .filter { $0.phase == .ordered }
+        guard !pending.isEmpty else { return false }
+        let own = recordings.withLock { $0[tenant] ?? [] }.flatMap(\.ownSelectors)
+        let now = builder.clock.wallClock
+        return try await querier.readTraffic(
+            of: TenantSet(tenant),
+            in: TimeRange(start: now, end: now),
+            for: "pending deletions of recordings"
+        ) { storage in
+            try await storage.compute { check in
+                try pending.contains {
+                    try DeletedSamples($0.selectors, in: $0.range, storage.memory).mayConcern(
+                        own,
+                        check: check
+                    )
+                }
+            }
+        }.value
     }
 
     private func step(

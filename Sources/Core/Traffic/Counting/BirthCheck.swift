@@ -15,11 +15,13 @@ struct BirthCheck {
         _ slots: Slots,
         _ count: (CountingTimes, _ hasLongerLookback: Bool) async throws -> TrafficCounts
     ) async throws -> TrafficCounts {
-        let span = slots.range.lowerBound - CountingTimes.longestLookback...slots.range.upperBound
-        let deletions = try? await storage.removals(of: sources, in: TimeRange(after: span))
-            .deletions
-        var (times, isLonger) = (CountingTimes(slots), false)
-        times.deletions = deletions ?? []
+        var (times, isLonger, hasAllDeletions) = (CountingTimes(slots), false, true)
+        func readDeletions() async {
+            let removals = try? await storage.removals(of: sources, in: times.samples)
+            times.deletions = removals?.deletions ?? []
+            hasAllDeletions = hasAllDeletions && removals != nil
+        }
+        await readDeletions()
         var counts = try await count(times, isLonger)
         if let lookbackSources {
             guard let isNeeded = try? await needsLongerLookback(counts) else {
@@ -31,7 +33,7 @@ struct BirthCheck {
                     before: slots.range.lowerBound
                 )
                 (times, isLonger) = (CountingTimes(slots, lookback: lookback), true)
-                times.deletions = deletions ?? []
+                await readDeletions()
                 counts = try await count(times, isLonger)
             }
         }
@@ -52,7 +54,7 @@ struct BirthCheck {
         for series in returns.series.values where !returns.targets.contains(series.gap.upperBound) {
             counts.addDoubt(series.warning, at: series.gap.upperBound)
         }
-        return returns.isComplete && deletions != nil ? counts : unchecked(counts)
+        return returns.isComplete && hasAllDeletions ? counts : unchecked(counts)
     }
 
     private func needsLongerLookback(_ counts: TrafficCounts) async throws -> Bool {

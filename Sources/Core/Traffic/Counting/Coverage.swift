@@ -35,7 +35,9 @@ struct Coverage: Sendable {
 
     mutating func add(_ other: Coverage) { for span in other.spans { add(span) } }
 
-    func contains(_ time: Int64) -> Bool { !overlapping(time...time).isEmpty }
+    func contains(_ time: Int64) -> Bool { overlaps(time...time) }
+
+    func overlaps(_ span: ClosedRange<Int64>) -> Bool { !overlapping(span).isEmpty }
 
     /// The covered milliseconds of a span.
     func length(within span: ClosedRange<Int64>) -> Int64 {

@@ -1,41 +1,93 @@
 package import MetricsModel
-internal import PromQL
+package import PromQL
 
 /// The samples that one deletion request has removed.
+///
+/// A tenant can have any number of processed requests, so only one selector is compiled at a time.
 package struct DeletedSamples: Sendable {
     let range: TimeRange
-    private let selectors: [[LabelMatcher]]
+    /// Empty if all series were deleted.
+    private let selectors: [String]
+    private let memory: MemoryAccount
 
     static let warning: ByteString =
-        "Some samples were deleted. The events of the deleted time count only if they had already been recorded."
+        "A deletion may have removed samples of this time. Their events count only if they had already been recorded."
 
-    package init(_ selectors: [[LabelMatcher]], in range: TimeRange) {
-        (self.selectors, self.range) = (selectors, range)
+    package init(_ selectors: [String], in range: TimeRange, _ memory: MemoryAccount) throws {
+        (self.selectors, self.range, self.memory) = (selectors, range, memory.part())
+        try self.memory.charge(selectors.reduce(256) { $0 + 32 + $1.utf8.count })
     }
 
-    func matches(_ series: Labels) -> Bool { selectors.contains { $0.allMatch(series) } }
+    /// Returns false only if the equality matchers of each given selector rule out all deleted series.
+    package func mayConcern(
+        _ wanted: [[LabelMatcher]],
+        check: () throws -> Void
+    ) throws -> Bool {
+        var isPossible = false
+        try forEachSelector(check: check) { own in
+            for selector in wanted where !isPossible {
+                try check()
+                isPossible = selector.allSatisfy { fixed in
+                    fixed.operation != .equal
+                        || own.allSatisfy {
+                            !$0.name.hasSameBytes(as: fixed.name) || $0.matches(fixed.value)
+                        }
+                }
+            }
+        }
+        return isPossible
+    }
+
+    fileprivate func forEachSelector(
+        check: () throws -> Void,
+        _ body: ([LabelMatcher]) throws -> Void
+    ) throws {
+        if selectors.isEmpty { try body([]) }
+        for text in selectors {
+            try check()
+            let control = EvaluationControl(memory: memory.part(), stopReason: { nil })
+            defer { withExtendedLifetime(control) {} }
+            try body(try Parser.parseSelector(text, control: control).matchers)
+        }
+    }
 }
 
 extension [DeletedSamples] {
-    /// The gaps of an instrument's part in which samples were deleted, including the time before its first sample.
-    ///
-    /// - Parameter absentSince: The time of the sample before `life`; nil if none is known.
-    func gaps(
-        in life: Lifetime,
-        absentSince: Int64?,
-        part: Int,
-        of instrument: Instrument
-    ) -> [ClosedRange<Int64>] {
-        guard !isEmpty else { return [] }
-        let series = instrument.parts[part].replicas.map(instrument.source.labels(at:))
-        let ranges = filter { series.contains(where: $0.matches) }.map(\.range)
-        let gaps = (life.interruptions.filter(\.isLong).map(\.span) + life.gapsAtDeletions).filter {
-            ranges.contains(where: TimeRange(start: $0.lowerBound + 1, end: $0.upperBound).overlaps)
+    /// For each group of series, the times from which samples of any of its members were deleted.
+    func times(
+        of groups: [[Labels]],
+        _ memory: MemoryAccount,
+        check: () throws -> Void
+    ) throws -> [Coverage] {
+        var times = groups.map { _ in Coverage() }
+        for deletion in self where !deletion.range.isEmpty {
+            let span = deletion.range.start...deletion.range.end - 1
+            try deletion.forEachSelector(check: check) { matchers in
+                for (index, series) in groups.enumerated() {
+                    try check()
+                    guard series.contains(where: matchers.allMatch) else { continue }
+                    if !times[index].overlaps(span) { try memory.charge(64) }
+                    times[index].add(span)
+                }
+            }
         }
-        // A series that begins inside a deleted range was written again, and may well be new.
-        let before =
-            Swift.min(absentSince ?? .max, life.start - CounterReading.longestPause)...life.start
-        return ranges.map(\.end).contains(where: TimeRange(after: before).contains)
-            ? [before] + gaps : gaps
+        return times
+    }
+
+    /// For each instrument, the times from which samples of any of its series were deleted.
+    func times(
+        of instruments: [Instrument],
+        _ memory: MemoryAccount,
+        check: () throws -> Void
+    ) throws -> [Coverage] {
+        guard !isEmpty else { return instruments.map { _ in Coverage() } }
+        let copies = memory.part()
+        defer { withExtendedLifetime(copies) {} }
+        let groups = try instruments.map { instrument in
+            let series = instrument.parts.flatMap(\.replicas)
+            try copies.charge(series.count * (instrument.labels.key.count + 192))
+            return series.map(instrument.source.labels(at:))
+        }
+        return try times(of: groups, memory, check: check)
     }
 }

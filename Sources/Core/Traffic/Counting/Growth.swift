@@ -61,15 +61,7 @@ struct Growth {
         let (target, earlier) = (
             instrument.target, times.returns.entry(forPart: part, of: instrument)
         )
-        let deleted =
-            form == .delta || form == .rate
-            ? []
-            : times.deletions.gaps(
-                in: life,
-                absentSince: earlier?.gap.lowerBound,
-                part: part,
-                of: instrument
-            )
+        let deleted = form == .delta || form == .rate ? [] : life.deletedGaps
         self.form = form
         interval = life.interval ?? births.interval(of: target)
         isBorn = births.isNew(at: life.start, on: target)

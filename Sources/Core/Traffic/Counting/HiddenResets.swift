@@ -54,14 +54,17 @@ struct HiddenResets {
         guard wasScraped(in: gap) else {
             return (false, !gap.hasMarker || failedScrapes.contains(gap.middle))
         }
-        if hasRestart(in: gap.span) { return (true, true) }
+        if restarts.length(within: gap.span) > 0 { return (true, true) }
         return (
             gap.hasMarker && !Births.isBurst(gap.after, followedBy: gap.rate, interval: interval),
             false
         )
     }
 
-    func hasRestart(in span: ClosedRange<Int64>) -> Bool { restarts.length(within: span) > 0 }
+    /// Whether the scrapes before and after a restart both lie in a span.
+    func hasRestart(whollyIn span: ClosedRange<Int64>) -> Bool {
+        restarts.spans.contains { span.contains($0.lowerBound) && span.contains($0.upperBound) }
+    }
 
     /// Whether the target is known to have been scraped while a series was absent.
     func wasScraped(in gap: Lifetime.Interruption) -> Bool {

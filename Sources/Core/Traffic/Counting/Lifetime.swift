@@ -25,8 +25,8 @@ struct Lifetime {
     /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
     private(set) var interruptions: [Interruption] = []
-    /// The gaps of at least one missing scrape in which a deleted range ends, however short they are.
-    private(set) var gapsAtDeletions: [ClosedRange<Int64>] = []
+    /// The gaps in which samples were deleted; the first one may end with the first sample.
+    private(set) var deletedGaps: [ClosedRange<Int64>] = []
     /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
     let interval: Int64?
     let firstValue: Double
@@ -37,9 +37,10 @@ struct Lifetime {
     /// The bytes that each element takes, together with what is derived from it for its target.
     private static let size = (run: 64, interruption: 160)
 
+    /// - Parameter deleted: The times from which samples of the instrument were deleted.
     init?(
         _ reading: CounterReading,
-        deletions: [DeletedSamples] = [],
+        deleted: Coverage = Coverage(),
         in memory: MemoryAccount
     ) throws {
         let points = reading.points
@@ -75,14 +76,7 @@ struct Lifetime {
             reading.interval, first.value, points[points.count - 1].value
         )
         firstRate = Self.initialRate(of: points[...])
-        for deletion in deletions {
-            let next = points.partitioningIndex(where: { $0.time >= deletion.range.end })
-            guard next > 0, next < points.count, !points[next].followsOmitted else { continue }
-            let gap = points[next - 1].time...points[next].time
-            guard gap.length > (reading.interval ?? 0) * 3 / 2 else { continue }
-            try memory.charge(Self.size.run)
-            gapsAtDeletions.append(gap)
-        }
+        if !deleted.isEmpty { try addGaps(of: reading, in: deleted, memory) }
     }
 
     var start: Int64 { runs[0].lowerBound }
@@ -106,6 +100,28 @@ struct Lifetime {
             coverage.add(run.lowerBound - interval...run.upperBound + interval * 3 / 2)
         }
         return coverage
+    }
+
+    private mutating func addGaps(
+        of reading: CounterReading,
+        in deleted: Coverage,
+        _ memory: MemoryAccount
+    ) throws {
+        let points = reading.points
+        try memory.charge(Self.size.run * (deleted.spans.count + runs.count))
+        // A series with samples inside a deleted span was written again, so a short gap matters only at the span's end.
+        for end in deleted.spans.lazy.map(\.upperBound) {
+            let next = points.partitioningIndex(where: { $0.time > end })
+            if next == 0 {
+                if end >= start - CounterReading.longestPause { deletedGaps.append(end...start) }
+            } else if next < points.count, !points[next].followsOmitted {
+                let gap = points[next - 1].time...points[next].time
+                if gap.length > (interval ?? 0) * 3 / 2 { deletedGaps.append(gap) }
+            }
+        }
+        deletedGaps += interruptions.filter(\.isLong).map(\.span).filter {
+            deleted.overlaps($0.lowerBound + 1...$0.upperBound - 1)
+        }
     }
 
     private static func initialRate(of points: ArraySlice<CounterReading.Point>) -> Double {

@@ -10,6 +10,8 @@ struct NewSeries: Sendable {
         /// The fraction of its first value that counts as new.
         var newShare: Double
         var warning: ByteString = HiddenResets.warning
+        /// Whether ``gap`` begins after samples that cannot be read, so that only a restart within it makes the series new.
+        var followsUnread = false
     }
 
     typealias Starts = [Labels: (
@@ -76,18 +78,16 @@ struct NewSeries: Sendable {
             sources: sources,
             lookbackStart: span.lowerBound
         )
-        let unreadEnds = try? await history.ends(
-            of: starts.filter { returns[$0.key] == nil },
-            lookups: lookups
-        )
+        let unreadEnds = try? await history.ends(of: starts, lookups: lookups)
         for (labels, start) in starts {
-            guard let end = unreadEnds?[labels], end > lastSamples[labels]?.time ?? .min else {
-                continue
-            }
+            let last = lastSamples[labels]
+            guard let end = unreadEnds?[labels], end > last?.time ?? .min else { continue }
+            // If the last sample is known, the samples after it were deleted; see `Growth.afterDeletions`.
             returns[labels] = Return(
                 gap: min(end, start.time)...start.time,
-                newShare: 1,
-                warning: UnreadHistory.warning
+                newShare: last == nil ? 1 : 0,
+                warning: last == nil ? UnreadHistory.warning : DeletedSamples.warning,
+                followsUnread: true
             )
         }
         return (
@@ -188,12 +188,13 @@ struct NewSeries: Sendable {
             }
             births.finish(scrapes: [:])
             for (series, target, gap) in found {
-                guard let resets = births.hiddenResets(of: target) else { continue }
-                if let gap {
+                guard let resets = births.hiddenResets(of: target), let known = returns[series]
+                else { continue }
+                if let gap, !known.followsUnread {
                     let verdict = resets.verdict(on: gap)
                     guard verdict.isReset else { continue }
                     returns[series] = verdict.isCertain ? nil : Return(gap: gap.span, newShare: 1)
-                } else if let absence = returns[series]?.gap, resets.hasRestart(in: absence) {
+                } else if resets.hasRestart(whollyIn: known.gap) {
                     returns[series] = nil
                 }
             }

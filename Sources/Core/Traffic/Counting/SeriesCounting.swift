@@ -39,12 +39,7 @@ struct SeriesCounting {
     ) throws -> TrafficCounts {
         var survey = SeriesSurvey(selection, times, in: memory)
         for (number, (metric, parts)) in sources.enumerated() {
-            for source in parts {
-                for instrument in try Instrument.all(in: source, memory, check: check) {
-                    try check()
-                    try survey.add(instrument, of: metric, number)
-                }
-            }
+            for source in parts { try survey.add(source, of: metric, number, check: check) }
         }
         for (entry, growth) in try survey.decide(check: check) {
             try check()

@@ -48,11 +48,28 @@ struct SeriesSurvey {
     }
 
     /// - Parameter number: The index of the metric among the metrics of its measure.
-    mutating func add(_ instrument: Instrument, of metric: StoredMetric, _ number: Int) throws {
-        try read(instrument)
-        guard let life = try Lifetime(reading, deletions: times.deletions, in: memory) else {
-            return
+    mutating func add(
+        _ source: any SeriesSource,
+        of metric: StoredMetric,
+        _ number: Int,
+        check: () throws -> Void
+    ) throws {
+        let instruments = try Instrument.all(in: source, memory, check: check)
+        let deleted = try times.deletions.times(of: instruments, memory, check: check)
+        for (instrument, deleted) in zip(instruments, deleted) {
+            try check()
+            try read(instrument)
+            guard let life = try Lifetime(reading, deleted: deleted, in: memory) else { continue }
+            add(instrument, life, of: metric, number)
         }
+    }
+
+    private mutating func add(
+        _ instrument: Instrument,
+        _ life: Lifetime,
+        of metric: StoredMetric,
+        _ number: Int
+    ) {
         births.add(life, of: instrument.target)
         guard var report = selection.kind.report(of: instrument.labels, for: selection.measure)
         else { return }

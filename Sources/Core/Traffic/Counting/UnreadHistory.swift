@@ -1,4 +1,5 @@
 internal import MetricsModel
+internal import PromQL
 
 /// Finds out whether series that seem to be new may have had samples that a count cannot read.
 ///
@@ -25,7 +26,7 @@ struct UnreadHistory {
             in: Self.history(until: lookbackStart)
         )
         var ends = lookups.compactMapValues { older.contains($0) ? lookbackStart : nil }
-        for (end, series) in try await seriesByLastRemoval(starts) {
+        for (end, series) in try await seriesByLastRemoval(starts, lookups: lookups) {
             // The removal may have taken all earlier samples of a target, which then appears right after it.
             let targets = try await targets(of: series, in: Self.history(until: end + Slots.hour))
             for labels in series where targets.contains(labels.keeping(Instrument.targetLabels)) {
@@ -36,7 +37,10 @@ struct UnreadHistory {
     }
 
     /// Groups the series by the end of the last removal that may have taken samples of them.
-    private func seriesByLastRemoval(_ starts: NewSeries.Starts) async throws -> [Int64: [Labels]] {
+    private func seriesByLastRemoval(
+        _ starts: NewSeries.Starts,
+        lookups: [Labels: Labels]
+    ) async throws -> [Int64: [Labels]] {
         guard let last = starts.values.map(\.time).max() else { return [:] }
         let removals = try await storage.removals(
             of: [LabelMatcher.selector(including: Array(starts.keys))],
@@ -46,16 +50,20 @@ struct UnreadHistory {
         let hasLoss = await storage.lossWarning(in: Self.history(until: lookbackStart)) != nil
         let cutoffs = removals.cutoffs.filter { $0 > 0 } + (hasLoss ? [lookbackStart] : [])
         guard !cutoffs.isEmpty || !removals.deletions.isEmpty else { return [:] }
+        let memory = storage.memory.part()
         return try await storage.compute { check in
-            try starts.reduce(into: [:]) { groups, entry in
-                let (labels, start) = entry
-                let deleted = try removals.deletions.filter {
-                    try check()
-                    return $0.range.start < start.time && $0.matches(labels)
-                }.map { min($0.range.end, last) }
+            let times = try removals.deletions.times(
+                of: starts.map { [$0.key] },
+                memory,
+                check: check
+            )
+            return zip(starts, times).reduce(into: [:]) { groups, entry in
+                let ((labels, start), deletedTimes) = entry
+                let deleted = deletedTimes.spans.filter { $0.lowerBound < start.time }
+                    .map { min($0.upperBound, last) }
                 // A low value that appears long after a cutoff is the usual beginning of a series of failures.
                 let expired = cutoffs.filter {
-                    !start.hasNewTarget && $0 <= start.time
+                    lookups[labels] != nil && !start.hasNewTarget && $0 <= start.time
                         && (start.isBurst || start.time - $0 <= CounterReading.longestPause)
                 }
                 if let end = (deleted + expired).max() { groups[end, default: []].append(labels) }

@@ -80,27 +80,24 @@ struct EventCounting {
         check: () throws -> Void
     ) throws -> [Entry] {
         let bound = selector.bound ?? .infinity
-        return try Instrument.all(in: source, joining: Self.replicaLabels, memory, check: check)
-            .compactMap { instrument in
-                try check()
-                let part = min(
-                    instrument.parts.partitioningIndex(where: { $0.bound >= bound }),
-                    instrument.parts.count - 1
-                )
-                try reading.read(instrument.parts[part].replicas, of: source, within: times.samples)
-                guard let life = try Lifetime(reading, deletions: times.deletions, in: memory)
-                else { return nil }
-                let target = instrument.target
-                births.add(life, of: target)
-                return Entry(
-                    instrument: instrument,
-                    target: target,
-                    life: life,
-                    kind: kind,
-                    bound: bound,
-                    part: part
-                )
-            }
+        let all = try Instrument.all(in: source, joining: Self.replicaLabels, memory, check: check)
+        let deleted = try times.deletions.times(of: all, memory, check: check)
+        return try zip(all, deleted).compactMap { instrument, deleted in
+            try check()
+            let (parts, target) = (instrument.parts, instrument.target)
+            let part = min(parts.partitioningIndex(where: { $0.bound >= bound }), parts.count - 1)
+            try reading.read(parts[part].replicas, of: source, within: times.samples)
+            guard let life = try Lifetime(reading, deleted: deleted, in: memory) else { return nil }
+            births.add(life, of: target)
+            return Entry(
+                instrument: instrument,
+                target: target,
+                life: life,
+                kind: kind,
+                bound: bound,
+                part: part
+            )
+        }
     }
 
     /// Returns the time of a target's last scrape that has arrived in full; `.max` if no cutoff is needed.

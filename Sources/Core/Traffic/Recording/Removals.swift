@@ -4,7 +4,7 @@ internal import MetricsModel
 package struct Removals: Sendable {
     /// The times before which the retention or one of its rules removes samples, in milliseconds since the Unix epoch.
     package var cutoffs: [Int64] = []
-    /// All earlier samples of a single selector have expired, whatever their other labels are.
+    /// All earlier samples of the selectors have expired, whatever their other labels are.
     package var keptFrom = Int64.min
     package var deletions: [DeletedSamples] = []
     /// A removed sample also affects the counts of this many milliseconds after it; see ``Recording/lookback``.

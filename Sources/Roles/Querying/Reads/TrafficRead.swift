@@ -22,9 +22,23 @@ struct TrafficRead: TrafficStorage {
     }
 
     func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals {
-        var removals = Removals()
-        for selection in selectors.flatMap({ read.selectionsWithoutLossWarnings($0, in: range) }) {
-            try await selection.addRemovals(to: &removals)
+        let selections = selectors.flatMap { read.selectionsWithoutLossWarnings($0, in: range) }
+        var (removals, tenants) = (Removals(), Set<TenantID>())
+        let (cutoffs, memory) = (selections.map(\.cutoffs), memory)
+        removals.cutoffs = cutoffs.flatMap(\.times)
+        removals.keptFrom = cutoffs.map(\.ofAll).min() ?? .min
+        for selection in selections where tenants.insert(selection.tenant).inserted {
+            try await selection.forEachPageOfDeletions { page in
+                let effective = page.filter { $0.phase != .done || $0.removedSamples > 0 }
+                guard !effective.isEmpty else { return }
+                removals.deletions += try await compute { check in
+                    try effective.map { deletion in
+                        var range = deletion.range
+                        range.end = max(range.start, min(range.end, deletion.finishedAt ?? .max))
+                        return try DeletedSamples(deletion.selectors, in: range, memory)
+                    }.filter { try $0.mayConcern(selectors, check: check) }
+                }
+            }
         }
         return removals
     }

@@ -1,7 +1,6 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
-internal import Traffic
 
 /// The series of one tenant that match a selector, as far as a ``TenantRead`` may see them.
 ///
@@ -123,8 +122,22 @@ struct TenantSelection: Sendable {
 
     // MARK: Sizes and versions
 
-    func addRemovals(to removals: inout Removals) async throws {
-        try await fetcher.addRemovals(of: request, to: &removals)
+    /// The times before which the retention removes some of the series, and the time before which it removes all.
+    var cutoffs: (times: [Int64], ofAll: Int64) {
+        let ofRules =
+            fetcher.retention.cutoffs(
+                of: tenant,
+                matching: request.matchers,
+                from: request.range.start
+            )?.times ?? []
+        return (ofRules + [oldest ?? .min], max(ofRules.min() ?? .min, oldest ?? .min))
+    }
+
+    /// Calls `body` with all deletions of the tenant that overlap the range, whatever their selectors are.
+    func forEachPageOfDeletions(_ body: ([SeriesDeletion]) async throws -> Void) async throws {
+        // The first read is cached, and finds nothing for most tenants.
+        guard try await !fetcher.deletions(request).isEmpty else { return }
+        try await fetcher.forEachPageOfDeletions(request, body)
     }
 
     func estimate(maximumLabelSize: Int) async throws -> FetchEstimate {
