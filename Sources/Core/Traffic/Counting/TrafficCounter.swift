@@ -66,7 +66,9 @@ struct TrafficCounter: Sendable {
     /// Counts without recordings.
     func countSent(_ selection: TrafficSelection, in slots: Slots) async throws -> TrafficCounts {
         var counts = TrafficCounts(slots, in: storage.memory)
-        try await counts.addInParts(slots.range, from: storage, sources: try selection.sources()) {
+        let sources = try selection.sources()
+        await counts.noteRemovals(of: sources, in: storage)
+        try await counts.addInParts(slots.range, from: storage, sources: sources) {
             try await countPart(selection, $0, $1)
         }
         return counts

@@ -23,8 +23,8 @@ struct TrafficCounts: Sendable {
     var interval: Int64 = 0
     /// Sentences that say why numbers may be wrong.
     var doubts: Set<ByteString> = []
-    /// The ends of the affected hours, for those ``doubts`` that do not concern all slots.
-    private(set) var doubtedHours: [ByteString: Set<Int64>] = [:]
+    /// The affected hours, for those ``doubts`` that do not concern all slots.
+    private var doubtedHours: [ByteString: Coverage] = [:]
     /// Whether the first value of a series was left out, because it may be old.
     var hasUnexplainedBirths = false
     var newTargets = NewTargets()
@@ -98,13 +98,28 @@ struct TrafficCounts: Sendable {
 
     /// Adds a doubt about the events that count at one time.
     mutating func addDoubt(_ text: ByteString, at time: Int64) {
+        addDoubt(text, in: time - 1...time)
+    }
+
+    /// Adds a doubt about the events after the start of a span and up to its end; an empty span adds nothing.
+    mutating func addDoubt(_ text: ByteString, in span: ClosedRange<Int64>) {
+        guard span.length > 0 else { return }
+        let end = (span.upperBound - 1).roundedDown(to: Slots.hour) + Slots.hour
         doubts.insert(text)
-        doubtedHours[text, default: []].insert((time - 1).roundedDown(to: Slots.hour) + Slots.hour)
+        doubtedHours[text, default: Coverage()].add(
+            span.lowerBound.roundedDown(to: Slots.hour)...end
+        )
     }
 
     mutating func addDoubts(of other: TrafficCounts) {
         doubts.formUnion(other.doubts)
-        doubtedHours.merge(other.doubtedHours) { $0.union($1) }
+        for (text, hours) in other.doubtedHours {
+            doubtedHours[text, default: Coverage()].add(hours)
+        }
+    }
+
+    func hasDoubt(_ text: ByteString, in hour: ClosedRange<Int64>) -> Bool {
+        doubtedHours[text].map { $0.length(within: hour) > 0 } ?? doubts.contains(text)
     }
 }
 

@@ -25,23 +25,24 @@ extension TrafficStorage {
         return found
     }
 
-    /// Returns a time by which each series of `span` has its next sample, ignoring those that have none until `end`.
+    /// Returns a time by which each series of `span` has a sample in `later`, ignoring the series that have none.
     func latestReturn(
         of selectors: [[LabelMatcher]],
-        after span: ClosedRange<Int64>,
-        until end: Int64
+        from span: ClosedRange<Int64>,
+        in later: ClosedRange<Int64>
     ) async throws -> Int64 {
         var absent: Set<Labels> = []
         for matchers in selectors {
             absent.formUnion(try await seriesLabels(matchers, in: TimeRange(after: span)))
         }
-        // The first step is short, because most series continue at once.
-        var (latest, step) = (span.upperBound, span.upperBound...span.upperBound + Slots.hour)
-        while !absent.isEmpty, step.lowerBound < end {
+        // The first steps are short, because most series continue at once.
+        var (latest, step) = (later.lowerBound, later.lowerBound...later.lowerBound + Slots.hour)
+        while !absent.isEmpty, step.lowerBound < later.upperBound {
             let found = try await existing(among: absent, in: TimeRange(after: step))
             if !found.isEmpty { latest = step.upperBound }
             absent.subtract(found)
-            step = step.upperBound...step.upperBound + CountingTimes.longestLookback
+            let length = min(8 * step.length, CountingTimes.longestLookback)
+            step = step.upperBound...step.upperBound + length
         }
         return latest
     }

@@ -35,11 +35,9 @@ struct CounterIndicator: Sendable {
             lookbackSources: [total.matchers],
             unscraped: EventCounting.unscraped
         )
-        try await counts.addInParts(
-            slots.range,
-            from: storage,
-            sources: [total.matchers, part.matchers]
-        ) { slots, memory in
+        let sources = [total.matchers, part.matchers]
+        await counts.noteRemovals(of: sources, in: storage)
+        try await counts.addInParts(slots.range, from: storage, sources: sources) { slots, memory in
             try await check.count(slots) { times, _ in try await count(times, storage, memory) }
         }
         return counts

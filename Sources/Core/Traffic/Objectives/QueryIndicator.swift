@@ -40,6 +40,7 @@ struct QueryIndicator: Sendable {
         recordedAs recorded: [LabelMatcher]
     ) async throws -> TrafficCounts {
         var (counts, span) = (TrafficCounts(slots, in: storage.memory), slots.range)
+        await counts.noteRemovals(of: sources, lookback: lookback, in: storage)
         guard hasDefault else {
             try await counts.addInParts(span, from: storage, sources: sources, lookback: lookback) {
                 try await count(in: $0, gaps: nil, storage, $1)

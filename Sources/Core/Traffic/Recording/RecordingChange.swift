@@ -40,7 +40,9 @@ struct RecordingChange {
             flow?.rows.values.reduce(0) { $0 + $1[slots].sum } ?? 0
         }
         return counts.flows.contains {
-            $0.coverage.length(within: hour.span) > 0
+            // Flows of good and bad events have no coverage of their own.
+            ($0.coverage.length(within: hour.span) > 0
+                || [.good, .bad].contains(EventKind(of: $0)))
                 && abs(total($0) - total(known[$0.labels])) > 0.5
         }
     }

@@ -20,11 +20,7 @@ package struct RecordingRound: Sendable {
     /// The changed days before `bounds`, which are not recorded themselves but can affect recorded hours.
     private var earlierDays: ArraySlice<ClosedRange<Int64>> = []
     private var stepLength = 6 * Slots.hour
-    /// Recorded hours that have to be counted again before the changed hours that precede them.
-    ///
-    /// The first sample of a series after a gap has recorded the events of that gap. Correcting such hours first leaves
-    /// the changed hours unrecorded until all is done, so a restart in between loses nothing.
-    private var followers: ClosedRange<Int64> = 0...0
+    private var affected = AffectedHours()
     private var hasSeries = false
 
     /// `stepLength` grows while a step covers fewer source samples than this.
@@ -60,19 +56,22 @@ package struct RecordingRound: Sendable {
         recordedUntil = nil
         if pending == nil { try await begin(reader) }
         let recorder = TrafficRecorder(reader: reader, write: write)
-        guard followers.length == 0 else {
-            let span = stepSpan(of: followers)
+        guard affected.toCorrect.length == 0 else {
+            let span = stepSpan(of: affected.toCorrect)
             let hours = try await changedHours(in: span, followsChange: true, reader)
             recordedUntil = try await recorder.record(hours.filter { !$0.hasGrown })
-            followers = span.upperBound...followers.upperBound
+            affected.toCorrect = span.upperBound...affected.toCorrect.upperBound
+            return
+        }
+        guard affected.toCompare.length == 0 else {
+            let span = stepSpan(of: affected.toCompare)
+            let hours = try await changedHours(in: span, followsRemoval: true, reader)
+            recordedUntil = try await recorder.record(hours.filter(\.isProtected))
+            affected.toCompare = span.upperBound...affected.toCompare.upperBound
             return
         }
         if let day = earlierDays.first {
-            if let later = try await affectedHours(after: day, storage) {
-                followers = later
-            } else {
-                earlierDays.removeFirst()
-            }
+            if try await !findAffectedHours(afterEarlier: day, reader) { earlierDays.removeFirst() }
             return
         }
         guard let rest = pending?.first else { return try await finish(reader, write) }
@@ -87,11 +86,13 @@ package struct RecordingRound: Sendable {
             return
         }
         let span = stepSpan(of: start...rest.upperBound)
-        let hours = try await changedHours(in: span, followsChange: false, reader)
-        if hours.contains(where: { $0.hasGrown && !$0.isProtected }),
-            let later = try await affectedHours(after: span, storage)
-        {
-            followers = later
+        let hours = try await changedHours(in: span, reader)
+        if try await findAffectedHours(
+            after: hours,
+            of: span,
+            pendingUntil: rest.upperBound,
+            reader
+        ) {
             return
         }
         recordedUntil = try await recorder.record(hours)
@@ -109,33 +110,42 @@ package struct RecordingRound: Sendable {
             )
     }
 
-    /// The next recorded hours that a change in `span` can affect; nil if this round has counted them all again.
-    ///
-    /// Beyond ``CountingTimes/longestEffect``, a change can only add a warning to an hour in which a series returns.
-    private func affectedHours(
-        after span: ClosedRange<Int64>,
-        _ storage: any TrafficStorage
-    ) async throws -> ClosedRange<Int64>? {
-        func recordedHours(until end: Int64) async throws -> ClosedRange<Int64>? {
-            let later = (span.upperBound...end).clamped(to: followers.upperBound...Int64.max)
-                .clamped(to: bounds)
-            return try await storage.firstHour(
-                of: [recording.selector(Recording.hoursName)],
-                in: later
-            )
-            .map { $0...later.upperBound }
-        }
-        if let near = try await recordedHours(until: span.upperBound + CountingTimes.longestEffect)
+    /// Returns whether later hours have to be counted before the changed hours of a span.
+    private mutating func findAffectedHours(
+        after hours: [SourceHour],
+        of span: ClosedRange<Int64>,
+        pendingUntil end: Int64,
+        _ reader: RecordingReader
+    ) async throws -> Bool {
+        if hours.contains(where: { $0.hasGrown && !$0.isProtected }),
+            try await affected.findCorrections(after: span, within: bounds, reader)
         {
-            return near
+            return true
         }
-        guard try await recordedHours(until: .max) != nil else { return nil }
-        return try await recordedHours(
-            until: storage.latestReturn(
-                of: recording.sources,
-                after: span,
-                until: bounds.upperBound
-            )
+        guard hours.contains(where: \.mayHideImport) else { return false }
+        // Pending hours with removed samples are protected, and so are compared when their turn comes.
+        let removals = try await reader.removals(around: span)
+        let removedUntil = (removals.cutoffs + removals.deleted.map(\.end)).max() ?? .min
+        let start = max(span.upperBound, min(end, removedUntil)).roundedDown(to: Slots.hour)
+        return try await affected.findComparisons(after: span, from: start, within: bounds, reader)
+    }
+
+    /// Returns whether recorded hours have to be counted because of a changed day before `bounds`.
+    private mutating func findAffectedHours(
+        afterEarlier day: ClosedRange<Int64>,
+        _ reader: RecordingReader
+    ) async throws -> Bool {
+        let removals = try await reader.removals(around: day)
+        guard removals.concern(day) else {
+            return try await affected.findCorrections(after: day, within: bounds, reader)
+        }
+        // If the recording expires together with its sources, less than an hour of samples precedes it.
+        guard removals.keptFrom <= day.upperBound - Slots.hour else { return false }
+        return try await affected.findComparisons(
+            after: day,
+            from: day.upperBound,
+            within: bounds,
+            reader
         )
     }
 
@@ -172,20 +182,18 @@ package struct RecordingRound: Sendable {
         (pending, hasSeries) = (spans.spans.map { $0.clamped(to: bounds) }, last != nil)
     }
 
-    /// Leaves out the days that the retention may have changed, and all days if no hour is recorded.
+    /// Returns no days if no hour is recorded.
     private func changedDaysBeforeBounds(
         _ reader: RecordingReader
     ) async throws -> [ClosedRange<Int64>] {
         let days = unchecked.spans.filter { $0.lowerBound < bounds.lowerBound }
-        guard let first = days.first,
+        guard !days.isEmpty,
             try await reader.storage.hasSamples(
                 [recording.selector(Recording.hoursName)],
                 in: bounds
             )
         else { return [] }
-        let removals = try await reader.removals(around: first.lowerBound...bounds.lowerBound)
-        return days.filter { $0.lowerBound > removals.expiredUntil }
-            .map { $0.lowerBound...min($0.upperBound, bounds.lowerBound) }
+        return days.map { $0.lowerBound...min($0.upperBound, bounds.lowerBound) }
     }
 
     /// Whether days before the recent ones have to be checked, which also happens once a day.
@@ -216,7 +224,8 @@ package struct RecordingRound: Sendable {
     /// The hours that have to be counted.
     private mutating func changedHours(
         in span: ClosedRange<Int64>,
-        followsChange: Bool,
+        followsChange: Bool = false,
+        followsRemoval: Bool = false,
         _ reader: RecordingReader
     ) async throws -> [SourceHour] {
         let hours = try await SourceHour.all(
@@ -225,7 +234,9 @@ package struct RecordingRound: Sendable {
         )
         let removals = try await reader.removals(around: span)
         let deleted = try await reader.deletedCounts(in: span, besides: removals)
-        var (changed, followsChange) = ([SourceHour](), followsChange)
+        var (changed, followsChange, followsRemoval) = (
+            [SourceHour](), followsChange, followsRemoval
+        )
         for (previous, var hour) in zip(hours, hours.dropFirst()) where hour.sampleCount > 0 {
             hour.isProtected =
                 hour.mark > 0
@@ -239,7 +250,11 @@ package struct RecordingRound: Sendable {
             let isDeleted = deleted.contains(where: TimeRange(after: hour.span).overlaps)
             if hour.hasGrown || hour.isProtected || followsChange || isDeleted {
                 changed.append(hour)
+            } else if followsRemoval {
+                hour.isProtected = true
+                changed.append(hour)
             }
+            if hour.mayHideImport { followsRemoval = true }
             if hour.hasGrown, !hour.isProtected { followsChange = true }
         }
         let isSmall =

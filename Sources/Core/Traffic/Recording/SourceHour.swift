@@ -23,6 +23,9 @@ struct SourceHour: Sendable {
 
     var hasGrown: Bool { sampleCount > mark }
 
+    /// Whether the hour may have imported samples that its protected counts do not include.
+    var mayHideImport: Bool { isProtected && (hasGrown || !isAtCutoff) }
+
     /// The mark to write; unless the hour is protected it increases, which invalidates the warnings of earlier counts.
     var nextMark: Double { isProtected ? mark : max(sampleCount, mark.nextUp) }
 

@@ -12,7 +12,7 @@ package struct TrafficRecorder: Sendable {
 
     private static let seriesPerWrite = 500
     private static let warning =
-        "Series of this time were deleted or have expired. Its recorded counts are no longer corrected, so they may differ from the remaining samples."
+        "Series of this or an earlier time were deleted or have expired. The recorded counts are no longer corrected, so they may differ from the remaining samples."
 
     private var recording: Recording { reader.recording }
 
@@ -32,7 +32,9 @@ package struct TrafficRecorder: Sendable {
         // If more samples have expired than an import has added, only the counts reveal the import.
         let candidates = candidates.map { hour in
             var hour = hour
-            if hour.isProtected, !hour.isAtCutoff, change.differs(in: hour) {
+            if hour.mayHideImport,
+                change.differs(in: hour) || counts.hasDoubt(UnreadHistory.warning, in: hour.span)
+            {
                 hour.needsWarning = true
             }
             return hour
@@ -95,7 +97,7 @@ package struct TrafficRecorder: Sendable {
                 name,
                 [label: text.string],
                 of: hours.filter {
-                    !$0.isProtected && change.counts.doubtedHours[text]?.contains($0.end) != false
+                    !$0.isProtected && change.counts.hasDoubt(text, in: $0.span)
                 },
                 pass,
                 value: \.nextMark

@@ -162,7 +162,10 @@ import Testing
         let budget = try await node.budget(
             of: try MeshNode.objective("workload: shop/cart, period: 1h")
         )
-        #expect(budget.text(of: "warnings") == UnreadHistory.warning.string)
+        #expect(
+            budget.text(of: "warnings") == TrafficCounts.partlyExpired.string
+                + UnreadHistory.warning.string
+        )
     }
 
     /// What a deletion has removed before failures appear; only in the first three cases are the failures old.
@@ -170,7 +173,7 @@ import Testing
         case series, pod, seriesAfterRestart, seriesBeforeRestart, otherSeries, earlierPods
     }
 
-    @Test(arguments: Deleted.allCases, [(-60, 3), (-2000, 500)] as [(Int64, Double)])
+    @Test(arguments: Deleted.allCases, [(-80, 3), (-2000, 500)] as [(Int64, Double)])
     func `a counter has a warning if a deletion may have removed its earlier samples`(
         deleted: Deleted,
         past: (end: Int64, failures: Double)
@@ -209,12 +212,18 @@ import Testing
         }
     }
 
-    @Test(arguments: [0, 900] as [Double])
-    func `a counter that grew in a deleted time has a warning`(valueBefore: Double) async throws {
+    /// The deleted time is from minute -3000 to -100.
+    @Test(arguments: [0, 2, 900] as [Double], [nil, -2000, -80] as [Int64?])
+    func `a counter that grew in a deleted time is new only after a later restart`(
+        valueBefore: Double,
+        restart: Int64?
+    ) async throws {
         try await TemporaryStore.with { store in
             let node = MeshNode(deletions: store)
             try await node.write([
-                series([:]) { 1e6 + Double($0) },
+                series([:]) {
+                    if let restart, $0 > restart { Double($0 - restart) } else { 1e6 + Double($0) }
+                },
                 series(["response_code": "503"]) {
                     $0 < -3000 ? valueBefore : (-100 ..< -25).contains($0) ? nil : 500
                 },
@@ -227,7 +236,9 @@ import Testing
                     end: MeshNode.end - 100 * MeshNode.minute
                 )
             )
-            #expect(try await node.report().text(of: "warnings") == UnreadHistory.warning.string)
+            let (report, isNew) = (try await node.report(), restart == -80)
+            #expect(report.row("cart")?.counts[1] == (isNew ? 500 : 0))
+            #expect(report.text(of: "warnings") == (isNew ? "" : DeletedSamples.warning.string))
         }
     }
 
@@ -320,6 +331,54 @@ import Testing
             let warning = days > 32 ? UnreadHistory.warning : HiddenResets.warning
             #expect(budget.text(of: "warnings").contains(warning.string))
         }
+        #expect(try await !node.record([recording], alsoIn: recorded))
+    }
+
+    /// The imported day is before the recording, or it is recorded with more samples than remain with the import.
+    @Test(arguments: [(20, 10), (40, 10), (20, 400)] as [(Int64, Int64)], ["503", "500"])
+    func `an import before the cutoff of other series brings a warning where its series returns`(
+        past: (days: Int64, reach: Int64),
+        code: String
+    ) async throws {
+        var limits = TenantLimits()
+        limits.retentionRules = [
+            RetentionRule(
+                selector: "{}",
+                matchers: [LabelMatcher(name: "pod", equals: "short")],
+                period: 15 * Slots.day
+            )
+        ]
+        let (earlier, node, recorded) = (MeshNode(), MeshNode(limits: limits), MeshNode())
+        let objective = try MeshNode.objective(
+            #"total: istio_requests_total, bad: 'istio_requests_total{response_code="503"}', period: 1h"#
+        )
+        var recording = objective.indicator.recording
+        recording.reach = past.reach * Slots.day
+        let start = -past.days * 1440
+        for target in [earlier, node] {
+            _ = try await target.offer([
+                series(["pod": "short"], days: past.days) {
+                    (start + 1...start + 60).contains($0) ? 0 : nil
+                },
+                series([:], days: 1) { 1e6 + Double($0) },
+                series(["response_code": "503"]) { $0 < -25 ? nil : 8 },
+            ])
+            _ = await target.node.ingester.flushAll()
+        }
+        _ = try await earlier.record([recording]) { series in
+            for target in [earlier, node, recorded] { try await target.write(series) }
+            return true
+        }
+        try await node.write([
+            series(["response_code": code], days: past.days) {
+                (start + 1...start + 20).contains($0) ? 6 : nil
+            }
+        ])
+        _ = await node.node.ingester.flushAll()
+        try await node.record([recording], alsoIn: recorded)
+        let budget = try await recorded.budget(of: objective)
+        #expect(budget["bad"]?.number == 8)
+        #expect(budget.text(of: "warnings").contains("have expired") == (code == "503"))
         #expect(try await !node.record([recording], alsoIn: recorded))
     }
 

@@ -89,7 +89,7 @@ import Testing
                     )
                     #expect(
                         budget.text(of: "warnings").contains(DeletedSamples.warning.string)
-                            == (resumption > max(recordedUntil, -60 * hours))
+                            == (resumption + 14 > max(recordedUntil, -60 * hours))
                     )
                 }
             }

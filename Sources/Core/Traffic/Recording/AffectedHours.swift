@@ -1,0 +1,77 @@
+internal import MetricsModel
+
+/// The recorded hours that a round has to count again because earlier samples have changed.
+///
+/// The first sample of a series after a gap has recorded the events of that gap. A round handles such hours before the
+/// changed ones, which thus stay unchecked until all is done. So a restart in between loses nothing.
+struct AffectedHours: Sendable {
+    /// Hours that follow added samples; their counts are corrected.
+    var toCorrect: ClosedRange<Int64> = 0...0
+    /// Hours that follow a time in which samples may have been both added and removed.
+    ///
+    /// A new count may be worse than the recorded one, so a difference only adds a warning.
+    var toCompare: ClosedRange<Int64> = 0...0
+
+    /// Sets ``toCorrect`` to the next hours that new samples in `span` can affect; returns false if none are left.
+    ///
+    /// Beyond ``CountingTimes/longestEffect``, a change can only add a warning to an hour in which a series returns.
+    mutating func findCorrections(
+        after span: ClosedRange<Int64>,
+        within bounds: ClosedRange<Int64>,
+        _ reader: RecordingReader
+    ) async throws -> Bool {
+        let open = (max(span.upperBound, toCorrect.upperBound)...Int64.max).clamped(to: bounds)
+        let end = span.upperBound + CountingTimes.longestEffect
+        var hours = try await Self.recorded(in: open, until: end, reader)
+        if hours == nil {
+            hours = try await Self.untilReturns(of: span, after: span.upperBound, in: open, reader)
+        }
+        toCorrect = hours ?? toCorrect
+        return hours != nil
+    }
+
+    /// Sets ``toCompare`` to the next hours up to the return of the series of `span`; returns false if none are left.
+    ///
+    /// - Parameter start: The end of the hours that the round compares in any case.
+    mutating func findComparisons(
+        after span: ClosedRange<Int64>,
+        from start: Int64,
+        within bounds: ClosedRange<Int64>,
+        _ reader: RecordingReader
+    ) async throws -> Bool {
+        let open = (max(start, toCompare.upperBound)...Int64.max).clamped(to: bounds)
+        let hours = try await Self.untilReturns(of: span, after: start, in: open, reader)
+        toCompare = hours ?? toCompare
+        return hours != nil
+    }
+
+    /// The recorded part of `open`, up to the time by which all series of `span` have a sample after `start`.
+    private static func untilReturns(
+        of span: ClosedRange<Int64>,
+        after start: Int64,
+        in open: ClosedRange<Int64>,
+        _ reader: RecordingReader
+    ) async throws -> ClosedRange<Int64>? {
+        guard let hours = try await recorded(in: open, until: .max, reader) else { return nil }
+        let end = try await reader.storage.latestReturn(
+            of: reader.recording.sources,
+            from: span,
+            in: start...hours.upperBound
+        )
+        return end > hours.lowerBound ? hours.clamped(to: .min...end) : nil
+    }
+
+    /// The part of `open` from its first recorded hour to `end`; nil if it has no such hour.
+    private static func recorded(
+        in open: ClosedRange<Int64>,
+        until end: Int64,
+        _ reader: RecordingReader
+    ) async throws -> ClosedRange<Int64>? {
+        let (span, marks) = (
+            open.clamped(to: .min...end), reader.recording.selector(Recording.hoursName)
+        )
+        return try await reader.storage.firstHour(of: [marks], in: span).map {
+            $0...span.upperBound
+        }
+    }
+}
