@@ -1,10 +1,10 @@
 internal import MetricsModel
 internal import Synchronization
 
-/// Suspends work that was running when the process died twice, so that it cannot end the process again and again.
+/// Prevents crash loops by suspending work during which the process has crashed twice.
 ///
-/// A small file names the work that runs. Suspended work is tried again after a wait, which doubles with each
-/// further death: the process may have died of something else.
+/// A small file lists the running work. Suspended work is retried after a wait, because the crashes may have had
+/// another cause. The wait doubles with each further crash.
 package final class CrashGuard: Sendable {
     /// The error thrown for suspended work.
     package struct Quarantined: Error, CustomStringConvertible {
@@ -18,7 +18,7 @@ package final class CrashGuard: Sendable {
         var notBefore = Int64.min
     }
 
-    /// The wait after the second death, and the longest one, in milliseconds.
+    /// The wait after the second crash, and the maximum wait, in milliseconds.
     private static let wait: (first: Int64, longest: Int64) = (600_000, 21_600_000)
 
     private let entries: Mutex<[ByteString: Entry]>

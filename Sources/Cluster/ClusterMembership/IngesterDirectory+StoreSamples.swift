@@ -15,8 +15,8 @@ extension IngesterDirectory {
             throw IngesterError.notAcceptingReads(state: "missing: \(list)")
         }
         for member in readers.members { try await member.client.storeSamples(of: tenant) }
-        // The ring is read last: an ingester that joins later has no older samples, or learns which deletions it
-        // has missed.
+        // Read the ring last, to find ingesters that were not asked. One that joins after this read either has no older
+        // samples, or learns which deletions it has missed.
         let names = known.instances
         let unknown = try await ring.members().filter {
             $0.mayHoldSamples && !names.contains($0.instance)

@@ -3,7 +3,7 @@ package import HashRing
 package import MetricsModel
 internal import Synchronization
 
-/// Keeps an ingester from answering for samples that its log has lost: carries out what `GapRepair` decides.
+/// Prevents an ingester from serving reads for a time range that its log has lost, as decided by `GapRepair`.
 package final class LogGapWatch: CallAdmission {
     /// An event for the caller to persist, log or count.
     package enum Event: Sendable {
@@ -96,7 +96,7 @@ package final class LogGapWatch: CallAdmission {
 
     package func admit(_ request: SelectRequest) throws(IngesterError) {
         let (now, repair) = (clock.uptime, state.withLock { $0.repair })
-        // Until it has been compared with the ring, the log may be an older copy.
+        // Treat earlier samples as missing until the log is compared with the ring, because it may be an older copy.
         let unchecked = repair.knowsPredecessor ? nil : now - openedAt
         guard let age = repair.lastMissingAge(at: now) ?? unchecked else { return }
         // Samples may be this far ahead of the clock.
@@ -132,7 +132,7 @@ package final class LogGapWatch: CallAdmission {
         }
     }
 
-    /// The member with the state of its log, for its row.
+    /// Returns the member with the state of its log filled in, ready to be written to the ring.
     ///
     /// - Parameter unstoredAge: See ``RingParticipant/unstoredAge``.
     func described(_ member: RingMember, unstoredAge: Int64?) -> RingMember {

@@ -269,7 +269,7 @@ package final class MemberLifecycle: Sendable {
                 return .heartbeatStored
             }
         case .unregister(let member):
-            // With a gap the row stays, so that queries count the member as missing.
+            // Keep the row if the log has a gap, so that queries count the member as missing.
             guard gaps.gap == nil else { return .unregistered }
             return await outcome(for: member) {
                 try await store.unregister(member)

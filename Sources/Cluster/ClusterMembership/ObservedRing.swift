@@ -85,7 +85,7 @@ package struct ObservedRing: Sendable {
         let former = ring
         self.members = members
         silence.update(members, at: uptime)
-        // Members that the shard handover holds stay in their tenant shards, as dead members do.
+        // Members that are still handing over their tenant shards stay in those shards, as dead members do.
         let held = handover.update(members, byZone: zones.countsByZone, at: uptime)
         var placed = members
         for index in placed.indices where held.contains(placed[index].instance) {

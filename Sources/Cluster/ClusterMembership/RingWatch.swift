@@ -157,7 +157,8 @@ package final class RingWatch: IngesterDirectory {
     }
 
     package func refresh() async throws {
-        // An older copy may lack newcomers that take writes already. Before the first read there are no ingesters to ask.
+        // Refresh an old copy of the ring, because it may lack new ingesters that already accept writes. Skip the
+        // refresh before the first read, when there are no ingesters to ask.
         guard let readAt = known.withLock({ $0.readAt }),
             clock.uptime - readAt > (settings.propagationDelay * 0.8).milliseconds
         else { return }
@@ -188,12 +189,13 @@ package final class RingWatch: IngesterDirectory {
             )
         }
         let begunAt = clock.uptime
-        // Read before and after the members, because some may leave or come back in between. Later reads omit the
-        // first call, which would double the wait during an outage.
+        // Fetch the departed members both before and after the current ones, because some may leave or return in
+        // between. Only the first read of the ring does both, since that doubles the wait during an outage.
         let departedBefore = copy == nil ? await departedMembers() : []
         let members = try await members(since: isWhole ? nil : copy)
         try checkSettings(against: members)
-        // A new member accepts writes only after this delay, so only a longer gap between reads can hide one entirely.
+        // A new member accepts writes only after the propagation delay. So it can join, take writes and leave unnoticed
+        // only if two reads are further apart than that.
         let mayHaveMissed =
             copy.map { clock.uptime - $0.begunAt > settings.propagationDelay.milliseconds } ?? true
         let departedAfter = mayHaveMissed ? await departedMembers() : []

@@ -33,7 +33,7 @@ package struct ShardRounds {
     package mutating func record(_ digest: String, differs: Bool?, during time: ClosedRange<Int64>)
     {
         guard let differs else {
-            // Queriers cannot compare during an outage either, so they ask all ingesters.
+            // Allow writes during an outage: queriers cannot compare shard sizes either, so they ask all ingesters.
             (mayWrite, lease, doubtfulRounds, trustedUntil) = (true, nil, 2, .min)
             return
         }

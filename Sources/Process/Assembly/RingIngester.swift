@@ -64,7 +64,7 @@ package struct RingIngester: Sendable {
         let (memory, recovery) = (
             builder.ringMemory, IngesterRingRecovery(builder, control: control)
         )
-        // An ingester that has left the ring needs the store to join it again.
+        // Discard the saved ring if the ingester has left it, because rejoining requires the store.
         if !name.isWritten { builder.copies?.save(String?.none, as: .ring) }
         watch.keep(in: builder.copies)
         let report = RingReport(readiness: nil, logger: logger)

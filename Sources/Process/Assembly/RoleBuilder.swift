@@ -86,7 +86,8 @@ package struct RoleBuilder: Sendable {
     /// - Parameter hasIngester: Whether the process has an ingester, which also saves the losses on its disk.
     package func lossWatch(hasIngester: Bool) -> LossWatch {
         let interval = settings.membership.pollInterval
-        // This age is safe, because an ingester that has recorded a loss waits two intervals before it answers again.
+        // This `maximumAge` is safe, because an ingester that has recorded a loss waits two intervals before it serves
+        // reads again.
         let copy = LossCopy(
             store: store,
             maximumAge: (interval * 1.5).milliseconds,

@@ -32,7 +32,7 @@ public final class MetricsStore: Sendable {
     }
 
     deinit {
-        // Nobody is left to get an error; what was written is in the log anyway.
+        // Ignore errors, because no caller is left to receive them and all written samples are in the log.
         Task { [node] in try? await node.close() }
     }
 

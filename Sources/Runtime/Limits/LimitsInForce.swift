@@ -67,7 +67,9 @@ package final class LimitsInForce: Sendable {
         return isCertain ? table.limits(for: tenant).retentionPolicy : nil
     }
 
-    /// Whether the overrides file is valid; an invalid file may be a failed attempt to undo a shorter retention.
+    /// Whether the overrides file is valid.
+    ///
+    /// Compaction applies no retention while it is invalid, because the edit may have been meant to extend a retention.
     package var isFileValid: Bool {
         get { certainty.withLock { $0.isFileValid } }
         set { certainty.withLock { $0.isFileValid = newValue } }

@@ -26,7 +26,7 @@ package final class ReloadSignal: Sendable {
             of: Void.self,
             bufferingPolicy: .bufferingNewest(1)
         )
-        // An interval begins when the body has returned.
+        // Start each wait only after the body has returned.
         async let _ = {
             for await _ in pauses where (try? await wait()) != nil { feed.yield() }
         }()

@@ -125,7 +125,7 @@ private struct SeenVersion {
     let time: ContinuousClock.Instant
 }
 
-/// The deletions in a version of the file; there are few, if any.
+/// The cached deletion requests of one version of the file; there are few, if any.
 private struct KeptDeletions {
     var version: Int64?
     var byTenant: [TenantID: [SeriesDeletion]] = [:]

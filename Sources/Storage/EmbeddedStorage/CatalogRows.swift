@@ -29,11 +29,12 @@ struct CatalogRows {
         return covered.rows.filter { $0.range.overlaps(range) }
     }
 
-    /// The range to read for a request.
+    /// The time range to read and cache for a requested range.
     ///
-    /// It consists of whole days, so that a range that moves with time stays inside. It includes what is already in
-    /// memory, so that ranges of different lengths do not replace each other. If the cached range grows, it at least
-    /// doubles: otherwise a query that goes through a year would read the rows of all earlier days again for each day.
+    /// The result consists of whole days, so that it still covers a query window that advances with the clock. It
+    /// includes what is already in memory, so that ranges of different lengths do not replace each other. If the cached
+    /// range grows, it at least doubles: otherwise a query that goes through a year would read the rows of all earlier
+    /// days again for each day.
     func toCover(_ tenant: TenantID, _ range: TimeRange, version: Int64) -> TimeRange {
         let days = range.wholeDays
         guard version == self.version, let covered = tenants[tenant]?.range,

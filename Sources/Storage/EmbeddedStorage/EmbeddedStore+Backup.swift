@@ -35,9 +35,9 @@ extension EmbeddedStore {
         for ending in ["-lock", "-wal", "-shm"] { unlink(path + ending) }
     }
 
-    /// Reads which access tokens a file has, without changing it; it blocks its thread.
+    /// Reads the IDs of the access tokens in a file without changing the file; blocks the calling thread.
     ///
-    /// - Returns: Their IDs; nil unless the file belongs to `cluster` and its tokens are newer than `version`.
+    /// - Returns: nil unless the file belongs to `cluster` and its tokens are newer than `version`.
     package static func accessTokenIDs(
         in path: String,
         of cluster: String,
@@ -69,7 +69,7 @@ extension EmbeddedStore {
         }
     }
 
-    /// Makes the store accept a backup of the log that was taken just before the backup of the store.
+    /// Resets the stored log stamp, so that the store accepts a log backup taken just before the store's backup.
     package func forgetLogStamp() async throws {
         try await write(.cluster) { _ = try $0.execute("update cluster set log_stamp = 0") }
     }

@@ -21,7 +21,8 @@ extension SQLiteConnection {
             busyTimeout: settings.busyTimeout
         )
         // Pages are large because SQLite makes a system call for each page that it reads, and most reads are of whole
-        // slabs. The vacuum lets the file shrink after blocks were removed. An existing file keeps its settings.
+        // slabs. Incremental auto-vacuum lets the file shrink after blocks were removed. An existing file keeps its
+        // settings.
         if try connection.number("pragma page_count") == 0 {
             try connection.run("pragma page_size = 16384; pragma auto_vacuum = incremental")
         }

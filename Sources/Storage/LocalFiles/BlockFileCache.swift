@@ -225,7 +225,7 @@ package final class BlockFileCache: BlockBytesCache {
     private func load() {
         for number in directory.files() {
             guard let file = directory.open(number), let size = file.size else { continue }
-            // The file is from a time when the cache was larger.
+            // Delete a file that exceeds the cache limit; it was written when the limit was higher.
             guard size <= limit else {
                 remove([number])
                 continue

@@ -4,10 +4,19 @@ internal import MetricsModel
 
 /// One cached range of a block: identity and checksums, followed by the bytes.
 ///
-/// ```
-/// magic u32 · tenant's size u16 · zero u16 · block id 2 u64 · first byte u64 · size u32 · zero u32 ·
-/// XXH3-64 of all before and the tenant u64 · XXH3-64 of the bytes u64 · tenant · the bytes
-/// ```
+/// | Offset | Bytes | Field |
+/// | --- | --- | --- |
+/// | 0 | 4 | magic number |
+/// | 4 | 2 | size of the tenant's name |
+/// | 6 | 2 | zero |
+/// | 8 | 16 | block ID, high half first |
+/// | 24 | 8 | offset of the range in the block |
+/// | 32 | 4 | size of the range |
+/// | 36 | 4 | zero |
+/// | 40 | 8 | XXH3-64 of the first 40 bytes, seeded with the hash of the tenant's name |
+/// | 48 | 8 | XXH3-64 of the cached bytes |
+/// | 56 | varies | the tenant's name, then the cached bytes |
+///
 /// Numbers are little-endian. Nothing but the cache reads these files, and files that do not begin with the
 /// magic number are deleted.
 struct BlockFileRecord: Equatable {
@@ -83,7 +92,7 @@ struct BlockFileRecord: Equatable {
         return Array(content)
     }
 
-    /// Reads key and size from the start of a record, for a walk through a file.
+    /// Reads the key and size from a record's header, so that a file can be scanned without reading its contents.
     ///
     /// - Parameter start: Untrusted bytes: at least ``fixedSize``, and the tenant's name as far as it is
     ///   available.

@@ -9,7 +9,7 @@ package final class FlushDirectory: FlushArchive {
     private let calls: LogFileCalls
 
     private static let notesName = "notes"
-    /// The name that marks the notes file as missing a flush; renaming works even on a full disk.
+    /// The notes file is renamed to this if it lacks a flush, because renaming works even on a full disk.
     private static let incompleteNotesName = "notes.incomplete"
     private static let blockSuffix = ".block"
     private static let unfinishedSuffix = ".tmp"

@@ -3,9 +3,9 @@ internal import Synchronization
 
 /// The file `extent`, which lists the segments of a log and their synced sizes, so that a replay notices what is gone.
 ///
-/// The file never claims too much: an entry is written after its segment is synced, and removed before the segment is
-/// deleted. So any mix of old and new entries is true, and the file can be overwritten in place, even on a full disk.
-/// If that fails, the log continues, and a replay merely checks less.
+/// The file never lists data that is not on disk: an entry is written after its segment is synced, and removed before
+/// the segment is deleted. So any mix of old and new entries is valid, and the file can be overwritten in place, even
+/// on a full disk. If that fails, the log continues, and a replay merely checks less.
 final class LogExtentFile: Sendable {
     private struct State {
         /// The entries by ascending segment number; the last one is the segment that is being written.
@@ -35,7 +35,7 @@ final class LogExtentFile: Sendable {
     /// Numbers of the segments that must exist, ascending.
     var segments: [UInt64] { state.withLock { $0.entries.map(\.number) } }
 
-    /// How far the frames of a segment must reach; 0 if that is not known.
+    /// The number of bytes of a segment that were synced, and so must be readable; 0 if unknown.
     func syncedSize(of segment: UInt64) -> Int {
         state.withLock { state in
             state.entries.last(where: { $0.number == segment })?.syncedSize ?? 0
@@ -44,8 +44,9 @@ final class LogExtentFile: Sendable {
 
     /// Adds the segments that exist when the log is opened, and drops entries that are outdated.
     func adopt(_ present: [UInt64], _ calls: LogFileCalls) throws(FileLogError) {
-        // A log without segments is new, which its identity reveals. A segment after the listed ones may come from a
-        // version that deletes segments without updating this file.
+        // Drop the entries of deleted segments in two cases. If no segment exists, the log is new, and its new ID
+        // reveals the loss. If a segment is newer than all entries, it may come from a version of Engram that deletes
+        // segments without updating this file.
         if let newest = segments.last, (present.last ?? UInt64.max) > newest {
             try forget(below: present.first ?? UInt64.max, calls)
         }

@@ -133,7 +133,7 @@ final class LogQueue: Sendable {
 
     func removeSegments(below segment: UInt64) {
         change { state in
-            // A restart deletes all old segments anyway.
+            // Skip the removal after a failure, because restarting the log deletes all old segments anyway.
             guard state.failure == nil else { return }
             state.orders.append(.removeSegments(below: min(segment, state.segment)))
         }

@@ -31,7 +31,7 @@ enum LogReplay {
             }
         }
         var report = file.report
-        // Without a readable header, the whole segment is reported already.
+        // Report synced bytes that are missing, unless an unreadable header has marked the whole segment as damaged.
         if end < synced, report.number != nil {
             report.damaged.append(SegmentDamage(offset: end, size: synced - end, reason: .noFrame))
             report.tornTail = nil

@@ -21,7 +21,8 @@ package struct LogSnapshot: ~Copyable {
     package init(directory: String) throws(FileLogError) {
         guard access(directory, F_OK) == 0 else { return }
         for _ in 0..<Self.maximumAttempts {
-            // Sizes only grow, and a segment leaves the extent before it is deleted.
+            // Read the extent file before and after opening the segments. The sizes from the first read stay valid,
+            // because segments only grow. The second read reveals which segments may have been deleted meanwhile.
             let before = LogExtentFile(directory: directory).entries
             guard try open(directory) else { continue }
             let remaining = Set(LogExtentFile(directory: directory).segments)

@@ -2,7 +2,7 @@ internal import ClusterInterface
 package import MetricsModel
 internal import WriteAheadLog
 
-/// Tells which series the log of a stopped server has, without changing it.
+/// Lists the series in the write-ahead log of a stopped server, without changing the log.
 package enum LoggedSeries {
     /// The time from the first to the last sample of each series of a tenant.
     package static func times(

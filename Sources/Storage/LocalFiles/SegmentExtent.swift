@@ -1,9 +1,10 @@
 internal import CHashing
 internal import MetricsModel
 
-/// An entry of ``LogExtentFile``: a segment that must exist, and how far its frames must reach.
+/// An entry of ``LogExtentFile``: a segment that must exist, and how many of its bytes were synced.
 struct SegmentExtent: Sendable {
-    /// Bytes of an entry; it divides the size of a disk sector, so a power failure tears no entry.
+    /// The size of an entry in bytes; it divides the sector size, so a power failure cannot leave an entry half
+    /// written.
     static let size = 32
 
     let number: UInt64

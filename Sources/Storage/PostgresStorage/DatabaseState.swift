@@ -15,7 +15,7 @@ struct DatabaseState {
     private var connectionCount = 0
     /// When any connection last received a response.
     private var lastAnswer: Instant?
-    /// The start times of the current waits for responses that a healthy database gives at once.
+    /// When each pending wait began, counting only responses that a healthy database sends at once.
     private var waits: [Int: Instant] = [:]
     private var lastWaitID = 0
     private var isRecovering = false

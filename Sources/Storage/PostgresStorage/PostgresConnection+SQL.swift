@@ -10,7 +10,7 @@ extension PostgresConnection: SQLConnection {
         try execute("select skip_known_numbers() where \(hasUnrecordedFailover)")
     }
 
-    /// The condition that this term may have begun with a failover, and is not recorded yet.
+    /// The SQL condition that the server's current term is not recorded yet and may have begun with a failover.
     ///
     /// If the server reports no timeline, any restart may be a failover.
     var hasUnrecordedFailover: SQLStatement {

@@ -145,7 +145,8 @@ extension PostgresStore: StoreHistory {
             )
             // The operator knows that the database was rolled back, and the restore deals with absent ingesters.
             try connection.execute("update unchecked_ingesters set is_doubtful = false")
-            // The losses of withdrawn requests stay, because they may have been merged with real ones.
+            // Keep the data losses recorded for the withdrawn requests, because they may have been merged with real
+            // losses.
             return try connection.execute(
                 "delete from deletions where is_repeated and phase = 'ordered'"
             )
@@ -154,8 +155,9 @@ extension PostgresStore: StoreHistory {
 
     /// Records a possible loss for each deletion request whose progress may be among the lost commits.
     ///
-    /// Samples that were written after its flush cannot be told from older ones any more. Blocks that are stored again
-    /// have seen no request from the oldest pending one on, so those requests count too.
+    /// Samples written after the request's flush can no longer be told from older ones, so they may be deleted too. All
+    /// requests after the oldest pending one are included, because they also apply to blocks that ingesters store
+    /// again.
     private static func recordInterruptedDeletions(_ connection: PostgresConnection) throws {
         let losses = try connection.query(
             """
@@ -201,7 +203,8 @@ extension PostgresStore: StoreHistory {
         try connection.execute(
             "update unchecked_ingesters set is_doubtful = true where \(connection.hasUnrecordedFailover)"
         )
-        // Clearing former timelines makes each change count once, without ordering terms by the clocks of two servers.
+        // Clear the old timelines, so that each timeline change is detected only once. Comparing with just the latest
+        // term would require ordering terms by the clocks of different servers.
         try connection.execute(
             "update store_terms set timeline = null where timeline <> \(connection.timeline)"
         )

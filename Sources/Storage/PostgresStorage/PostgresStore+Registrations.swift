@@ -24,7 +24,7 @@ extension PostgresStore: RegistrationHistory {
         try await write(.allTenants) { connection in
             try Self.noteWentBack(connection)
             for lost in registrations {
-                // Without `left_at`, an instance that is not on the ring counts as just departed.
+                // Clear `left_at`, so that an instance that is not on the ring is treated as having just left.
                 try connection.execute(
                     """
                     insert into ring_epochs (instance, epoch) values (\(lost.instance), \(lost.epoch))

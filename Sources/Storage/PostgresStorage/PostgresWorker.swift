@@ -159,7 +159,9 @@ final class PostgresWorker {
         return term == database.currentTerm
     }
 
-    /// Makes the commit wait for the disk, because an ingester then drops its samples; stronger settings stay.
+    /// The SQL that makes a commit wait for the disk, unless the server already has a stricter setting.
+    ///
+    /// The commit must be durable, because an ingester drops its samples once they are committed.
     private static let durableCommit = """
         select set_config('synchronous_commit', 'on', true)
         where current_setting('synchronous_commit') = 'off'

@@ -17,7 +17,7 @@ package protocol BlockBodies<Connection>: Sendable {
         transaction: (_ step: @escaping @Sendable (Connection) throws -> Void) async throws -> Value
     ) async throws -> Value
 
-    /// Ranges of bytes of blocks of one tenant, as `BlockStore.read(_:)` returns them.
+    /// Reads byte ranges from blocks of one tenant; the result has the same form as that of `BlockStore.read(_:)`.
     func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]]
 
     /// Deletes the bytes of blocks.

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 package import MetricsModel
 
-/// A distributor or a querier that has shown recently that it runs.
+/// A distributor or querier that has recently reported that it is running.
 package struct KnownProcess: Sendable, Hashable {
     package enum Role: String, Sendable, CaseIterable {
         case distributor

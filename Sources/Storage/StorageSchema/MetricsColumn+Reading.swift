@@ -106,7 +106,7 @@ extension MetricsColumn {
             }
         }
 
-        /// Reverses the escapes within names: two backslashes are one, a backslash and 0 are NUL.
+        /// Unescapes a metric name: `\\` becomes a backslash, and `\0` becomes NUL.
         private func unescaped(_ bytes: [UInt8]) throws(StoreError) -> String {
             var name: [UInt8] = []
             var rest = bytes[...]

@@ -43,7 +43,7 @@ extension SQLStore {
     package func backlog() async throws -> StoreBacklog {
         try await read(.allTenants) { connection in
             var backlog = StoreBacklog()
-            // Days with a merged block are omitted, because late samples may wait longer.
+            // Skip days that already have a merged block, because blocks of late samples may wait longer for a merge.
             try connection.query(
                 """
                 select count(*), min(day) from (

@@ -13,7 +13,7 @@ public struct BlockRead: Sendable, Equatable {
 }
 
 extension BlockStore {
-    /// Reads one block after the other, for stores that cannot do better.
+    /// Reads the blocks one at a time; this is the default for stores without batched reads.
     public func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
         var answers: [[[UInt8]]] = []
         answers.reserveCapacity(wanted.count)

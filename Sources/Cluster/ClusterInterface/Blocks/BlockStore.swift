@@ -149,7 +149,7 @@ public enum StoreError: Error, Equatable, CustomStringConvertible {
     case fenced(instance: String, epoch: Int64)
     /// The lease with this name belongs to another process, or to none.
     case leaseLost(String)
-    /// A block to be replaced is no longer live, or has seen other deletions since.
+    /// A block to be replaced is no longer live, or further deletions were applied to it after its row was read.
     case notLive(BlockID)
     /// A block to be published existed before, and deletions up to this number removed its samples.
     ///

@@ -29,7 +29,7 @@ package protocol ObjectCatalog: Sendable {
     /// - Returns: Whether blocks now move to this bucket.
     func adopt(_ location: String, hasMovedBlocks: Bool) async throws -> Bool
 
-    /// Live merged blocks in the database that end by a time and wait for no deletion.
+    /// The live merged blocks in the database that end by the given time and have no deletion left to apply.
     ///
     /// Tenants are served round-robin, each with its oldest block first.
     func blocksToMove(endingBy time: Int64, limit: Int) async throws -> [BlockRecord]
@@ -39,7 +39,9 @@ package protocol ObjectCatalog: Sendable {
     /// - Returns: false if the block is no longer live or no longer in the database, or if blocks are moved back.
     func beginMove(of block: BlockRecord, to key: String) async throws -> Bool
 
-    /// Announces the upload of a block that is not in the catalog yet; staging or publishing it names the object.
+    /// Records that a block that is not in the catalog yet is about to be uploaded as `key`.
+    ///
+    /// The catalog refers to the object once the block is staged or published.
     func beginUpload(of block: BlockRecord, to key: String) async throws
 
     /// The age in milliseconds of the newest live block in a range that is not merged into a day block; nil if
@@ -80,12 +82,14 @@ package protocol ObjectCatalog: Sendable {
 
     func noteDescribed(_ deletion: SeriesDeletion) async throws
 
-    /// Live blocks in the bucket that have no description, or have seen further deletions since.
+    /// The live blocks in the bucket whose description is missing, or predates a deletion that was applied to them.
     func undescribedBlocks(limit: Int) async throws -> [BlockRecord]
 
     func noteDescribed(_ block: BlockRecord) async throws
 
-    /// Released objects without a retirement mark, once all live blocks of their time are in the bucket.
+    /// The released objects that still need a retirement mark.
+    ///
+    /// An object is listed only once all live blocks of its tenant that overlap it are in the bucket.
     func unmarkedObjects(limit: Int) async throws -> [RetiredObject]
 
     func noteMarked(_ keys: [String]) async throws
@@ -139,10 +143,10 @@ package protocol ObjectCatalog: Sendable {
 
     /// Records a deletion request from the bucket that affects no live block; blocks in its range get new descriptions.
     ///
-    /// A request that is left undone has the phase `ordered`, and keeps it.
+    /// A request in the phase `ordered` is recorded as undone, and stays in that phase.
     func noteRecovered(_ deletion: SeriesDeletion) async throws
 
-    /// Lists a block whose object exists as live; processed deletions that it has not seen apply again.
+    /// Adds a live block for an existing object, and reopens the processed deletions that were not applied to it.
     ///
     /// If the catalog has that block already, it keeps its bytes, and the new object is released.
     ///
@@ -151,7 +155,7 @@ package protocol ObjectCatalog: Sendable {
     ///   - lostKey: An object of the same block that is lost; the new one takes its place.
     func enter(_ block: NewBlock, isDescribed: Bool, insteadOf lostKey: String?) async throws
 
-    /// Releases the object of a block that the catalog does not name, and makes staged blocks live in its place.
+    /// Releases the object of a block that is not in the catalog, and makes the staged `children` live instead.
     func release(_ block: BlockRecord, for children: [BlockRecord]) async throws
 
     /// Records the unknown objects that remain after a recovery; if there are none, queries stop warning.

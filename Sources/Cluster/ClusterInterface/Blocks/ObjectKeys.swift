@@ -73,7 +73,7 @@ package struct ObjectKeys: Sendable, Equatable {
         bytes.allSatisfy(isHexadecimal) ? String(decoding: bytes, as: UTF8.self) : "unknown"
     }
 
-    /// A key for one upload of a block; tenant and day (since 1970) are there only for people.
+    /// Returns the key for one upload of a block; it includes the tenant and the day since 1970 only for readability.
     package func key(for block: BlockRecord, random: UInt64) -> String {
         // MinIO does not list keys below an existing object such as `sweepMark`, so avoid that folder name.
         let name = block.tenant.name == "sweep" ? "sweep_" : block.tenant.name

@@ -22,7 +22,7 @@ public struct DeletionRules: Sendable {
     /// The location of samples, which determines the deletions that apply to them.
     public enum Place: Sendable {
         case memory
-        /// A block that has seen the deletions up to a number.
+        /// A block to which all deletions up to the given number have been applied.
         case block(seen: Int64)
     }
 

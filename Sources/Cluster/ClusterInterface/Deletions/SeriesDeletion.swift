@@ -9,7 +9,7 @@ public struct SeriesDeletion: Sendable, Equatable, Codable {
     public enum Phase: String, Sendable, CaseIterable, Codable {
         /// Pending: ingesters may have samples that it concerns. They are hidden in memory and in blocks.
         case ordered
-        /// Flushed: all samples that it concerns are in blocks that have not seen it.
+        /// Flushed: all affected samples are in blocks, to which the deletion has yet to be applied.
         case stored
         /// Processed: no live block has such samples.
         case done
@@ -50,7 +50,7 @@ public struct SeriesDeletion: Sendable, Equatable, Codable {
         self.removedSamples = removedSamples
     }
 
-    /// The name in a bucket, which is the same in every database that has the request, whatever its number there.
+    /// The request's name in the bucket; unlike its number, the name is the same in every database.
     package var name: String {
         let words = selectors.map { "\($0.utf8.count):\($0)" }.joined()
         let text = "\(requestedAt) \(range.start) \(range.end) \(words)"

@@ -66,9 +66,9 @@ public struct FlushNotes: Sendable, Equatable {
 
     /// The tenants and times of blocks that are no longer kept.
     public struct Trace: Sendable, Equatable {
-        /// The progress of the earliest receipt of the blocks.
+        /// The ``StoreMark/progress`` of the earliest ``Receipt`` for these blocks.
         public var firstProgress: Int64
-        /// A database with this mark has all of the blocks.
+        /// A database that has reached this mark contains all of the blocks.
         public var mark: StoreMark
         /// The losses to record if the blocks are lost.
         public var losses: [DataLoss]

@@ -74,7 +74,7 @@ public final class StoreFollower: Sendable {
         return [.checking, .unknown].contains(verdict(in: term))
     }
 
-    /// A counter that changes before queries resume using a catalog for which losses may just have been recorded.
+    /// A counter that changes whenever a check may have recorded losses, before queries use the catalog again.
     public var revision: Int { state.withLock { $0.revision } }
 
     /// The warning for answers that use a catalog which could not be checked; nil if it could.
@@ -200,7 +200,8 @@ public final class StoreFollower: Sendable {
     private func mustGiveUp(_ ingester: StoreStatus.Unchecked, at now: Int64) -> Bool {
         let isOverdue = now - ingester.since >= timeout
         if ingester.wentBack { return ingester.cannotTell || isOverdue }
-        // Most failovers lose nothing, and a doubtful ingester blocks no query, so keep it listed while it may return.
+        // Keep an ingester with `isDoubtful` listed while it may still return, because it blocks no query and most
+        // failovers lose nothing.
         return ingester.isDoubtful && (ingester.cannotTell || isOverdue && ingester.hasLeftRing)
     }
 

@@ -1,9 +1,9 @@
 public import MetricsModel
 
-/// The record by which processes notice that a database has gone back in time; see `docs/design/failover.md`.
+/// The record by which processes detect that a database has been rolled back; see `docs/design/failover.md`.
 ///
 /// A *term* is one run of one server on one copy of the data. A restart, a failover and a restore each begin a new one,
-/// and commits are lost only then. The database keeps how far each term got.
+/// and commits are lost only then. The database records the progress of each term.
 ///
 /// Every call throws ``StoreError``.
 public protocol StoreHistory: Sendable {
@@ -46,7 +46,7 @@ public protocol StoreHistory: Sendable {
 
 /// A point in the history of a database.
 ///
-/// A database that has a mark also has everything that was committed in the same term before the mark was made.
+/// A database that has reached a mark contains everything that was committed in the same term before the mark was made.
 public struct StoreMark: Sendable, Equatable {
     public var term: String
     /// A position that only grows within a term; about the database's time, in milliseconds since the Unix epoch.

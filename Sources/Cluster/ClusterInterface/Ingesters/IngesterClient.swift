@@ -108,7 +108,8 @@ public protocol IngesterClient: Sendable {
 
     /// Stores one line of sender information per series, and returns the lines that these replace.
     ///
-    /// Each begins with a key of its series and a space. Distributors thus see the senders that reach other distributors.
+    /// Each line begins with the key of its series and a space. From the returned lines, a distributor learns which
+    /// senders write the same series through other distributors.
     func exchangeSenders(_ lines: [String], of tenant: TenantID) async throws -> [String]
 
     /// Records the heartbeat of a rule-evaluating process, and returns the recent heartbeats of all such processes.
@@ -231,7 +232,7 @@ extension IngesterClient {
         try await countedByLabelSets(request)
     }
 
-    /// Counts label sets only and no chunks, for ingesters that cannot do better.
+    /// Builds the result from label sets alone, for ingesters that cannot count chunks.
     public func countedByLabelSets(_ request: SelectRequest) async throws -> [CountedSeries] {
         let seed = TenantSeed(request.tenant)
         var builder = LabelColumnsBuilder()

@@ -66,7 +66,8 @@ public struct ReadSet: Sendable {
 
     public var members: [Member]
     public var missing: [Missing]
-    /// The number of failure domains that may be missing: W − 1, since an acknowledged sample is in W of them.
+    /// The number of failure domains that may be missing: the write quorum minus one, so that at least one copy of each
+    /// acknowledged sample is read.
     public var tolerated: Int
     /// No ingester other than those listed here has left since this time, in milliseconds since the Unix epoch.
     ///

@@ -18,7 +18,7 @@ public struct PackedItems: @unchecked Sendable {
 
     /// The series key of an item.
     ///
-    /// - Precondition: The item was checked, or made here.
+    /// - Precondition: The item was validated, or was packed in this process.
     public func key(at index: Int) -> UnsafeBufferPointer<UInt8> {
         let start = range(of: index).lowerBound
         let size = Int(integer(at: start, as: UInt32.self))
@@ -27,7 +27,7 @@ public struct PackedItems: @unchecked Sendable {
 
     /// The metric name of an item, which is empty if it has none.
     ///
-    /// - Precondition: The item was checked, or made here.
+    /// - Precondition: The item was validated, or was packed in this process.
     public func name(at index: Int) -> UnsafeBufferPointer<UInt8> {
         var wanted = Labels.metricName
         return wanted.withUTF8 { wanted in

@@ -157,7 +157,7 @@ public struct PackedSeries: Sendable, Equatable {
 
     /// Calls the body with the series key of an item.
     ///
-    /// - Precondition: The item was checked, or made here.
+    /// - Precondition: The item was validated, or was packed in this process.
     public func withKey<Result>(
         at index: Int,
         _ body: (UnsafeBufferPointer<UInt8>) -> Result
@@ -165,12 +165,12 @@ public struct PackedSeries: Sendable, Equatable {
 
     /// Calls the body with the metric name of an item, which is empty if it has none.
     ///
-    /// - Precondition: The item was checked, or made here.
+    /// - Precondition: The item was validated, or was packed in this process.
     public func withName(at index: Int, _ body: (UnsafeBufferPointer<UInt8>) -> Void) {
         withItems { body($0.name(at: index)) }
     }
 
-    /// - Precondition: The item was checked, or made here.
+    /// - Precondition: The item was validated, or was packed in this process.
     public func labels(at index: Int) -> Labels {
         withKey(at: index) { Labels(unchecked: Array($0)) }
     }

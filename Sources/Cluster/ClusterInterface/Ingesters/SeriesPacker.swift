@@ -47,7 +47,7 @@ public struct SeriesPacker {
 extension PackedSeries {
     /// The same series in pieces that are not much larger than `2 * size` bytes.
     ///
-    /// - Precondition: The items were checked, or made here.
+    /// - Precondition: The items were validated, or were packed in this process.
     public func pieces(ofSize size: Int) throws(PackedSeriesError) -> [PackedSeries] {
         guard bytes.count > 2 * size else { return [self] }
         var packer = SeriesPacker(pieceSize: size)
@@ -58,7 +58,7 @@ extension PackedSeries {
         return pieces + (packer.finish().map { [$0] } ?? [])
     }
 
-    /// A copy of an item that was checked, or made here.
+    /// Returns a copy of an item, which must have been validated, or packed in this process.
     package func series(at index: Int) throws(PackedSeriesError) -> SelectedSeries {
         var series = SelectedSeries(labels: labels(at: index), chunks: [])
         var cursor = try chunks(at: index)

@@ -97,7 +97,7 @@ public struct WriteBatch: Sendable, Equatable {
 
     private static func isAscending(_ ends: [UInt32], upTo last: Int) -> Bool {
         guard let end = ends.last else { return last == 0 }
-        // Without branches, so that the compiler can compare several at a time.
+        // The loop has no branches, so that the compiler can vectorise the comparisons.
         var disorder: UInt32 = 0
         ends.withUnsafeBufferPointer { ends in
             for index in 1..<ends.count { disorder |= ends[index] < ends[index - 1] ? 1 : 0 }

@@ -56,7 +56,7 @@ public struct LimitDefinition: Sendable {
     public let roles: [Role]
     /// Whether 0 means unlimited, and so ranks above every other value.
     public let isUnlimitedAtZero: Bool
-    /// Whether Cortex and Mimir write a negative number for none, which is 0 here.
+    /// Whether a negative value, which means "none" in Cortex and Mimir, is read as 0.
     public let isNoneBelowZero: Bool
     /// Whether each ingester applies the whole limit to what it has in memory.
     public let isForEachIngester: Bool

@@ -45,7 +45,7 @@ public struct QueryRule: Sendable, Equatable {
     /// What happens to a query.
     public enum Action: String, Sendable, CaseIterable {
         case reject
-        /// It computes only while no other query waits for a core.
+        /// The query runs only while no other query waits for a core.
         case slow
     }
 

@@ -42,7 +42,9 @@ public struct Retention: Sendable {
         return overflows ? nil : time
     }
 
-    /// The retention cutoffs after ``oldestTime(of:)`` for a selector's series; nil if they hide nothing from `start` on.
+    /// The retention cutoffs that apply to a selector's series and are later than ``oldestTime(of:)``.
+    ///
+    /// - Returns: nil if they hide no sample at or after `start`.
     package func cutoffs(
         of tenant: TenantID,
         matching selector: [LabelMatcher],

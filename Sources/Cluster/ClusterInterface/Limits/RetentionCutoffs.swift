@@ -3,7 +3,7 @@ package import MetricsModel
 /// A ``RetentionPolicy`` at one moment: for each series the cutoff, the time of the oldest sample that is kept.
 package struct RetentionCutoffs: Sendable {
     private let rules: [RetentionRule]
-    /// The cutoff of each rule, and last that of all other series; `Int64.min` keeps everything.
+    /// The cutoff of each rule, followed by the cutoff for series that match no rule; `Int64.min` keeps everything.
     package let times: [Int64]
 
     init(rules: [RetentionRule], times: [Int64]) {
@@ -21,12 +21,12 @@ package struct RetentionCutoffs: Sendable {
 
     package func time(of labels: Labels) -> Int64 { times[rule(of: labels)] }
 
-    /// The series that keep no sample before a time.
+    /// The series whose samples before `end` have all expired.
     package func expired(before end: Int64) -> ExpiredSeries {
         ExpiredSeries(rules: rules, isExpired: times.map { $0 > .min && $0 >= end })
     }
 
-    /// The series that lose the sample at a time, and all before it.
+    /// The series whose samples up to and including `time` have all expired.
     package func expired(at time: Int64) -> ExpiredSeries {
         ExpiredSeries(rules: rules, isExpired: times.map { $0 > time })
     }

@@ -52,7 +52,7 @@ package struct RetentionHistory: Sendable {
         }
     }
 
-    /// The history after a compactor has found a policy in force.
+    /// Returns the history with `policy` recorded as the current policy.
     package func recording(_ policy: RetentionPolicy) -> RetentionHistory {
         let (current, forever) = (Entry(text: policy.text), RetentionPolicy.forever.text)
         var earlier = (entries.isEmpty ? [Entry(text: forever)] : entries)

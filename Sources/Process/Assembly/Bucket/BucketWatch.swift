@@ -26,7 +26,7 @@ struct BucketWatch: Service {
         var stopped = failing
         let job = PeriodicJob(every: interval, jitter: 0.8...1.2, startsAtOnce: true, on: clock)
         await job.run {
-            // `StoreWatch` reports a database that does not answer.
+            // Ignore errors, because `StoreWatch` reports an unavailable database.
             guard let state = try? await store.objectCatalog.state(),
                 bucket != nil || !state.location.isEmpty
             else { return }

@@ -84,7 +84,7 @@ struct MovingService: Service {
         do {
             try await work()
         } catch is NotOwner {
-            // `claim(_:)` reports that this database does not own the bucket.
+            // Ignore the error, because `claim(_:)` reports that this database does not own the bucket.
         } catch {
             if !Task.isCancelled { logger.warning(failure, metadata: ["error": "\(error)"]) }
         }

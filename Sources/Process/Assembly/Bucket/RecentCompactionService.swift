@@ -47,7 +47,7 @@ struct RecentCompactionService: Service {
 
     func run() async throws {
         await PeriodicJob(every: interval, on: clock).run {
-            // The other compactor reports a catalog that cannot be read.
+            // Ignore errors, because the main compactor reports an unreadable catalog.
             guard reads.takeWaitingTime() > interval / 2,
                 let report = try? await compactor.mergeDueDays()
             else { return }

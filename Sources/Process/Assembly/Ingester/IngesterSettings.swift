@@ -24,6 +24,6 @@ package struct IngesterSettings: Sendable {
     /// The limits on how long and how many bytes of flushed blocks stay on the local disk.
     package var keeping = FlushKeeper.Settings()
 
-    /// The block duration divided by this value is the time over which tenants' flushes are spread, up to 5 min.
+    /// Tenants' flushes are spread over the block duration divided by this value, or over 5 min if that is shorter.
     package static let flushesPerBlockDuration: Int64 = 24
 }

@@ -24,9 +24,9 @@ extension RoleBuilder {
         return node
     }
 
-    /// Flushes windows, watches log and memory, and writes checkpoints.
+    /// The services that flush completed time windows, monitor the log and the memory, and write checkpoints.
     func maintenance(of node: IngesterNode, _ readiness: Readiness) -> [any Service] {
-        // Every 30 s, or 24 times in a window if that is more often.
+        // Check for due flushes every 30 s, or 24 times per block duration if that is more often.
         let interval = min(
             .seconds(30),
             Duration.milliseconds(settings.ingestion.blockDuration) / 24

@@ -4,16 +4,17 @@ internal import HashRing
 internal import MetricsModel
 internal import Synchronization
 
-/// Refuses writes outside a tenant's shard until all queriers have had time to see their announcement.
+/// Refuses a tenant's writes to an ingester outside its shard until queriers know that they must ask all ingesters.
 ///
-/// Times are the uptime in milliseconds.
+/// The gate announces this to queriers through a lease, and allows them time to see it. Times are the process uptime in
+/// milliseconds.
 final class StrayWriteGate: Sendable {
     private struct State {
         /// Whether the last read of the ring has succeeded.
         var hasStore = false
-        /// The tenants whose queries ask this ingester, as far as they were checked since that read.
+        /// The tenants whose queries are known to include this ingester; cleared at each read of the ring.
         var asking: Set<TenantID> = []
-        /// From the first to the latest of the announcements whose leases overlap.
+        /// The time from the first to the latest announcement in the current unbroken run of leases.
         var announced: ClosedRange<Int64>?
         var refusedAt: Int64?
     }
@@ -52,12 +53,14 @@ final class StrayWriteGate: Sendable {
         }
     }
 
-    /// Without the store, all writes pass, because the writer's ring may be newer than that of this ingester.
+    /// Throws if queries of the tenant may still skip this ingester.
+    ///
+    /// While the store is unavailable, all writes are admitted, because the writer may have a newer ring.
     func admit(_ tenant: TenantID) async throws(IngesterError) {
         guard state.withLock({ $0.hasStore && !$0.asking.contains(tenant) }), isSkipped(by: tenant)
         else { return }
         let since = state.withLock { announcedSince($0) }
-        // A querier relies on its last look at the leases for two intervals; see `ShardRounds`.
+        // Admit the write after two intervals, the longest that a querier trusts the leases it read; see `ShardRounds`.
         if let since, clock.uptime - since > 2 * leases.interval.milliseconds { return }
         if since == nil {
             guard (try? await watch.refreshNow()) != nil, isSkipped(by: tenant),
@@ -78,7 +81,7 @@ final class StrayWriteGate: Sendable {
         return false
     }
 
-    /// Returns nil if the last announcement may expire soon.
+    /// When the current run of announcements began; nil if there is none, or if the last one may expire soon.
     private func announcedSince(_ state: State) -> Int64? {
         let validity = (leases.interval * ShardRounds.leaseRounds / 2).milliseconds
         return state.announced.flatMap {

@@ -33,7 +33,7 @@ package struct LossWatch: Service {
                 if file != nil { known = try await restore(known) }
                 try await copy.refresh()
             } catch {
-                // `StoreWatch` reports a store that is unavailable.
+                // Ignore the error, because `StoreWatch` reports an unavailable store.
                 return
             }
             let losses = copy.losses
@@ -57,7 +57,7 @@ package struct LossWatch: Service {
             let end = isEmpty ? 0 : clock.wallClock
             return LossFile.Contents(cluster: cluster, earlierBlocksEnd: end)
         }
-        // `LossCopy` restores the losses that it knows. Recording an acknowledged loss again changes nothing.
+        // Skip the losses in `LossCopy`, which restores them itself. Recording an acknowledged loss again is harmless.
         let copied = copy.losses
         for loss in known.losses where !copied.contains(loss) { try await store.record(loss) }
         if known.cluster == cluster {

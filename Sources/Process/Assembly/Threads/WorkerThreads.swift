@@ -44,10 +44,10 @@ package struct WorkerThreads: WorkerPool, EvaluationWorkers {
     func stop() async throws { try await threads.shutdownGracefully() }
 }
 
-/// The calls of one loop body, shared by several threads.
+/// The iterations of one loop, shared by several threads.
 ///
-/// The calling thread runs every call that no other thread has taken. So it never waits for a thread that has not
-/// begun: if all threads are busy, it runs all calls itself.
+/// The calling thread runs every iteration that no other thread has taken. So it never waits for a thread that has not
+/// begun: if all threads are busy, it runs all iterations itself.
 private final class SharedRun: Sendable {
     private let count: Int
     private let body: @Sendable (Int) -> Void
@@ -72,7 +72,7 @@ private final class SharedRun: Sendable {
         change(by: -1)
     }
 
-    /// Waits until all calls have returned; call it when none is left to take.
+    /// Waits until all iterations have finished; call it only after all of them have been started.
     func waitForHelpers() {
         idle.lock(whenValue: 0)
         idle.unlock()

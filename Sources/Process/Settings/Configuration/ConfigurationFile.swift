@@ -67,7 +67,8 @@ struct ConfigurationFile {
         var waiting: [(prefix: String, node: YAMLNode)] = [("", root)]
         while let (prefix, node) = waiting.popLast() {
             for entry in node.mapping ?? [] {
-                // Truncate long names: no valid key is affected, and a section's name is repeated in each of its keys.
+                // Truncate long names, because a section's name is copied into each of its keys. No valid key is that
+                // long.
                 let key = MessageLimits.excerpt(prefix + entry.name)
                 let line = entry.position.line
                 if key.hasPrefix("limits."), !otherLimitKeys.contains(key) {

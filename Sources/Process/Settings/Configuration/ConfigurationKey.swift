@@ -129,7 +129,7 @@ package struct ConfigurationKey: Sendable {
     /// The parts of the name, as the configuration sources have them.
     var components: [String] { name.split(separator: ".").map(String.init) }
 
-    /// Asks a provider how it spells a key, so that there is one rule for it.
+    /// Returns a provider's spelling of a key, so that its naming rule is not duplicated here.
     private static func spelling(
         of components: [String],
         by provider: some ConfigProvider

@@ -62,7 +62,8 @@ struct OpenTelemetryVariables {
             // The general endpoint serves all signals, each at its own path below it.
             url = base.dropLast(base.hasSuffix("/") ? 1 : 0) + format.path + url[base.endIndex...]
         } else if origin.name == "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", !hasPath {
-            // OpenTelemetry uses the traces endpoint unchanged, whereas the key would get the usual path appended.
+            // Add "/" as the path, because OpenTelemetry uses this URL unchanged, whereas `tracing.endpoint` appends
+            // the default path to a URL that has none.
             url = "\(base)/\(url[base.endIndex...])"
         }
         set("tracing.endpoint", from: origin, to: url)

@@ -7,7 +7,8 @@ struct MemoryBook {
         case none
         /// At 80 % memory use or more, large requests are cancelled.
         case short
-        /// At 90 % memory use or more, tenants above both the average and 1/32 of the process's memory get no more.
+        /// At 90 % memory use or more, a tenant is refused if it holds at least both the average and 1/32 of the
+        /// process's memory.
         case critical
         /// At 95 % memory use or more, no tenant gets more.
         case exhausted
@@ -118,8 +119,8 @@ struct MemoryBook {
 
     /// Why a tenant is refused because of memory pressure in the whole process; nil if it is not.
     ///
-    /// - Parameter level: The pressure from which tenants that hold more than the average are refused; from the
-    ///   next level on, all are.
+    /// - Parameter level: The pressure at which tenants that hold at least the average are refused. At any higher
+    ///   pressure, all tenants are refused.
     func shortage(for tenant: TenantID, from level: Pressure) -> MemoryShortage? {
         guard pressure >= level else { return nil }
         let isLarge = whole.shares.isAboveAverage(tenant)

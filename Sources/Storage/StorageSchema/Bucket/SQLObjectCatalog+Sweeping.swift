@@ -6,12 +6,12 @@ extension SQLObjectCatalog {
         "exists (select 1 from blocks where blocks.object_key = released_objects.object_key)"
     }
 
-    /// The minimum time after its release for which an object is remembered, because an upload may appear late.
+    /// The minimum time for which a released object stays in the catalog, because its upload may still complete.
     private static var memory: Duration { .seconds(7 * 86_400) }
 
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool {
         try await store.write(.cluster) { connection in
-            // `sweep_found` also matches, because the last sweep may have ended before it wrote its name to the bucket.
+            // Accept `sweep_found` too, because the last sweep may have stopped before it wrote its name to the bucket.
             let isUnknown = try Self.lockBucket(
                 if: "sweep <> \(found) and sweep_found <> \(found)",
                 connection

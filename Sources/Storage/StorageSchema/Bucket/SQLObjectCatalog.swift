@@ -11,7 +11,10 @@ extension SQLStore {
     }
 }
 
-/// The tables `bucket`, `bucket_objects`, `released_objects` and `recovered_deletions`, and the objects of `blocks`.
+/// The SQL implementation of `ObjectCatalog`, which tracks the objects in the bucket.
+///
+/// It uses the tables `bucket`, `bucket_objects`, `released_objects` and `recovered_deletions`, and the columns of
+/// `blocks` that refer to a block's object.
 struct SQLObjectCatalog<Store: SQLStore>: ObjectCatalog {
     let store: Store
 
@@ -111,7 +114,7 @@ struct SQLObjectCatalog<Store: SQLStore>: ObjectCatalog {
 
     static func list(_ keys: [String]) -> SQLStatement { .list(keys.map { "\($0)" }) }
 
-    /// The condition for the row of a block, as long as it names the same object.
+    /// The SQL condition that matches a block's row only if its `object_key` is unchanged.
     static func names(_ block: BlockRecord) -> SQLStatement {
         "tenant_id = \(block.tenant) and block_id = \(block.id) and object_key = \(block.objectKey ?? "")"
     }

@@ -47,7 +47,7 @@ extension SQLStore {
         BlockBodyReader(catalog: objectCatalog, bucket: memory.bucket.withLock { $0 })
     }
 
-    /// Publishes a block of an ingester that took part in all deletions.
+    /// Publishes a block from an ingester that has missed no deletion request.
     private static func publish(
         _ block: NewBlock,
         _ connection: Connection,
@@ -131,7 +131,7 @@ extension SQLStore {
         """
     }
 
-    /// The number of the tenant's newest deletion whose samples have left all ingesters.
+    /// The number of the tenant's newest deletion request for which all ingesters have flushed.
     private static func newestStoredDeletion(of tenant: TenantID) -> SQLStatement {
         """
         (select coalesce(max(number), 0) from deletions
@@ -141,7 +141,7 @@ extension SQLStore {
 
     /// - Parameters:
     ///   - removal: When the block will be removed if it is retired; nil for a live block.
-    ///   - seen: The newest deletion that does not concern the block's samples.
+    ///   - seen: The number of the newest deletion request that does not apply to the block's samples.
     /// - Returns: false if the block exists already.
     static func insertRow(
         _ block: NewBlock,

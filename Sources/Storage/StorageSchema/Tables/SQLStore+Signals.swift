@@ -1,4 +1,4 @@
-/// The operational signals of the database; no schema is needed.
+/// Queries that monitor the database itself; they work without a schema.
 extension SQLStore {
     /// The time by the database's clock, in milliseconds since the Unix epoch.
     package func wallClock() async throws -> Int64 {

@@ -1,13 +1,13 @@
 package import ClusterInterface
 internal import MetricsModel
 
-/// The table `catalog_totals`, which triggers maintain and which reveals rows that the catalog has lost.
+/// Detects lost catalog rows by comparing the catalog with `catalog_totals`, a table that triggers maintain.
 extension SQLStore {
     private typealias Difference = (tenant: TenantID, day: Int64, missing: Int64)
 
     /// The pause between checks as a multiple of a check's duration, so that checks add little load to the database.
     private static var checkPause: Int64 { 1000 }
-    /// The maximum number of tenants with separate losses; beyond it, one loss stands for all.
+    /// The maximum number of per-tenant losses to record; above it, a single loss is recorded for all tenants.
     private static var maximumLosses: Int { 100 }
 
     /// Compares the catalog with its totals, records a loss for each tenant that lacks rows, and corrects the totals.
