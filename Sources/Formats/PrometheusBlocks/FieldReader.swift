@@ -16,7 +16,9 @@ extension ByteReader<PrometheusFormatError> {
         Double(bitPattern: try bigEndian(UInt64.self))
     }
 
-    /// Reads the element count of a list, and refuses one above the remaining bytes, so that allocating it is safe.
+    /// Reads the element count of a list.
+    ///
+    /// A count above the number of remaining bytes is refused, so that the caller can safely allocate the list.
     mutating func count(of elements: StaticString) throws(PrometheusFormatError) -> Int {
         let count = try varint()
         guard count <= UInt64(remaining) else {

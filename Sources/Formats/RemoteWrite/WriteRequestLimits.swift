@@ -23,9 +23,10 @@ public struct WriteRequestLimits: Sendable, Equatable {
 
     /// The maximum total size in bytes of decoded native histograms; a one-byte bucket takes twelve in memory.
     package var maximumHistogramSize = Int.max
-    /// The tenant's seed, if the caller looks series up before it needs their labels.
+    /// The tenant's hash seed, if the caller looks up series by fingerprint before it needs their labels.
     ///
-    /// Labels may then be hashed, and stay unread until ``DecodedSeries/confirmLabels(ofRows:limits:)``.
+    /// With a seed, the decoder may hash labels without parsing them, and leave checking them to
+    /// ``DecodedSeries/confirmLabels(ofRows:limits:)``.
     package var lookupSeed: TenantSeed?
 
     /// Whether appended histograms have to pass the checks of remote write; results of rules do not.

@@ -4,9 +4,10 @@ internal import MetricsModel
 ///
 /// Only samples are copied. For native histograms, exemplars and metadata the position is recorded (see
 /// ``HistogramMessage``, ``ExemplarMessage``, ``MetadataMessage``). The labels of a series are skipped as one run of
-/// bytes. If the fingerprint of the run is known, it is a canonical key, so that only the labels of unknown series have
-/// to be read, with ``DecodedWriteRequest/canonicalise(row:in:maximumLabels:)``. For the same reason the run need not
-/// even be looked at if the series has its usual form; see ``WriteRequestLimits/lookupSeed``.
+/// bytes. A run with the fingerprint of a known series is already a canonical key, so only the labels of unknown series
+/// have to be read, with ``DecodedWriteRequest/canonicalise(row:in:maximumLabels:)``. For the same reason the run can
+/// be hashed without finding its field boundaries if the series is a ``ScrapedSeries``; see
+/// ``WriteRequestLimits/lookupSeed``.
 public enum WriteRequestScanner {
     private enum Field {
         static let timeSeries: UInt32 = 1

@@ -92,7 +92,7 @@ final class EventParser {
 
     /// Refuses `%TAG` at the start of a line before libyaml sees it.
     ///
-    /// They can exhaust time and memory: libyaml compares each such directive with all others, and copies its prefix
+    /// These directives can exhaust time and memory: libyaml compares each one with all others, and copies its prefix
     /// for each value that uses it.
     private func refuseTagDirectives() throws(YAMLError) {
         let lineStarts = ["\n", "\r", "\u{85}", "\u{2028}", "\u{2029}", "\u{feff}"]

@@ -1,4 +1,4 @@
-/// Scalars as Go's YAML reads them into fields of each type.
+/// Conversions of scalars to typed values, following the rules of Go's YAML library.
 extension YAMLNode {
     /// Whether this is `null`, `~` or nothing, without quotes.
     package var isNull: Bool {

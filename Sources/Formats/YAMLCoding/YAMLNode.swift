@@ -2,8 +2,8 @@ package import MetricsModel
 
 /// A value of a YAML document, with its aliases and merge keys resolved.
 ///
-/// A scalar has no type of its own. As in Go, the field that gets it decides: `no` is false for a flag, and the text
-/// "no" for a label.
+/// A scalar has no type of its own. As in Go, the field that it is decoded into determines the type: `no` is false for
+/// a flag, and the text "no" for a label.
 package struct YAMLNode: Sendable {
     package enum Content: Sendable {
         case scalar(String, Style)

@@ -9,7 +9,8 @@ package final class YAMLWriter {
 
     /// A text that ``YAMLReader`` reads as the same values.
     ///
-    /// A scalar gets quotes if its style cannot hold it; a key gets them unless it is a plain identifier.
+    /// A scalar is quoted if its text cannot be written in its own style; a key is quoted unless it is a plain
+    /// identifier.
     package static func text(of root: YAMLNode) -> String {
         let writer = YAMLWriter()
         writer.emit { yaml_stream_start_event_initialize($0, YAML_UTF8_ENCODING) }

@@ -17,15 +17,15 @@ struct Annotations: Sendable {
     /// Adds an annotation.
     ///
     /// - Parameters:
-    ///   - place: The range from the expression to which the text points to the end of the operation that causes it;
-    ///     see ``SourceRange/pointing(to:)``.
+    ///   - place: A range that starts at the position shown in the message, and ends where the operation that caused
+    ///     the annotation ends; see ``SourceRange/pointing(to:)``.
     ///   - fix: The details for ``Annotation/Kind/forcedMonotonicity``.
     mutating func add(_ annotation: Annotation, at place: SourceRange, fix: MonotonicityFix? = nil)
     {
         add(annotation, Occurrences(place: place, fix: fix))
     }
 
-    /// Adds the annotations for notes.
+    /// Converts the notes of a histogram computation to annotations, and adds them.
     mutating func add(_ notes: HistogramNotes, metricName: String = "", at place: SourceRange) {
         guard !notes.isEmpty else { return }
         for annotation in notes.annotations(metricName: metricName) { add(annotation, at: place) }
@@ -60,7 +60,7 @@ struct Annotations: Sendable {
         }
     }
 
-    /// ` (line:column)`, both from 1, columns in bytes.
+    /// Formats a position as ` (line:column)`; both numbers start at 1, and columns count bytes.
     private static func place(_ position: Int, in text: [UInt8]) -> String {
         let before = text.prefix(position)
         let line = before.count { $0 == UInt8(ascii: "\n") } + 1

@@ -25,7 +25,7 @@ protocol ElementStream: AnyObject, Sendable {
     /// Whether the name of an element is removed at the end of the query.
     func dropsName(at index: Int) -> Bool
 
-    /// The same elements for readers that only need to know which steps have a float or a histogram.
+    /// Returns the stream for callers that ignore values and only check which steps have a float or a histogram.
     func withoutValues() -> any ElementStream
 
     /// Computes one element into `memory.column`.
@@ -62,9 +62,10 @@ final class EvaluationMemory {
     var resets = ResetCursor()
     /// The source's encoded timestamps for the current series; see ``SeriesSource/readValues(_:into:_:accept:)``.
     var encodedTimes: [UInt8] = []
-    /// The remaining budget of values-only reads that find no cached timestamps; each cache hit increases it.
+    /// How many more values-only reads may miss the timestamp cache before this thread stops trying them.
     ///
-    /// If most series have timestamps of their own, reading values twice costs more than it saves.
+    /// Each hit allows one more miss. After a miss the series is read again, so values-only reads waste time if most
+    /// series have different timestamps.
     var remainingWastedReads = 256
 
     /// Charges the memory of ``samples`` to the query's account.
@@ -83,8 +84,8 @@ final class ListStream: ElementStream {
     /// The hashes of the labels, ascending; empty if the elements have another order.
     private let places: [UInt64]
 
-    /// - Parameter grid: If it has several steps, the elements are sorted by the hashes of their labels, because their
-    ///   order may depend on which of them have values at other steps.
+    /// - Parameter grid: If it has several steps, the elements are sorted by the hashes of their labels, so that their
+    ///   order at one step does not depend on which elements have values at other steps.
     init(_ columns: [SeriesColumn], _ grid: StepGrid) {
         guard grid.step > 0 else {
             self.columns = columns

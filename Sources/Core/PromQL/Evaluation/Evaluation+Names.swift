@@ -12,7 +12,7 @@ extension LabelNameSet {
 extension Evaluation {
     /// Removes the names, or marks them for removal at the end of the query.
     ///
-    /// Series that become equal are merged if they have no step in common.
+    /// Series whose labels become equal are merged, provided that they never have values at the same step.
     func droppingName(_ columns: [SeriesColumn]) throws(EvaluationError) -> [SeriesColumn] {
         let delays = delaysNameRemoval
         let renamed = try control.compactMap(columns) { column in

@@ -57,7 +57,7 @@ extension Evaluation {
         return try control.sorted(columns) { $0.labels < $1.labels }
     }
 
-    /// Sorts the elements of a part of the query that has no order of its own, for ``EvaluationFeatures/operandOrder``.
+    /// Sorts an operand's elements by labels if their order is undefined and ``EvaluationFeatures/operandOrder`` is on.
     func ordered(
         operand columns: [SeriesColumn],
         _ expression: Expression
@@ -164,7 +164,7 @@ extension Evaluation {
 }
 
 extension Expression {
-    /// Whether the order of the result has a meaning.
+    /// Whether the expression itself determines the order of its elements, as `sort` does.
     fileprivate var ordersElements: Bool {
         switch withoutParentheses {
         case .call(let call): call.function.definition.ordersElements

@@ -105,9 +105,9 @@ extension Evaluation {
     /// The policy for the names of elements whose values have changed.
     var namePolicy: NamePolicy { delaysNameRemoval ? .markToDrop : .drop }
 
-    /// A stream whose elements are changed and lose their names.
+    /// Returns a stream that transforms the values of its elements and drops their metric names.
     ///
-    /// Elements that become equal are merged if they have no step in common.
+    /// Elements whose labels become equal are merged, provided that they never have values at the same step.
     func renamed(
         _ base: any ElementStream,
         _ grid: StepGrid,

@@ -1,6 +1,6 @@
 /// Why a query failed.
 public enum EvaluationError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// The data does not allow a result, for example because two elements have the same labels.
+    /// The query cannot be evaluated on this data, for example because two elements have the same labels.
     case execution(message: String)
     /// The query is invalid for its parameters.
     ///

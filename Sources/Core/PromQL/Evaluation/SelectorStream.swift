@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The elements of an instant selector.
 final class SelectorStream: ElementStream {
-    /// The quantity that an element has as its value.
+    /// Which property of the selected sample becomes the element's value.
     enum Content {
         case value
         /// The time of the sample, in seconds.
@@ -278,8 +278,8 @@ extension UnsafeBufferPointer<Int64> {
 }
 
 extension SampleValue {
-    /// How much the sample counts in the limit on samples: 1 for a float, and the size divided by 16 bytes for
-    /// a histogram.
+    /// The sample's weight towards the sample limit: 1 for a float, and the size in bytes divided by 16 for a
+    /// histogram.
     var budget: Int {
         switch self {
         case .float: 1

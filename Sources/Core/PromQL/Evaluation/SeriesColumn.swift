@@ -89,7 +89,7 @@ struct ColumnBuilder {
 
     init() {}
 
-    /// Uses the given floats, without absent ones at both ends.
+    /// Starts a column with the given floats, trimming absent values from both ends.
     init(floats: [Double], from step: Int) {
         guard let first = floats.firstIndex(where: { !$0.isAbsent }),
             let last = floats.lastIndex(where: { !$0.isAbsent })

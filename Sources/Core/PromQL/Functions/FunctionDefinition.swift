@@ -14,9 +14,9 @@ struct FunctionDefinition: Sendable {
     ///
     /// If nil, these are the labels that are needed from its result.
     private(set) var neededLabels: NeededLabels?
-    /// The parts of histograms that it reads.
+    /// The parts of histograms that the function reads.
     ///
-    /// If nil, this depends on the function around it.
+    /// If nil, it needs the same parts as the enclosing function.
     private(set) var histogramParts: HistogramParts?
 
     /// A method of ``Evaluation`` that computes a call for all steps of a grid.

@@ -6,7 +6,7 @@ internal import MetricsModel
 enum RangeComputation: Sendable {
     /// The growth from one edge of the window to the other, extrapolated.
     case growth(isCounter: Bool, isRate: Bool)
-    /// The growth between the last two samples: per second and with resets (`irate`), or neither (`idelta`).
+    /// The difference between the last two samples; `irate` also handles resets and divides by time, unlike `idelta`.
     case lastGrowth(isRate: Bool)
     /// The number of neighbouring samples that differ or decrease.
     case pairs(PairKind)

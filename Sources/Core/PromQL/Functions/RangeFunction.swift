@@ -157,8 +157,7 @@ struct RangeFunction: Sendable {
         memory.annotations.add(Annotation(.possibleNonCounter(ByteString(name))), at: place)
     }
 
-    /// False if ``noteNonCounter(_:of:_:)`` need not be called, because all series share one name that looks like a
-    /// counter's.
+    /// Whether ``noteNonCounter(_:of:_:)`` has to be called; false if all series share a name with a counter suffix.
     func mayNoteNonCounters(in input: RangeInput) -> Bool {
         var isSuspect = true
         if input.hasOneName, input.source.count > 0, !features.contains(.typeAndUnitLabels) {

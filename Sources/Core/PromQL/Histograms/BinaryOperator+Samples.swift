@@ -74,7 +74,7 @@ extension BinaryOperator {
             let conflicts: HistogramNotes = [
                 .conflictingResetsInAddition, .conflictingResetsInSubtraction,
             ]
-            // Prometheus drops the element, although an aggregation would return a result.
+            // Drop the element if the reset hints conflict, as Prometheus does for operators but not for aggregations.
             guard notes.isDisjoint(with: conflicts) else {
                 return SampleOutcome(nil, notes.intersection(conflicts))
             }

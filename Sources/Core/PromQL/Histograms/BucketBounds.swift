@@ -24,7 +24,7 @@ enum BucketBounds {
 
     /// The index of the bucket that contains bucket `index` in a schema that is lower by `steps`.
     static func lowered(_ index: Int32, by steps: Int) -> Int32 {
-        // −2^31 − 1 does not fit into 32 bits, but half of it does.
+        // Compute in 64 bits, because `index - 1` can overflow `Int32`; the final result always fits.
         Int32(truncatingIfNeeded: ((Int(index) - 1) >> steps) + 1)
     }
 

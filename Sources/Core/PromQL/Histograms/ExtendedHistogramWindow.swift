@@ -39,8 +39,8 @@ extension HistogramSeries {
     ///
     /// - Parameters:
     ///   - window: A window that also contains the samples around its edges.
-    ///   - isSmoothed: Whether the values at the edges are interpolated. Otherwise the last sample up to the
-    ///     start replaces the value there.
+    ///   - isSmoothed: Whether the values at the edges are interpolated. Otherwise the last sample at or before the
+    ///     start is used as the value at the start.
     /// - Returns: A gauge without empty buckets. Nil if there is no sample after the start, if all samples of a
     ///   smoothed window are after the end, or if schemas are mixed.
     func extendedGrowth(

@@ -40,7 +40,7 @@ extension Histogram {
         isZero: Bool
     ) -> Double {
         let isLinear = usesCustomBounds || isZero
-        // It is not known where the observations are in this bucket, so all of them count.
+        // A bucket that starts at -Inf cannot be interpolated, so count all its observations.
         if isLinear, bucket.lower == -.infinity { return bucket.count }
         return bucket.count * bucket.share(below: value, isLinear: isLinear)
     }

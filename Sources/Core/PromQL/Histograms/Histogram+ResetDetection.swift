@@ -3,8 +3,8 @@ public import MetricsModel
 extension Histogram {
     /// Whether the counter was reset between `previous` and this histogram, which follows it in the series.
     ///
-    /// A reset hint decides. Without one, every decrease is a reset, and so is a change of layout that a counter never
-    /// makes.
+    /// The hints `reset` and `notReset` are trusted. Otherwise every decrease is a reset, and so is a change of layout
+    /// that a counter never makes.
     public func isReset(after previous: Histogram) -> Bool {
         switch resetHint {
         case .reset: return true
@@ -20,7 +20,7 @@ extension Histogram {
         var previousZeroCount = previous.zeroCount
         if zeroThreshold != previous.zeroThreshold {
             let widened = previous.widenedZeroBucket(threshold: zeroThreshold)
-            // The wider zero bucket would cut a bucket that is not empty.
+            // It is a reset if the new zero threshold falls inside a non-empty bucket of the previous histogram.
             if widened.threshold != zeroThreshold { return true }
             previousZeroCount = widened.count
         }

@@ -63,7 +63,7 @@ extension Histogram {
     /// The lowest zero threshold to which both histograms can be widened without splitting a non-empty bucket.
     func commonZeroThreshold(with other: Histogram) -> Double {
         var threshold = max(zeroThreshold, other.zeroThreshold)
-        // This ends, because the threshold only rises, and only to bounds of buckets that are not empty.
+        // The loop terminates, because the threshold only rises, and only to bounds of buckets that are not empty.
         while true {
             let mine = widenedZeroBucket(threshold: threshold).threshold
             let theirs = other.widenedZeroBucket(threshold: max(threshold, mine)).threshold

@@ -35,7 +35,8 @@ extension HistogramSeries {
         return outcome
     }
 
-    /// The time in the window at which the counter was 0, if the first sample's start timestamp tells it.
+    /// The first sample's start timestamp, at which the counter was 0; nil unless it is in the window before the
+    /// sample.
     private func knownZero(of window: HistogramWindow) -> Int64? {
         guard !startTimestamps.isEmpty else { return nil }
         let start = startTimestamps[window.first]

@@ -17,7 +17,7 @@ enum StartTimestamp {
         return previousStart != 0 && previousStart < previousTime
     }
 
-    /// Whether a sample's start is before the previous sample, although the previous sample has another start.
+    /// Whether a sample's start timestamp has changed and is earlier than the time of the previous sample.
     static func isOverlap(start: Int64, previousStart: Int64, previousTime: Int64) -> Bool {
         start != 0 && start < previousTime && start != previousStart
     }

@@ -1,4 +1,4 @@
-/// Conversions of seconds, as queries give them, to milliseconds.
+/// Converts the durations and timestamps in a query from seconds to milliseconds.
 enum DurationValue {
     /// Converts a literal duration to milliseconds by rounding to nanoseconds and then truncating.
     ///

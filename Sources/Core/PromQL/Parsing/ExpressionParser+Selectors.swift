@@ -105,7 +105,7 @@ extension ExpressionParser {
 }
 
 extension Token.Kind {
-    /// The comparison between label and value that the token means.
+    /// The label matcher operation that the token stands for.
     fileprivate var matcherOperation: LabelMatcher.Operation? {
         switch self {
         case .assign: .equal

@@ -8,7 +8,7 @@ extension Lexer {
             case UInt8(ascii: "\\") where !isRaw: try escape(delimiter: delimiter)
             case UInt8(ascii: "\n") where !isRaw: throw error("unterminated quoted string")
             case 0xEF where scalar(at: position - 1) == "\u{FFFD}":
-                throw error("invalid UTF-8 rune")  // What invalid input was replaced by.
+                throw error("invalid UTF-8 rune")  // Invalid UTF-8 was replaced by U+FFFD.
             default: break
             }
         }

@@ -39,7 +39,7 @@ struct ConstantFolding {
         guard case .binary(var node) = expression else { return expression }
         node.left = fold(node.left)
         node.right = fold(node.right)
-        // Trim operators are not defined for scalars; the evaluation reports this.
+        // Do not fold trim operators: they are not defined for scalars, and the evaluation has to report that.
         guard case .number(let left) = node.left, case .number(let right) = node.right,
             !node.operation.isTrim
         else { return .binary(node) }

@@ -1,6 +1,7 @@
 /// Marks the selectors that a single-step query only counts, so that a source may return counts instead of series.
 ///
-/// Only counts are pushed down: other results depend on element order, if only in the last digit or the sign of a zero.
+/// Only counts are pushed down: in other aggregations, the order of the elements can change the last digit of the
+/// result or the sign of a zero.
 struct CountPushdown {
     private(set) var selectors: [PlannedSelector]
     private let selectorIndex: [SourceRange: Int]
@@ -18,7 +19,7 @@ struct CountPushdown {
 
     private mutating func visit(_ expression: Expression) {
         switch expression {
-        // A subquery has steps of its own.
+        // Skip subqueries, because they are evaluated at their own steps, and pushdown works only for a single step.
         case .number, .string, .vectorSelector, .matrixSelector, .subquery: return
         case .call(let node): for argument in node.arguments { visit(argument) }
         case .aggregation(let node):

@@ -1,4 +1,4 @@
-/// Finds the selectors of which only the counts and sums of histograms are needed.
+/// Finds the selectors from whose histograms the query needs only the count and the sum.
 ///
 /// Like Prometheus, the evaluation then works with histograms without buckets (``HistogramTotals``). This can affect
 /// results: such histograms are equal if their counts and sums are, and they have no bounds that could differ.
@@ -15,7 +15,7 @@ struct CountedSelectors {
         case .number, .string: return
         case .vectorSelector(let node): if isCounted { positions.insert(node.sourceRange) }
         case .matrixSelector(let node): if isCounted { positions.insert(node.sourceRange) }
-        // The results of a subquery are compared with each other, for which their buckets are needed.
+        // Skip subqueries, because their results are compared with each other, which needs the buckets.
         case .subquery: return
         case .parenthesized(let node): visit(node.expression, isCounted: isCounted)
         case .unary(let node): visit(node.operand, isCounted: isCounted)

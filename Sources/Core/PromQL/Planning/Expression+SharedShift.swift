@@ -17,7 +17,7 @@ extension Expression {
         case .unary(let node): node.operand.sharedShift(inside: outer)
         case .aggregation(let node): node.expression.sharedShift(inside: outer)
         case .binary(let node): Self.sharedShift(of: [node.left, node.right], inside: outer)
-        // The second argument of `info` only holds matchers.
+        // Skip the second argument of `info`, because it only holds matchers.
         case .call(let node) where node.function == .info:
             node.arguments[0].sharedShift(inside: outer)
         case .call(let node): Self.sharedShift(of: node.arguments, inside: outer)

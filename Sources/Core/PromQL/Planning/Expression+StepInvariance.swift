@@ -5,7 +5,7 @@ extension Expression {
         case .number, .string: true
         case .vectorSelector(let node): node.shift.at != nil
         case .matrixSelector(let node): node.selector.shift.at != nil
-        // Without `@` on the subquery itself, the number of its steps may change from step to step.
+        // A subquery needs its own `@`: otherwise the number of inner steps can change from one outer step to the next.
         case .subquery(let node): node.shift.at != nil
         case .parenthesized(let node): node.expression.isStepInvariant
         case .unary(let node): node.operand.isStepInvariant
@@ -27,9 +27,10 @@ extension Expression {
 extension Call {
     fileprivate var isStepInvariant: Bool {
         guard arguments.allSatisfy(\.isStepInvariant) else { return false }
-        // Without a shared time, the info series are read at each step.
+        // `info` is step-invariant only if the selectors in its first argument all read the same time. Otherwise it
+        // reads the info series at the time of each step.
         if function == .info { return arguments[0].sharedShift() != nil }
-        // If a selector has `@`, the times of its samples do not change.
+        // `timestamp` of a selector with `@` is step-invariant, because it returns sample times, not step times.
         if function == .timestamp, case .vectorSelector = arguments[0].withoutParentheses {
             return true
         }

@@ -13,7 +13,7 @@ public enum NeededLabels: Sendable, Hashable {
     /// The labels that an aggregation needs from its operand.
     init(_ aggregation: Aggregation) {
         switch aggregation.operation {
-        // These return elements of the operand with all their labels.
+        // These aggregations need all labels, because they return the operand's elements unchanged.
         case .bottomK, .topK, .limitK, .limitRatio: self = .all
         default:
             self.init(aggregation.grouping, isExcluded: aggregation.isWithout)

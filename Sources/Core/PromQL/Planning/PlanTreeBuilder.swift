@@ -102,7 +102,7 @@ struct PlanTreeBuilder {
         return arguments.map { node($0, over: grid, needing: needed(of: $0, own)) }
     }
 
-    /// Scalars and strings have no labels.
+    /// Returns `labels` for an instant or range vector, and no labels for a scalar or string.
     private func needed(of operand: Expression, _ labels: NeededLabels) -> NeededLabels {
         operand.valueType == .vector || operand.valueType == .matrix ? labels : .none
     }

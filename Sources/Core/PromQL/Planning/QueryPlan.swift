@@ -21,7 +21,7 @@ public struct QueryPlan: Sendable {
     /// Whether this is a range query that can be split by time with ``part(_:)`` without changing its results.
     package let isDivisible: Bool
 
-    /// Selectors of which only the counts and sums of histograms are needed.
+    /// The selectors from whose histograms the query needs only the count and the sum.
     let countedSelectors: Set<SourceRange>
     /// See ``TotalSelectors``.
     let totalSelectors: Set<SourceRange>

@@ -101,7 +101,7 @@ struct SelectorPlanner {
         return TimeRange(start: after.saturatingAdd(1), end: through.saturatingAdd(1))
     }
 
-    /// The requirements of a selector on summaries; nil if summaries are not enough.
+    /// What summaries must provide for a selector; nil if the selector needs all samples.
     private func use(
         by function: Function?,
         of selector: VectorSelector,
@@ -126,7 +126,8 @@ struct SelectorPlanner {
         var all = [edges(before: 0, windowLength: window)]
         if selector.edges != .plain {
             guard let window, fact == .counter || function == .delta else { return nil }
-            // These windows need the samples on both sides of each edge, and count those within the lookback.
+            // Anchored and smoothed windows need the samples on both sides of each edge, and count those within the
+            // lookback.
             let lookback = parameters.lookbackDelta
             all += [edges(before: window), edges(before: window.saturatingAdd(lookback))]
             if selector.edges == .smoothed { all.append(edges(before: -lookback)) }

@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// Finds the aggregations that can be computed for each shard of series on its own, and then merged.
 ///
-/// Their operand computes each element from one series of one selector, which the query needs for nothing else.
+/// An aggregation qualifies if each element of its operand comes from one series of a single selector, and no other
+/// part of the query uses that selector.
 package struct ShardedAggregations: Sendable {
     /// The one selector of an aggregation.
     struct Operand {

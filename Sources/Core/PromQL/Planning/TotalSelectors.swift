@@ -1,6 +1,8 @@
 internal import MetricsModel
 
-/// Finds the selectors whose samples are treated as running totals, so that a series of deltas would appear flat.
+/// Finds the selectors whose samples the query treats as running totals.
+///
+/// A series of deltas gives misleading results there: steady growth appears flat.
 struct TotalSelectors {
     private(set) var positions: Set<SourceRange> = []
     /// The selectors whose samples go into the result, which a rule would record as totals.

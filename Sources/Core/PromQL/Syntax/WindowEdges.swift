@@ -2,7 +2,7 @@
 public enum WindowEdges: Hashable, Sendable {
     /// Only samples inside of the window are used.
     case plain
-    /// The last sample at or before the start of the window replaces the value there.
+    /// The last sample at or before the start of the window is used as the value at the start.
     case anchored
     /// The values at both edges are interpolated between the samples around them.
     case smoothed

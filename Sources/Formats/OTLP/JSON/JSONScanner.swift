@@ -75,7 +75,7 @@ struct JSONScanner: ~Copyable {
         return unescaped.bytes
     }
 
-    /// The bytes before the next quote or backslash, which is skipped too.
+    /// Reads through the next quote or backslash, and returns the bytes before it.
     private mutating func plainRun() throws(Failure) -> Bytes {
         let start = position
         while position < bytes.count, bytes[position] >= 0x20 {
@@ -119,9 +119,9 @@ struct JSONScanner: ~Copyable {
     }
 }
 
-/// The numbers of JSON.
+/// Parsing of JSON numbers.
 extension Bytes {
-    /// A float, also `NaN`, `Infinity` or `-Infinity`; nil for any other text.
+    /// The text parsed as a float, which may be `NaN`, `Infinity` or `-Infinity`; nil if it is not a float.
     var double: Double? {
         if equals("NaN") { return .nan }
         if equals("Infinity") { return .infinity }
@@ -129,7 +129,7 @@ extension Bytes {
         return allSatisfy(\.isInNumber) ? Double(string) : nil
     }
 
-    /// A whole number, also one with a fraction of zero or an exponent; nil for any other text.
+    /// The text parsed as an integer, which may be written like `1.0` or `1e3`; nil if it is not an integer.
     var integer: Int128? {
         let isNegative = first == UInt8(ascii: "-")
         let digits = dropFirst(isNegative ? 1 : 0)

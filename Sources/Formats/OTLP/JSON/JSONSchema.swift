@@ -1,4 +1,4 @@
-/// The messages of OTLP with the fields that are translated, by their names in JSON.
+/// The OTLP message types, each with the JSON names of the fields that the translator uses.
 enum JSONSchema: Int, CaseIterable {
     case request, resourceMetrics, resource, scopeMetrics, scope, metric
     case numbers, histograms, exponentialHistograms, summaries

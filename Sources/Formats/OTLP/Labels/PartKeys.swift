@@ -9,7 +9,7 @@ struct PartKeys: ~Copyable {
     /// The byte range of the `__name__` label in the point's key, and the metric name.
     private var nameRange = 0..<0
     private var name = Bytes.empty
-    /// `le` or `quantile`, and where the point's key has this label or would have it.
+    /// The name of the bound label (`le` or `quantile`), and its byte range or insertion point in the point's key.
     private var boundName = Bytes.empty
     private var boundRange = 0..<0
 

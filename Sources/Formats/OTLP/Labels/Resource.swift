@@ -134,7 +134,7 @@ struct Resource: ~Copyable {
             knownHash = hasOthers ? Self.hash(of: attributes.items) : 0
         }
         var hash = knownHash ?? 0
-        // A scope that is refused must not be read again for each metric.
+        // Clear the scope before reading it, so that a refused scope is not read again for each metric.
         if let message = exchange(&unlabelledScope, with: nil) {
             let (name, version, _) = try scope(of: message, budget: &budget)
             let seed = Self.hash(of: scopeAttributes.items)

@@ -49,7 +49,9 @@ struct ExemplarReader: ~Copyable {
         if identifier.contains(where: { $0 != 0 }) { text.appendHex(of: identifier) }
     }
 
-    /// Builds the labels from the trace ID, span ID and unescaped attributes; if too long, only the IDs are kept.
+    /// Builds the labels from the trace ID, span ID and unescaped attributes.
+    ///
+    /// If the labels exceed the length limit for exemplars, only the IDs are kept.
     private mutating func collectLabels(budget: inout WorkBudget) throws(Fault) {
         labels.removeAll()
         for attribute in attributes.items { labels.add(attribute.key, attribute.value) }

@@ -31,7 +31,8 @@ struct TargetInfo: ~Copyable {
             numbers[fingerprint] = series
             keys.append(texts.keep(key))
         }
-        // An old point in each of many resources must not make the request too large.
+        // Once there are many samples, add only one per resource. Otherwise many resources with one old point each
+        // could push the request over its limit.
         let most = samples.count < limits.maximumSeries / 4 ? Self.maximumSamples : 1
         let first = max(span.lowerBound, span.upperBound - (most - 1) * step)
         for time in stride(from: first, to: span.upperBound, by: Int(step)) {

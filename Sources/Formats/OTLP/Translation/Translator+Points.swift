@@ -5,8 +5,9 @@ internal import RemoteWrite
 extension Translator {
     private typealias Timing = SeriesOutput.Timing
 
-    /// The maximum age in milliseconds of a series that gets a zero sample, as in Mimir; an older series has been
-    /// sent before.
+    /// The maximum age in milliseconds at which a series gets a zero sample at its start time, as in Mimir.
+    ///
+    /// An older series is assumed to have been sent before.
     private static var maximumAgeForZero: Int64 { 300_000 }
 
     /// Adds all samples of the point, or none if it is refused.
@@ -37,8 +38,9 @@ extension Translator {
         for index in exemplars.indices { output.add(exemplars[index].exemplar) }
     }
 
-    /// Stores a missing value as 0, as Prometheus does, but refuses it in JSON, where it means a misspelt name or a
-    /// NaN.
+    /// Warns that a point without a value is stored as 0, as in Prometheus, or refuses the point if it came as JSON.
+    ///
+    /// In JSON, a missing value means a misspelt member name or a NaN.
     @inline(never)
     private mutating func noteMissingValue(of metric: Metric) throws(Fault) {
         if encoding == .json { throw .refused(.valueMissing) }
@@ -58,7 +60,7 @@ extension Translator {
     private mutating func add(_ histogram: Histogram, _ timing: Timing) throws(Fault) {
         var histogram = histogram
         if timing.isDelta { histogram.resetHint = .gauge }
-        // A bucket count may take one byte in the request, but takes twelve in memory.
+        // Charge for each bucket, because a count that takes one byte in the request takes twelve in memory.
         try budget.spend(WorkBudget.ofBucket * histogram.elementCount)
         try output.add(keys.key.bytes, histogram, timing, budget: &budget)
     }

@@ -13,7 +13,7 @@ struct WorkBudget {
     static let ofNestedByte = 64
     /// The cost of adding one bucket to a histogram.
     static let ofBucket = 32
-    /// The work budget per byte of the request's limit on key bytes; ordinary requests need less than half of it.
+    /// The units of work allowed for each byte of `maximumKeyBytes`; ordinary requests need less than half of them.
     private static let perKeyByte = 8
 
     private var remaining: Int

@@ -12,8 +12,9 @@ package struct BlockMeta: Sendable, Equatable {
     package let sources: [String]
     /// Whether Prometheus has marked it for removal.
     package let isDeletable: Bool
-    /// Whether the block has only out-of-order samples or only some series, so the log may have more for its time
-    /// range.
+    /// Whether the block has only out-of-order samples or only some series.
+    ///
+    /// If so, the WAL may have more samples in the block's time range.
     package let isPartOfHead: Bool
     package let hasThanosPart: Bool
     /// All labels in the `thanos` section, including internal ones such as `__org_id__`.

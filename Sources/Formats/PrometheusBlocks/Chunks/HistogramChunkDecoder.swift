@@ -68,7 +68,7 @@ struct HistogramChunkDecoder {
                 time &+= step
                 readChanges(0..<Self.firstBucket)
                 sum.read(from: &bits)
-                // A staleness marker ends after its sum.
+                // Skip the buckets for a staleness marker, because none are encoded after its sum.
                 if !isStale { readChanges(Self.firstBucket..<max(floats.count, integers.count)) }
             }
             starts.read(from: &bits, number: number, time: time, previousTime: previous)

@@ -104,7 +104,7 @@ package struct LogSegmentReader: ~Copyable {
         let data = UnsafeRawBufferPointer(rebasing: page[Self.headerSize..<size])
         let checksum = UInt32(bigEndian: page.loadUnaligned(fromByteOffset: 3, as: UInt32.self))
         guard CRC32C.checksum(of: data) == checksum else {
-            // After a crash, a file may have zeros in place of what was written last.
+            // If only zeros follow, treat the record as torn: a crash can leave zeros in place of the last write.
             guard try isZero(from: start + size - 1) else {
                 throw damage("the checksum of a fragment is wrong", at: start)
             }

@@ -55,7 +55,7 @@ package struct PrometheusBlockWriter {
     }
 
     private mutating func add(_ chunk: PrometheusChunk) throws -> IndexWriter.ChunkEntry {
-        // A length has at most five bytes, the encoding one and the checksum four.
+        // A chunk needs up to 10 extra bytes: 5 for its length, 1 for its encoding and 4 for its checksum.
         if chunkCount > 0, chunkFile.position + chunk.bytes.count + 10 > maximumFileSize {
             try chunkFile.flush(to: output)
             chunkFileNumber += 1

@@ -3,7 +3,8 @@ package enum BodyCompression: Sendable, Equatable {
     /// One snappy block.
     case snappy
     case stream(StreamDecompressor.Format)
-    /// The request names no compression; gzip and zstd are still recognised, as a file may be sent as it is.
+    /// The request declares no compression; gzip and zstd are still detected, because clients may upload compressed
+    /// files.
     case unnamed
 
     /// The initial size of the decompression buffer, as a multiple of the compressed size.

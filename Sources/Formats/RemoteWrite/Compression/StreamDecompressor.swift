@@ -7,7 +7,7 @@ package final class StreamDecompressor {
     package private(set) var isComplete = false
     private let library: Library
 
-    /// zlib's largest window, plus 32, which makes it read the header of gzip as well as its own.
+    /// zlib's `windowBits`: 15 selects the largest window, and adding 32 accepts both gzip and zlib headers.
     private static let windowBits: Int32 = 15 + 32
 
     package init(_ format: Format) throws(DecompressionError) {

@@ -2,12 +2,15 @@ internal import MetricsModel
 
 /// A compressed copy of decoded series, kept in case they are needed later.
 ///
-/// Columns and label bytes are one snappy block, which takes about 30 bytes for a sample of Prometheus. Reading them
-/// back decodes and checks nothing again.
+/// Columns and label bytes are stored in one snappy block, at about 30 bytes per sample for requests from Prometheus.
+/// Reading them back needs no further parsing or validation.
 public struct CompactSeries: Sendable {
-    /// The columns as they lie in memory, then the label bytes of all rows.
+    /// A snappy block with the following columns in their in-memory layout, followed by the label bytes of all rows.
     ///
-    /// Columns: timestamps, values, starts; for each row the size of its label bytes, its samples, its histograms.
+    /// | Columns, in order | Entries |
+    /// | --- | --- |
+    /// | timestamps, values, start timestamps (if any) | 8 bytes per sample in each column |
+    /// | size of the label bytes, float count, histogram count | 4 bytes per row in each column |
     private let block: [UInt8]
     private let rowCount: Int
     private let sampleCount: Int
@@ -39,7 +42,7 @@ public struct CompactSeries: Sendable {
             series.withKey(ofRow: row) { bytes.append(contentsOf: $0) }
         }
         decompressedSize = bytes.count
-        // A copy of the right size: the compressor returns an array with room for the worst case.
+        // Copy the result to free unused capacity, because the compressor allocates for the worst case.
         block = SnappyBlock.compress(bytes).withUnsafeBytes { Array($0) }
         size = block.count + messages.size
     }

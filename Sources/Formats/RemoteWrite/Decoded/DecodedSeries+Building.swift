@@ -148,7 +148,7 @@ extension SampleColumns {
 }
 
 extension MetadataFault {
-    /// nil if the entry can be stored.
+    /// Finds the reason why a metadata entry cannot be stored; nil if it can.
     fileprivate init?(in entry: MetricMetadata) {
         let limit = MetricMetadata.maximumTextSize
         if entry.name.isEmpty {

@@ -8,7 +8,7 @@ extension DecodedSeries {
     /// The hash of each row's label bytes as they were received, if ``hasAssumedLabels``.
     package var receivedFingerprints: [Fingerprint] { columns.fingerprints }
 
-    /// Checks that the label bytes of some rows are labels and nothing else.
+    /// Checks that the label bytes of some rows contain no protobuf fields other than labels.
     ///
     /// A series whose fingerprint is known needs no check. If a row has other fields among its labels, the whole
     /// request is read again, field by field.

@@ -7,7 +7,7 @@ extension DecodedWriteRequest {
 
     /// Appends up to `seriesAtATime` series, stopping at a limit or at a field that is not a ``ScrapedSeries``.
     ///
-    /// Labels are hashed immediately, while they are in the CPU cache, which cannot hold a whole body.
+    /// Labels are hashed immediately, while they are still in the CPU cache; a whole body does not fit into the cache.
     ///
     /// - Returns: Whether any series was appended.
     mutating func appendAssumed(
@@ -54,7 +54,7 @@ extension DecodedWriteRequest {
         }
     }
 
-    /// Whether the label bytes of a row are labels and nothing else.
+    /// Whether the label bytes of a row contain no protobuf fields other than labels.
     func hasOnlyLabels(row: Int, in body: UnsafeRawBufferPointer) -> Bool {
         withKey(ofRow: row, in: body) { key in
             guard var reader = WireReader(key) else { return true }

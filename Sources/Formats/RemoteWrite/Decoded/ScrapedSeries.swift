@@ -14,9 +14,15 @@ struct ScrapedSeries {
 
     /// The field tag of a series in a request, and of a label in a series.
     private static let firstFieldTag: UInt8 = 0x0a
-    /// A sample field: tag and length, the value with its tag, the time with its tag.
+    /// The size and the first three bytes of an encoded sample field.
+    ///
+    /// | Bytes | Content |
+    /// | --- | --- |
+    /// | 2 | The field's tag and length |
+    /// | 9 | The value's tag and the value |
+    /// | 7 | The timestamp's tag and the timestamp |
     private static let sample = (size: 18, firstBytes: 0x09_1012 as UInt32)
-    /// A sample field with the value 0, which protobuf omits.
+    /// The size and the first three bytes of a sample field whose value is 0 and therefore omitted by protobuf.
     private static let zeroSample = (size: 9, firstBytes: 0x10_0712 as UInt32)
 
     /// Reads the request field at `position`; nil if it is not a series in this layout.
@@ -34,7 +40,7 @@ struct ScrapedSeries {
         guard size < 1 << 14, size > Self.sample.size, end <= body.count,
             body[start] == Self.firstFieldTag,
             let sampleSize = Self.sampleSize(endingAt: base + end, within: size),
-            // The sample must not be the last of several.
+            // Check that no other sample precedes this one.
             Self.sampleSize(endingAt: base + end - sampleSize, within: size &- sampleSize) == nil
         else { return nil }
         let last = UInt64(littleEndian: (base + end - 8).loadUnaligned(as: UInt64.self))

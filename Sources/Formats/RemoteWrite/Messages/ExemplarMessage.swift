@@ -7,7 +7,7 @@ public struct ExemplarMessage: Sendable {
     /// The exemplar, which satisfies ``Exemplar/isStorable``.
     public let exemplar: Exemplar
 
-    /// The labels that an exemplar without labels is stored with; responses leave them out.
+    /// The placeholder label that is stored for an exemplar without labels; responses omit it.
     ///
     /// An exemplar in a block, the log or an RPC message needs at least one label; earlier versions refuse it
     /// otherwise.
@@ -64,7 +64,7 @@ public struct ExemplarMessage: Sendable {
                         field: field
                     )
                     reader.move(to: try reader.lengthDelimitedEnd())
-                    // These labels are too long already, and more of them would only take memory.
+                    // Stop collecting labels once they exceed the limit, because the exemplar will be refused anyway.
                     guard labels.count <= ExemplarMessage.maximumLabelBytes else { continue }
                     labels.append(contentsOf: bytes[start..<reader.position])
                 case Field.value: value = try reader.double(field, type)

@@ -7,7 +7,7 @@ internal import MetricsModel
 /// fields of a message may have any order. Samples are copied; for everything else only the position is recorded.
 public enum SymbolRequestScanner {
     private enum Field {
-        /// Reserved numbers, which tell a 1.0 request from a 2.0 request.
+        /// The field numbers that 2.0 reserves; a request that uses one of them is a 1.0 request.
         static let ofVersionOne: ClosedRange<UInt32> = 1...3
         static let symbols: UInt32 = 4
         static let timeSeries: UInt32 = 5

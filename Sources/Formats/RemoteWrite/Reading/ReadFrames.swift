@@ -48,8 +48,9 @@ package struct ReadFrames {
         if position < bytes.count { throw text ?? .cutOff }
     }
 
-    /// The remaining bytes as an error, if they are text; Prometheus and Mimir report errors after the first frame
-    /// this way.
+    /// The server's error message, if the remaining bytes are text.
+    ///
+    /// Once the first frame has been sent, Prometheus and Mimir report errors as plain text in the stream.
     private var text: ReadAnswerError? {
         let rest = bytes[position...].prefix(Self.maximumTextSize)
         let line = rest.prefix { $0 != 0x0a }

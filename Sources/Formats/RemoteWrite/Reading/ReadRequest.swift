@@ -28,7 +28,9 @@ package struct ReadRequest: Sendable {
     /// The memory in bytes charged per query or matcher besides its strings, including spare array capacity.
     private static let entrySize = 128
 
-    /// A callback that charges the bytes that matchers need, or releases them if negative; an error ends the reading.
+    /// A callback that accounts for the memory of matchers, in bytes.
+    ///
+    /// A negative size releases memory. If the callback throws, decoding stops.
     package typealias Charge = (Int) throws -> Void
 
     /// Reads a compressed message.

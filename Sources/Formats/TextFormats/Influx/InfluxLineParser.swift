@@ -114,7 +114,8 @@ struct InfluxLineParser: ~Copyable {
 
     /// Skips a string, which may contain line feeds; an unterminated string invalidates only its own line.
     ///
-    /// The search ends at the next string at the latest, so no text is searched more than twice.
+    /// The search for the closing quote never goes past the start of the next string, so no text is searched more than
+    /// twice.
     private mutating func skipString(_ cursor: inout TextCursor) throws(LineFault) {
         var rest = cursor
         rest.position += 1

@@ -11,7 +11,7 @@ struct MillisecondClashes {
     /// The hash of the timestamp as it was sent, keyed by the hash of the series and the millisecond.
     private var times: [UInt64: UInt64] = [:]
 
-    /// Notes the last line of a parser, and returns whether it clashes.
+    /// Records the line that the parser has just read, and returns whether it clashes with an earlier line.
     mutating func note(_ parser: borrowing InfluxLineParser) -> Bool {
         guard let time = parser.timestamp, parser.timestampText.count > Self.storedDigits,
             parser.fields.contains(where: { $0.value != nil })

@@ -5,7 +5,7 @@ package enum MetricsDialect: Sendable {
     /// Timestamps are seconds, and the last line is `# EOF`.
     case openMetrics
 
-    /// The dialect of a whole text, by its last line.
+    /// Detects the dialect of a complete text from its last line.
     init(of text: TextBytes) {
         let end = text.lastIndex { !$0.isBlank && $0 != .lineFeed }.map { $0 + 1 } ?? 0
         var cursor = TextCursor(TextBytes(rebasing: text[..<end]))
@@ -16,7 +16,7 @@ package enum MetricsDialect: Sendable {
         self = isComment && cursor.take(word: "EOF") && cursor.isAtEnd ? .openMetrics : .prometheus
     }
 
-    /// The dialect whose unit fits the timestamp at a position.
+    /// Infers the dialect from the magnitude of the timestamp at the cursor.
     init(timestampAt cursor: TextCursor) {
         var cursor = cursor
         let isLarge = cursor.takeInteger().map { TimeUnit(sizeOf: $0) != .seconds } ?? false

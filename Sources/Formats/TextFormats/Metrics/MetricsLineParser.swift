@@ -2,8 +2,8 @@ package import MetricsModel
 
 /// Reads the lines of Prometheus' text format or of OpenMetrics, one after the other.
 ///
-/// It accepts what either format allows, and the start timestamps (`st@`) of OpenMetrics 2. A line that repeats the
-/// series of the one before it costs one comparison instead of the reading of its labels.
+/// It accepts what either format allows, and the start timestamps (`st@`) of OpenMetrics 2. If a line has the same
+/// series as the previous line, one comparison detects this and its labels are not parsed again.
 package struct MetricsLineParser: ~Copyable {
     package enum Line {
         /// A blank line or a comment.

@@ -18,7 +18,7 @@ enum TimeUnit {
             }
     }
 
-    /// The unit in which a number is a time from 2000 to 2100; nil if there is none.
+    /// Infers the unit that makes the number a time in the years 2000 to 2099; nil if no unit does.
     init?(evidentFrom number: Int64) {
         self.init(sizeOf: number)
         guard let time = milliseconds(number), Self.century.contains(time) else { return nil }

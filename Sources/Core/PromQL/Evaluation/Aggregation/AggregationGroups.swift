@@ -8,7 +8,7 @@ struct AggregationGroups {
         var dropsName: Bool
         /// Indexes of the group's elements, ascending.
         let members: ArraySlice<Int>
-        /// The steps from the first to the last value of all elements.
+        /// The smallest range of steps that contains the values of all elements in the group.
         var steps: Range<Int>
     }
 

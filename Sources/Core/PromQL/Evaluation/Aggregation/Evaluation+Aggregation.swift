@@ -55,7 +55,7 @@ extension Evaluation {
             let index = plan.selectorIndex[selector.sourceRange],
             plan.selectors[index].countedBy != nil, let groups = sources[index] as? CountedGroups
         else { return try folded(node, grid, CountFold.self, .count, finish) }
-        // The statistics count one sample per series, but the fold counts only one per group.
+        // Add the missing samples: the statistics need one per series, but the fold counts only one per group.
         samplesProcessed += groups.seriesCount - groups.count
         samplesRead += groups.seriesCount - groups.count
         return try folded(node, grid, SumFold.self, .sum, finish)

@@ -64,7 +64,7 @@ extension Evaluation {
         case .quantile: place = node.sourceRange.pointing(to: node.expression)
         case .topK, .bottomK:
             place = node.sourceRange
-            // Steps at which nothing is selected do not count as ignoring histograms.
+            // Histograms cause no annotation at steps at which the aggregation selects nothing.
             isIgnored = { column in
                 column.hasHistograms
                     && column.steps.contains {

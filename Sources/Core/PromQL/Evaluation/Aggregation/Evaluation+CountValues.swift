@@ -47,10 +47,10 @@ private struct ValueCounts {
     /// For each occurrence, its group and its step.
     private var groups: [Int] = []
     private var steps: [Int32] = []
-    /// The labels of the element's group without the label for the value.
+    /// The key of the current element's group, without the label that holds the counted value.
     private var base: [UInt8] = []
     private var key: [UInt8] = []
-    /// The group of each earlier value of the current element, by the value's bits; `newest` caches the latest lookup.
+    /// The groups of the current element's values so far, keyed by bit pattern; `newest` caches the latest lookup.
     private var known: [UInt64: Int] = [:]
     private var newest: (bits: UInt64, group: Int)?
 
@@ -104,7 +104,7 @@ private struct ValueCounts {
         }
         let count = index.count
         let group = index.group(key)
-        // Each new group stores a copy of its labels in the index and in the result, so the labels are charged.
+        // Charge the budget for a new group's labels, which are copied into the index and into the result.
         if group == count { try budget.charge(0, extraSize: 3 * key.count + 128) }
         return group
     }

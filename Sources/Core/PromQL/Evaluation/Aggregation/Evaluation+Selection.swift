@@ -73,8 +73,8 @@ extension Evaluation {
     /// Selects some of each group's elements at each step.
     ///
     /// - Parameters:
-    ///   - takesHistograms: Whether histograms can be selected, too; they have an absent value.
-    ///   - choose: Removes all other elements, and sorts the rest in the order for an instant query.
+    ///   - takesHistograms: Whether histograms can be selected, too; their `value` is the marker for absent values.
+    ///   - choose: Removes the candidates that are not selected, and sorts the rest as an instant query returns them.
     private func selected(
         _ columns: [SeriesColumn],
         _ groups: [AggregationGroups.Group],
@@ -113,7 +113,7 @@ extension Evaluation {
         }
     }
 
-    /// The elements whose hash lies in the requested share of all hashes.
+    /// `limit_ratio`: keeps the elements whose label hash falls into the requested fraction of the hash range.
     func ratioSample(
         _ columns: [SeriesColumn],
         _ ratio: [Double]
@@ -141,7 +141,7 @@ extension Array {
             if count > limit { removeLast(count - limit) }
             return
         }
-        // A heap whose top is the last one of the kept elements.
+        // Build a heap of the kept elements whose root is the element that sorts last.
         for index in stride(from: limit / 2 - 1, through: 0, by: -1) {
             sink(index, limit, precedes)
         }
@@ -153,7 +153,7 @@ extension Array {
         sort(by: precedes)
     }
 
-    /// Moves an element of a heap down until no element below it comes after it.
+    /// Sifts an element down the heap until none of its children sorts after it.
     private mutating func sink(
         _ start: Int,
         _ count: Int,

@@ -19,7 +19,7 @@ struct HistogramFold: Sendable {
         /// Whether the slot has received histograms with exponential buckets and histograms with custom buckets.
         var isMixed = false
 
-        /// The approximate number of bytes, with the compensation of each bucket and the result.
+        /// The approximate size in bytes, including the Kahan compensation of each bucket and the final result.
         var size: Int {
             2 * MemoryLayout<Slot>.stride + 28
                 * ((sum?.bucketCount ?? 0) + (mean?.bucketCount ?? 0))

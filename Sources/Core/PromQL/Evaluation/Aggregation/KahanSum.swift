@@ -38,7 +38,7 @@ struct MeanAccumulator: Sendable {
     /// Whether ``state`` is a mean rather than a sum.
     private var isIncremental = false
 
-    /// No values yet.
+    /// Creates an empty accumulator.
     init() {
         // Adding -0 does not change any number, not even -0.
         state = KahanSum(-0.0)

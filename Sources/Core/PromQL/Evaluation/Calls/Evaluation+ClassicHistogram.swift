@@ -177,7 +177,9 @@ extension Evaluation {
         return value.isInfinite && !isNamed ? nil : value
     }
 
-    /// Divides a column by the quantile of its steps, and adds the quantile as a label.
+    /// Splits a column into one column per distinct quantile, with that quantile as a label.
+    ///
+    /// The quantile argument can differ from step to step.
     private func split(
         _ column: SeriesColumn,
         by quantile: [Double],

@@ -22,7 +22,7 @@ extension Evaluation {
         var byIdentity: [Labels: [SeriesColumn]] = [:]
         for source in infoSeries {
             let key = source.labels.keeping(identity)
-            // An info series without any identifying label describes no target.
+            // Skip info series without identifying labels, because they describe no target.
             if !key.isEmpty { byIdentity[key, default: []].append(source) }
         }
         var result: [SeriesColumn] = []

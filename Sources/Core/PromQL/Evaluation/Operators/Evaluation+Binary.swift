@@ -73,7 +73,7 @@ extension Evaluation {
 }
 
 extension BinaryOperator {
-    /// The annotation for the notes about two operands; nil if there are none.
+    /// Converts the notes from applying the operator to two samples into an annotation; nil if there are none.
     func annotation(
         _ notes: HistogramNotes,
         _ left: SampleValue,
@@ -97,7 +97,7 @@ extension BinaryOperator {
 }
 
 extension SampleValue {
-    /// The name of the kind in annotations.
+    /// The name of the sample's type (float or histogram) in annotations.
     fileprivate var kindName: String {
         switch self {
         case .float: "float"

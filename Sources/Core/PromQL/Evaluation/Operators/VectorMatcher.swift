@@ -15,7 +15,7 @@ struct VectorMatcher {
     let groups: MatchGroups
     /// Called with an annotation about two operands, its step, and the labels of the "many" side.
     private let note: (Annotation, Int, Labels) -> Void
-    /// The steps at which both sides have elements, or fill values replace those of an empty side.
+    /// For each step, whether each side has at least one element or a fill value.
     let isActive: [Bool]
     let matchLabels: MatchLabels
     /// Whether the operator removes the metric name from its results.
@@ -55,9 +55,9 @@ struct VectorMatcher {
 
     var manyIsRight: Bool { matching.cardinality == .oneToMany }
 
-    /// The fill value for a missing element.
+    /// The fill value for a missing element of the "many" side.
     ///
-    /// For `group_right`, `fill_left` and `fill_right` are exchanged.
+    /// It always comes from `fill_left`, even with `group_right`, where the "many" side is the right operand.
     var manyFill: Double? { matching.fillLeft }
     var oneFill: Double? { matching.fillRight }
 

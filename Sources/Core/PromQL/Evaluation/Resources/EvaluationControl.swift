@@ -21,7 +21,7 @@ public struct EvaluationControl: Sendable {
     /// Recording takes time.
     public let recording: Recording
 
-    /// The time since some fixed moment.
+    /// A clock that returns the time elapsed since an arbitrary fixed moment.
     ///
     /// If it is nil, all recorded times are zero.
     public let now: (@Sendable () -> Duration)?
@@ -70,7 +70,7 @@ public struct EvaluationControl: Sendable {
     ) throws(EvaluationError) -> Compiled {
         try check()
         let cost = PatternCost(pattern)
-        // Patterns that are too costly are refused before anything is allocated.
+        // Charge nothing for a pattern that is too costly, because it is refused before anything is allocated.
         let size = cost.isAcceptable ? cost.compileSize : 0
         do { try memory.charge(size) } catch { throw .outOfMemory(error) }
         defer { memory.release(size) }

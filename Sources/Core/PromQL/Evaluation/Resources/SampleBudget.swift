@@ -60,7 +60,7 @@ final class SampleBudget: Sendable {
     /// Checks the number of steps of a query or subquery, and charges for the per-step scratch arrays of its
     /// operations.
     func charge(stepsOf grid: StepGrid) throws(EvaluationError) {
-        // Every step takes time, even if there is no data.
+        // Apply the sample limit to the number of steps too, because every step takes time even without data.
         guard grid.count <= limit else { throw .tooManySamples(limit: limit) }
         try charge(0, extraSize: 24 * grid.count)
     }

@@ -21,7 +21,7 @@ final class WorkRecorder {
     private var open: [Frame] = []
     private(set) var nodes: [SourceRange: QueryTrace.NodeWork] = [:]
 
-    /// - Parameter now: The time since some fixed moment.
+    /// - Parameter now: A clock that returns the time elapsed since an arbitrary fixed moment.
     init(now: @escaping @Sendable () -> Duration) {
         self.now = now
     }

@@ -93,7 +93,7 @@ extension Evaluation {
 }
 
 extension EvaluationError {
-    /// The query has to be evaluated as a whole.
+    /// The error for a query that cannot be sharded and has to be evaluated as a whole.
     package static func notShardable(_ reason: String) -> EvaluationError {
         .execution(message: "the query cannot be divided by series: \(reason)")
     }

@@ -20,7 +20,7 @@ struct DeltaWindow {
 
     /// The fraction of its length by which an interval may begin early or late.
     private static let jitter = 0.1
-    /// Times count as equal if they differ by at most this part of an interval.
+    /// Times count as equal if they differ by at most this fraction of an interval.
     private static let precision = 0.01
 
     /// Whether a canonical key has the label with the value `delta`.
@@ -53,14 +53,15 @@ struct DeltaWindow {
     /// That is the case if it started after this sender's last sample, and this sender's next sample was due by `time`.
     func isReplaced(bySenderBornAt birth: Int64, before time: Int64) -> Bool {
         guard birth > start, let length = lastInterval?.seconds else { return false }
-        // In a rollout the successor begins a little earlier, so the sender has to be overdue at the end of the window.
+        // In a rollout the new sender starts shortly before the old one stops. Accept such an overlap only if the old
+        // sender's next sample is overdue at the end of the window.
         let overlap = HistogramWindow.seconds(from: birth, to: lastTime)
         if overlap < length, lastTime < time, hasEnded(before: end) { return true }
         return overlap <= Self.precision * length
             && HistogramWindow.seconds(from: lastTime, to: time) >= (1 - Self.jitter) * length
     }
 
-    /// Whether the window has only one sample, which is ambiguous: a single event and a steady rate give different results.
+    /// Whether the window is too short to tell if its only sample is a single event or part of a steady rate.
     var isTooShort: Bool {
         guard indexes.count == 1, birth == nil, let length = seconds(of: indexes.lowerBound) else {
             return false
@@ -101,7 +102,7 @@ struct DeltaWindow {
         var first = last
         while first > indexes.lowerBound, timestamps[first - 1] > starts[last] {
             first -= 1
-            // Some senders never advance their start timestamp.
+            // Some senders never advance their start timestamp, so measure their interval from the previous sample.
             if starts[first] == starts[last] { return after(first) }
         }
         // The sender's previous sample is the one nearest to the start timestamp, and may be slightly later than it.

@@ -111,7 +111,9 @@ struct ColumnSource: SeriesSource {
 }
 
 extension Histogram {
-    /// The histogram without its reset hint, which refers to a different previous sample.
+    /// The histogram without a `reset` or `notReset` hint.
+    ///
+    /// These hints refer to the previous stored sample, which need not be the previous result of the subquery.
     fileprivate var withoutResetHint: Histogram {
         guard resetHint == .reset || resetHint == .notReset else { return self }
         var histogram = self

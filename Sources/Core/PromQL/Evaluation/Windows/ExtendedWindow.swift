@@ -61,7 +61,7 @@ struct ExtendedWindow {
         return from..<max(from, to)
     }
 
-    /// The indexes from the sample that replaces the value at the start to the last one.
+    /// The indexes from the anchor, whose value is used for the window's start, through the last sample.
     var fromAnchor: Range<Int> { first..<last + 1 }
 
     /// The growth from one edge to the other.

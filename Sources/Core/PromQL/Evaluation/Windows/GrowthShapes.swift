@@ -36,7 +36,7 @@ final class GrowthShapes: Sendable {
     ///
     /// Beyond it, no more shapes are cached, and series without a shape are computed individually.
     private static let maximumSize = 16 << 20
-    /// The number of shapes below which a shape is built even for timestamps that occur for the first time.
+    /// The number of cached shapes after which a shape is built only for timestamps that have occurred before.
     private static let eagerCount = 128
     /// The maximum number of hashes to remember.
     private static let maximumSeen = 4096
@@ -79,7 +79,7 @@ final class GrowthShapes: Sendable {
         var found: EncodedShape?
         var canKeepTimes = false
         let isRead = try memory.readValues(index, of: source) { values, times in
-            // Removing staleness markers would shift the values against the cached timestamps.
+            // Refuse series with staleness markers: removing them would misalign the values and the cached timestamps.
             guard !values.withUnsafeBufferPointer(\.hasMarkers) else { return false }
             canKeepTimes = true
             found = shape(ofEncoded: times)
@@ -96,13 +96,13 @@ final class GrowthShapes: Sendable {
         return found.shape.processed
     }
 
-    /// Computes the function for a series if its timestamps have occurred before.
+    /// Computes the function for a series with a cached or newly built shape.
     ///
     /// Only samples within windows are compared, because the chunks of series from one scrape may begin and end
     /// with different samples.
     ///
     /// - Parameter samples: Floats without staleness markers.
-    /// - Returns: The number of samples in all windows; nil if the timestamps are new.
+    /// - Returns: The number of samples in all windows; nil if no shape is available for the timestamps.
     func compute(_ samples: SampleColumns, _ memory: EvaluationMemory) -> Int? {
         let inside = inside(samples.timestamps)
         guard inside.count > 1, inside.count < Int(Int32.max) else { return nil }

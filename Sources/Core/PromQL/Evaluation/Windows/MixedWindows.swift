@@ -81,7 +81,9 @@ struct MixedWindows {
         }
     }
 
-    /// Stores the sample-limit weight of omitted histograms in their pair count, which no function needs otherwise.
+    /// Returns the runs with `pairCount` replaced by the weight of their histograms in the sample statistics.
+    ///
+    /// The field can be reused, because no function reads it for these runs.
     private func weighted(_ omitted: [OmittedSamples]) -> [OmittedSamples] {
         omitted.map { run in
             // Omitted histograms have the layout of their neighbours.

@@ -68,7 +68,7 @@ struct SumKernel: WindowKernel {
     /// Without branches, so that the compiler can check several values at a time.
     private static func hasExactSums(_ values: UnsafeBufferPointer<Double>) -> Bool {
         let limit = min(0x1p51, 0x1p53 / Double(max(values.count, 1))).bitPattern
-        // Adding this to a smaller number rounds it to an integer.
+        // Adding and then subtracting this constant rounds a number of much smaller magnitude to an integer.
         let rounding = 0x1.8p52
         var fractions: UInt64 = 0
         var belowLimit = UInt64.max

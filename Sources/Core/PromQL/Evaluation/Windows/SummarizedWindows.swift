@@ -71,7 +71,7 @@ struct OmittedCursor {
 }
 
 extension WindowGrid {
-    /// The steps whose windows overlap the time from one sample to another.
+    /// The steps whose windows overlap the time range from `first` through `last`; empty if either is nil.
     fileprivate func steps(reaching first: Int64?, through last: Int64?) -> Range<Int> {
         guard let first, let last else { return 0..<0 }
         let lower = firstStep { bounds(from: 0, to: end($0)).through >= first }

@@ -70,7 +70,7 @@ extension WindowGrid {
     /// The windows, for reads that skip the floats between them; nil if no floats can be skipped.
     var withGaps: SampleWindows? {
         let first = end(0)
-        // With `@`, all steps have the same window.
+        // Check that the window advances with each step; with `@`, all steps have the same window.
         guard edges == .plain, grid.count > 1, end(1) == first.saturatingAdd(grid.step) else {
             return nil
         }
@@ -120,6 +120,6 @@ extension WindowGrid {
 }
 
 extension SampleColumns {
-    /// How much the samples count in the limit on samples.
+    /// The total weight of the samples towards the sample limit.
     var budget: Int { values.count + histograms.values.reduce(0) { $0 + $1.budget } }
 }

@@ -1,4 +1,4 @@
-/// Computes a range function for the windows of one series after the other.
+/// Computes a range function window by window, for one series at a time.
 ///
 /// A kernel may use results of one window for the next one: windows are in order of time, and their edges never
 /// move back.

@@ -39,7 +39,8 @@ extension CanonicalText {
         switch shift.offset {
         case 0: return ""
         case Int64.min / 1_000_000:
-            // This is the result of `offset NaN`: 64-bit nanoseconds that stay negative when they are negated.
+            // `offset NaN` becomes `Int64.min` nanoseconds. Print it without negating it, because that value stays
+            // negative when it is negated in 64 bits.
             return " offset -" + DurationText.text(milliseconds: shift.offset)
         case ..<0: return " offset -" + DurationText.text(milliseconds: -shift.offset)
         default: return " offset " + DurationText.text(milliseconds: shift.offset)
