@@ -8,7 +8,7 @@ package struct Caller: Sendable, Equatable {
         /// The listed tenants; never empty.
         case only([TenantID])
 
-        /// Stands for ``all`` in lists of names.
+        /// The name that means ``all`` in a list of tenant names.
         static let allName = "*"
 
         /// The tenants without duplicates: an identity provider may shorten two groups to the same name.

@@ -40,7 +40,7 @@ struct ForwardedCertificate {
         var value: [UInt8] = []
         while let byte = rest.popFirst() {
             if byte == quote { return (key, String(decoding: value, as: UTF8.self)) }
-            // Envoy writes a backslash only before a quote.
+            // Envoy escapes only quotes, so any other backslash is an ordinary character.
             let isEscape = byte == UInt8(ascii: "\\") && rest.first == quote
             value.append(isEscape ? rest.removeFirst() : byte)
         }

@@ -1,7 +1,7 @@
 internal import JSONCoding
 
 extension JSON {
-    /// The member at a path of names with dots between them.
+    /// Returns the member at a dot-separated path.
     ///
     /// A name may have dots itself: Kubernetes has the claim `namespace` in `kubernetes.io`.
     func member(at path: Substring) -> JSON? {

@@ -6,9 +6,9 @@ package struct JWTKeySet: Sendable {
     /// The error for bytes that are not a usable key set.
     package enum Failure: Error, Equatable, CustomStringConvertible {
         case notJSON(offset: Int)
-        /// There is no list `keys`.
+        /// The JSON has no `keys` array.
         case noKeys
-        /// None of the keys is a public key for signatures by a known algorithm.
+        /// The set has no public signature key for a supported algorithm.
         case noUsableKey(count: Int)
 
         package var description: String {

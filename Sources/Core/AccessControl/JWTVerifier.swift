@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// Verifies a JSON Web Token and identifies its caller.
 ///
-/// It remembers callers until their tokens expire, so that most requests need no check of a signature.
+/// Callers are cached until their tokens expire, so most requests need no signature check.
 package final class JWTVerifier: Sendable {
     private struct State {
         /// The key set; nil until the first one is known.

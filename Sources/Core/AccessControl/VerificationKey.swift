@@ -60,7 +60,7 @@ final class VerificationKey: @unchecked Sendable {
                 DER.integer(signature.suffix(size))
             )
         }
-        // Errors stay in a thread-local queue, where other users of libcrypto would find them, so it is cleared.
+        // Clear the thread-local error queue, so that other users of libcrypto do not see errors from this call.
         defer { ERR_clear_error() }
         guard let context = EVP_MD_CTX_new() else { return false }
         defer { EVP_MD_CTX_free(context) }

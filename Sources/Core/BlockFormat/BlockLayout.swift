@@ -28,7 +28,9 @@ public enum BlockLayout {
     /// How many bytes of the header the checksum covers besides the directory.
     static let checkedHeaderSize = 16
 
-    /// Whether a merged block gets summaries; a block of a single window does not, because it is soon merged again.
+    /// Whether a merged block with this time range gets summaries.
+    ///
+    /// A block of two hours or less gets none, because it is soon merged again.
     package static func getsSummaries(_ range: TimeRange) -> Bool {
         range.end.subtractingReportingOverflow(range.start).partialValue > 7_200_000
     }

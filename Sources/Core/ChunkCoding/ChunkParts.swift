@@ -2,9 +2,13 @@ internal import MetricsModel
 
 /// The positions of the columns in a chunk of histograms, or of floats with start timestamps.
 ///
-/// Kind byte · count as varint · size of the timestamp column as varint · ``TimestampColumn`` · size of the
-/// start column as varint, 0 if there is none · ``StartColumn`` · ``ValueColumn`` or ``HistogramColumn`` to the
-/// end.
+/// | Field | Encoding |
+/// | --- | --- |
+/// | Kind | One byte |
+/// | Sample count | Varint |
+/// | Timestamps | Size as a varint, then a ``TimestampColumn`` |
+/// | Start timestamps | Size as a varint (0 if there are none), then a ``StartColumn`` |
+/// | Values | A ``ValueColumn`` or ``HistogramColumn`` that extends to the end of the chunk |
 struct ChunkParts {
     let count: Int
     let timestamps: Range<Int>

@@ -1,7 +1,9 @@
 internal import MetricsModel
 
 extension ChunkView {
-    /// Appends the values to `values`, and a key to `times` that is equal only for chunks with the same timestamps.
+    /// Appends the chunk's values to `values`, and a key that identifies its timestamps to `times`.
+    ///
+    /// Two chunks have equal keys only if they have the same timestamps.
     ///
     /// - Returns: false, with nothing appended, if the chunk does not consist of plain floats.
     public func decodeValues(

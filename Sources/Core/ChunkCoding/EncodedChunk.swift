@@ -2,9 +2,15 @@ public import MetricsModel
 
 /// A compressed run of samples of one series, in the form in which heads keep it and ingesters send it.
 ///
-/// `bytes` contains the whole chunk. For plain floats: the byte of its ``Kind`` · count as varint · size of the
-/// timestamp column as varint · ``TimestampColumn`` · ``ValueColumn``. The other fields repeat what readers
-/// need without decoding; decoding checks them.
+/// `bytes` contains the whole chunk. The other properties repeat what readers need without decoding; decoding checks
+/// them. A chunk of plain floats has this layout:
+///
+/// | Field | Encoding |
+/// | --- | --- |
+/// | ``Kind`` | One byte |
+/// | Sample count | Varint |
+/// | Timestamps | Size as a varint, then a ``TimestampColumn`` |
+/// | Values | ``ValueColumn`` |
 public struct EncodedChunk: Sendable, Hashable {
     /// Timestamp of the first sample, in milliseconds.
     public let minTime: Int64

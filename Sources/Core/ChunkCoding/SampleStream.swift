@@ -3,11 +3,18 @@ public import MetricsModel
 /// The bytes of an open chunk of plain floats: the first sample in full, and for each later one only what
 /// changed.
 ///
-/// A later sample is a control byte (bit 7: the time step is the same as before · bits 6–4: number of zero
-/// bytes at the end · bits 3–0: number of changed bytes of the value) · unless bit 7 is set, the change of the
-/// time step as a zigzag varint · the changed bytes of the value's bits. A scraped series takes 1 to 4 bytes a
-/// sample, and appending changes only the end. Streams are kept in memory and sent in responses to queries, as
-/// a chunk of their own kind.
+/// Each later sample has these fields, in which XOR means the XOR of its value with the previous value:
+///
+/// | Field | Content |
+/// | --- | --- |
+/// | Control byte, bit 7 | Set if the time step is unchanged |
+/// | Control byte, bits 6–4 | The number of low-order zero bytes of the XOR |
+/// | Control byte, bits 3–0 | The number of bytes of the XOR that are stored |
+/// | Time, unless bit 7 is set | The change of the time step, as a zigzag varint |
+/// | Value | The XOR without the zero bytes at either end |
+///
+/// A scraped series takes 1 to 4 bytes a sample, and appending changes only the end. Streams are kept in memory and
+/// sent in responses to queries, as a chunk of their own kind.
 public enum SampleStream {
     /// The encoded size of the first sample, in bytes.
     public static let firstSize = 16

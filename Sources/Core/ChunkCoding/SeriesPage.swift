@@ -2,8 +2,13 @@ public import MetricsModel
 
 /// Series of one tenant in one array of bytes, in the order of their fingerprints.
 ///
-/// Each series is one item: the key size (u32), the series key, the chunk count (u32), and for each chunk its first and
-/// last time (i64), its sample count and size (u32), and its bytes. Integers are little-endian.
+/// Each series is one item with these fields; integers are little-endian.
+///
+/// | Field | Encoding |
+/// | --- | --- |
+/// | Series key | Size (u32), then the bytes |
+/// | Chunk count | u32 |
+/// | Each chunk | First time (i64), last time (i64), sample count (u32), size (u32), then the bytes |
 public struct SeriesPage: Sendable {
     /// The fingerprint of each item, in ascending order.
     public let fingerprints: [Fingerprint]

@@ -1,7 +1,7 @@
 /// Decides when an ingester flushes early, because other members lack copies of its samples.
 ///
-/// A block needs no replicas, so a flush compensates for all missing copies. All times are milliseconds of a clock
-/// that does not go back.
+/// Samples in a block no longer depend on ingester replicas, so a flush makes the missing copies unnecessary. All times
+/// are milliseconds of a monotonic clock.
 package struct CopyRepair: Sendable {
     /// Why a flush is due.
     package struct Cause: Sendable, Hashable, CustomStringConvertible {
@@ -12,14 +12,15 @@ package struct CopyRepair: Sendable {
             case removal
             /// The member accepts writes again after a crash, or after a period with too few members for full replication.
             case arrival
-            /// Distributors do not reach some member that sends heartbeats.
+            /// Distributors cannot reach a member although it sends heartbeats.
             case disconnection
-            /// Distributors reach that member again.
+            /// Distributors can reach a disconnected member again.
             case reconnection
         }
 
-        /// The affected member; nil if all members share one cooldown, because overload makes writes to all of them
-        /// time out.
+        /// The affected member; nil for disconnections and reconnections.
+        ///
+        /// These have one cooldown for all members, because overload makes writes to every member time out.
         package let instance: String?
         package let kind: Kind
 
@@ -69,8 +70,8 @@ package struct CopyRepair: Sendable {
     /// Processes a new snapshot of the ring.
     ///
     /// - Parameter unstoredAge: This member's own ``RingMember/unstoredAge``.
-    /// - Returns: The causes for which everything has to be flushed now, by instance. A flush that fails is not asked for
-    ///   again, because the ingester keeps trying to store its cuts.
+    /// - Returns: The reasons to flush everything now, sorted by instance. A failed flush is not requested again,
+    ///   because the ingester keeps trying to store its cuts.
     package mutating func update(
         _ members: [ShownMember],
         unstoredAge: Int64?,
@@ -118,7 +119,7 @@ package struct CopyRepair: Sendable {
             needs[Cause(instance: name, kind: .removal)] = nil
             need(Cause(instance: name, kind: .arrival), at: now + margin)
         }
-        // Deaths and restarts have their own flushes.
+        // Forget the disconnections of members that died or restarted, because those events cause their own flushes.
         disconnections = disconnections.filter { name, _ in
             seen[name]?.isDead == false && seen[name]?.epoch == sightings[name]?.epoch
         }

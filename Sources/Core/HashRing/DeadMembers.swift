@@ -15,10 +15,10 @@ public struct DeadMembers: Sendable {
     private let quorum: Quorum
     private var sightings: [String: Sighting] = [:]
 
-    /// Time in which other processes notice a death and stop sending to the member, in milliseconds.
+    /// The time in milliseconds that other processes need to notice a dead member and stop writing to it.
     static let margin: Int64 = 60_000
 
-    /// - Parameter heartbeatTimeout: A member without a heartbeat for longer is dead, in milliseconds.
+    /// - Parameter heartbeatTimeout: The milliseconds without a heartbeat after which a member counts as dead.
     public init(heartbeatTimeout: Int64, quorum: Quorum) {
         self.heartbeatTimeout = heartbeatTimeout
         self.quorum = quorum
@@ -28,7 +28,7 @@ public struct DeadMembers: Sendable {
     ///
     /// A member counts as dead since this process first saw it dead, not since its last heartbeat: while the store
     /// was unavailable it may have taken writes without a heartbeat.
-    /// - Parameter now: Milliseconds of any clock that does not go back.
+    /// - Parameter now: Milliseconds of a monotonic clock.
     /// - Returns: Members that can be removed.
     public mutating func update(_ members: [RingMember], at now: Int64) -> [RingMember] {
         let dead = members.filter(isDead)
@@ -83,8 +83,8 @@ public struct DeadMembers: Sendable {
     /// The period in which acknowledged samples may lose all their copies if a dead member is removed; nil if there
     /// is none.
     ///
-    /// Other dead members may never return. A dead member counts until now, because it may have taken writes without
-    /// heartbeats.
+    /// The logs of all other dead members count as lost too, because those members may never return. Each such gap
+    /// extends to the present, because a member may have accepted writes without sending heartbeats.
     public func loss(byRemoving member: RingMember, among members: [RingMember]) -> LogGap? {
         guard member.mayHoldSamples else { return nil }
         let holders = members.filter(\.mayHoldSamples)

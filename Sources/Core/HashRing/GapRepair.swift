@@ -1,11 +1,12 @@
 /// Decides for one ingester whether its log has a gap, when the gap is closed, and when it helps to close the gaps of
 /// other members.
 ///
-/// A member with a gap must not answer queries for earlier times, because they would count it as a complete
-/// replica. Other members have copies, so all of them flush, and the gap is closed once they report it. If a write
-/// quorum of members has gaps at the same time, samples may be lost permanently.
+/// A member with a gap must not answer queries for the time before the gap's end, because queriers would count it as a
+/// complete replica. The other members have copies of the missing samples, so they all flush, and the gap is closed
+/// once they report those samples as stored. If a write quorum of members has gaps at the same time, samples may be
+/// lost permanently.
 ///
-/// All times are milliseconds of a clock that does not go back.
+/// All times are milliseconds of a monotonic clock.
 public struct GapRepair: Sendable {
     /// An action to take after a read of the ring.
     public enum Effect: Sendable, Equatable {
@@ -65,7 +66,7 @@ public struct GapRepair: Sendable {
     /// Whether the log has all samples that the member accepted and that are in no block.
     public var isLogComplete: Bool { state == .complete }
 
-    /// The gap for the member's row.
+    /// The gap to publish in the member's row of the ring; nil if no gap is known.
     public func gap(at now: Int64) -> LogGap? {
         guard case .gap(let times) = state else { return nil }
         return LogGap(startAge: now - times.lowerBound, endAge: now - times.upperBound)
@@ -140,7 +141,7 @@ public struct GapRepair: Sendable {
             let own = members.first(where: { $0.instance == instance && $0.logID == logID }),
             let told = own.gap
         else { return effects }
-        // The ages in this member's row come from the same clock as those of the other members.
+        // Cap the age at the one in this member's row, which comes from the same clock as the other members' ages.
         gap.endAge = min(gap.endAge, told.endAge)
         let others = members.filter { $0.instance != instance && $0.mayHoldSamples }
         let gaps = [(own, gap)] + others.compactMap { other in other.gap.map { (other, $0) } }

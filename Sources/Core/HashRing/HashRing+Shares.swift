@@ -1,4 +1,4 @@
-/// Shares of the whole ring, measured at tokens that are spread evenly over it.
+/// Estimates how series are distributed, by sampling tokens that are spread evenly over the ring.
 extension HashRing {
     private static func probes(_ count: UInt64) -> some Sequence<UInt32> {
         (0..<count).lazy.map { UInt32($0 * (RingArc.circle / count)) }

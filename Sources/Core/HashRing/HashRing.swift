@@ -49,10 +49,10 @@ public struct HashRing: Sendable {
         )
     }
 
-    /// The ring of some of the members, with tokens of its own.
+    /// Returns a ring that contains only the given members, with different tokens.
     ///
-    /// The tokens of the whole ring are chosen to be even for all members; among a few of them the shares differ by
-    /// up to 30 %. Failure domains stay those of the whole ring.
+    /// The original tokens balance the whole ring, but within a small subset the shares would differ by up to 30 %. The
+    /// members keep their failure domains.
     ///
     /// - Parameter positions: Indexes in the list of members, ascending.
     public func restricted(to positions: [Int]) -> HashRing {
@@ -117,7 +117,7 @@ public struct HashRing: Sendable {
         shardSeeds = isPart ? [] : members.map { ShuffleShard.seed(of: $0.instance) }
     }
 
-    /// The ring of newly read members.
+    /// Returns the ring for a newly read list of members.
     ///
     /// Returns this ring if only ages have changed.
     ///
@@ -165,7 +165,7 @@ public struct HashRing: Sendable {
         return replicas
     }
 
-    /// The replicas of every series, if there are no more healthy members than copies; else nil.
+    /// The replicas that all series share; nil if there are more healthy members than the replication factor.
     ///
     /// Sorted by index, not in ring order.
     public func commonReplicas(replicationFactor: Int) -> ReplicaSet? {
@@ -173,7 +173,7 @@ public struct HashRing: Sendable {
         return ReplicaSet(replicas(for: 0, replicationFactor: replicationFactor).sorted())
     }
 
-    /// The failure domain of a member: its zone if the ring has as many zones as copies, else the member alone.
+    /// The failure domain of a member: its zone if the ring has at least `replicationFactor` zones, otherwise itself.
     ///
     /// Acknowledgements and missing answers are counted by failure domain. So the loss of one zone never loses all
     /// acknowledged copies of a sample, even if two copies are in the same zone because another zone was down.
@@ -181,12 +181,12 @@ public struct HashRing: Sendable {
         failureDomain(of: member, byZone: hasZones(for: replicationFactor))
     }
 
-    /// The failure domain of a member for readers; ``ZoneHistory`` tells them whether zones count.
+    /// The failure domain of a member for reads; `byZone` comes from ``ZoneHistory``.
     public func failureDomain(of member: Int, byZone: Bool) -> UInt32 {
         byZone ? zones[member] : UInt32(member)
     }
 
-    /// Whether the ring has as many zones as copies.
+    /// Whether the ring has at least `replicationFactor` zones.
     public func hasZones(for replicationFactor: Int) -> Bool { zoneCount >= replicationFactor }
 
     /// The share of the token range that each member owns, healthy or not, from 0 to 1.
@@ -277,7 +277,7 @@ public struct HashRing: Sendable {
 
 /// One token on the ring, stored together with all fields that ``HashRing/replicas(for:replicationFactor:)`` reads.
 private struct RingPoint {
-    /// The zone of unhealthy members, which are skipped.
+    /// The sentinel zone number that marks unhealthy members, so that the search for replicas skips them.
     static let unhealthy = UInt32.max
 
     var token: UInt32

@@ -1,4 +1,4 @@
-/// Why the ring cannot spare one of its members now.
+/// Why a member may not leave the ring now.
 package enum LeaveObstacle: Sendable, Equatable, CustomStringConvertible {
     /// A member of another failure domain is leaving or starting.
     case busy(instance: String, state: MemberState)

@@ -1,9 +1,9 @@
 /// Tracks how long each member has sent no heartbeat, not counting outages of the store.
 ///
-/// After an outage of the store, all heartbeats are old. A member that was alive before counts as alive until it had
-/// time for another heartbeat.
+/// After an outage of the store, all heartbeats are old. A member that was alive before the outage counts as alive
+/// until it has had time to send another heartbeat.
 public struct MemberSilence: Sendable {
-    /// If two reads of the ring are further apart, the store was unavailable in between; in milliseconds.
+    /// The longest interval between two reads of the ring, in milliseconds, that does not count as a store outage.
     private let longestPause: Int64
     private var readAt: Int64?
     /// How long each instance has been silent, in milliseconds.
@@ -13,7 +13,7 @@ public struct MemberSilence: Sendable {
 
     /// Processes a new snapshot of the ring.
     ///
-    /// - Parameter now: Milliseconds of any clock that does not go back.
+    /// - Parameter now: Milliseconds of a monotonic clock.
     public mutating func update(_ members: [RingMember], at now: Int64) {
         let pause = readAt.map { min(now - $0, longestPause) }
         // If even the newest heartbeat is old, the store has been unavailable since then, so that time does not count.

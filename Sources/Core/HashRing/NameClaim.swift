@@ -1,4 +1,4 @@
-/// Decides when a process may register under a name whose row has another log or another address.
+/// Decides when a process may take over an instance name that is registered with a different log or address.
 ///
 /// Registering stops the process that holds the name, so a new process waits while the holder sends heartbeats. It
 /// counts only the time without heartbeats that it has observed itself, because all heartbeats are old after an
@@ -10,7 +10,7 @@ package struct NameClaim: Sendable {
     private var lastAge: Int64?
     private var heartbeatCount = 0
 
-    /// A registration is tried every second, so after a longer pause the store was unavailable.
+    /// Registration is retried every second, so a pause longer than this means that the store was unavailable.
     private static let longestPause: Int64 = 2000
 
     package init(heartbeatInterval: Int64, heartbeatTimeout: Int64) {

@@ -1,13 +1,13 @@
 /// A process's record of the ring's past: which members may hold a tenant's samples that are in no block yet.
 ///
-/// Each member reports since when it has unflushed samples. Their tenants follow from the shards that the member was
-/// in, which this process knows if it has watched the ring for long enough. All times are milliseconds of a clock that
-/// does not go back.
+/// Each member reports the age of its oldest unflushed sample. Those samples can only belong to tenants whose shards
+/// have included the member since then. This process knows these shards if it has watched the ring for long enough. All
+/// times are milliseconds of a monotonic clock.
 public struct RingHistory: Sendable {
     private struct Sighting {
         /// The time since which the member has been eligible for shards without a break; nil if it is not eligible.
         var placedSince: Int64?
-        /// The time at which the member got its place in shards, according to the store; nil if that is not known.
+        /// The time at which the member became eligible for shards, according to the store; nil if that is not known.
         var placedAt: Int64?
         /// All samples that the member accepted before this time are in blocks; nil if it never reported such a time.
         var storedThrough: Int64?
@@ -21,8 +21,8 @@ public struct RingHistory: Sendable {
     private var began: Int64?
     private var sightings: [String: Sighting] = [:]
 
-    /// - Parameter lag: How much earlier or later than this process another one may learn of a change of the ring or
-    ///   of limits, in milliseconds.
+    /// - Parameter lag: The maximum time in milliseconds between this process and any other learning of a change to the
+    ///   ring or the limits.
     public init(lag: Int64) { self.lag = lag }
 
     /// Processes a new snapshot of the ring.
@@ -31,14 +31,14 @@ public struct RingHistory: Sendable {
         var seen: [String: Sighting] = [:]
         for member in members {
             var sighting = sightings[member.instance] ?? Sighting()
-            // The member may have been ineligible between two reads by this process, and other processes may have
-            // seen that.
+            // Use the store's time too, because the member may have been ineligible between two reads by this process,
+            // and other processes may have seen that.
             sighting.placedAt = member.placedAge.map { now - min(max(0, $0), Self.maximumAge) }
             let placedAt = sighting.placedAt ?? Int64.min
             sighting.placedSince =
                 member.holdsPlaceInShards ? max(sighting.placedSince ?? now, placedAt) : nil
             if let age = member.unstoredAge {
-                // Stored samples stay stored, even if a restarted member does not know yet what it has stored.
+                // Never move `storedThrough` back: a restarted member may not know yet what it has stored.
                 let time = now - min(max(0, age), Self.maximumAge)
                 sighting.storedThrough = max(sighting.storedThrough ?? time, time)
             }
@@ -77,9 +77,10 @@ public struct RingHistory: Sendable {
         )
     }
 
-    /// The time by which writes to a former member of a shard count as stray before queriers stop asking it.
+    /// A safety margin for writes to a member that has left a tenant's shard.
     ///
-    /// The values are eighths of the lag.
+    /// Such writes count as stray (outside the shard) this long before queriers stop querying the member. The raw
+    /// values are eighths of the lag.
     package enum Margin: Int64 {
         /// The margin for refusing writes; it is shorter, so that continuous writes are announced and never refused.
         case short = 1
@@ -87,10 +88,10 @@ public struct RingHistory: Sendable {
         case long = 2
     }
 
-    /// The look-back that covers every write of a process that follows the ring and the limits.
+    /// The look-back that covers all members to which a process may write if its ring and limits are recent enough.
     ///
-    /// - Returns: nil if this process has not watched the ring for that long, and the store has not told it since when
-    ///   each member has held its place.
+    /// - Returns: nil if this process has not watched the ring for the whole look-back, and the store has not reported
+    ///   when each member became eligible for shards.
     package func lookBackOfWrites(on ring: HashRing, at now: Int64, margin: Margin) -> LookBack? {
         let since = now - lag + lag / 8 * margin.rawValue
         guard let began else { return nil }

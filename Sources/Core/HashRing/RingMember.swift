@@ -39,10 +39,10 @@ public struct RingMember: Sendable, Equatable {
     public var epoch: Int64
     /// Age of the last heartbeat when the row was read, by the store's clock, in milliseconds.
     public var heartbeatAge: Int64
-    /// The milliseconds between accepting the oldest possibly unflushed sample and reading the row; nil if unknown.
+    /// The age in milliseconds, when the row was read, of the oldest write that may be unflushed; nil if unknown.
     public var unstoredAge: Int64?
-    /// The sequence number of the last deletion that the member saw; nil unless later ones were processed while it was
-    /// unavailable.
+    /// The sequence number of the last deletion that the member saw before it became unavailable; nil if it missed no
+    /// processed deletion.
     ///
     /// The store reports it at registration, and the member repeats it in heartbeats until it has flushed the samples
     /// that it held when it returned.
@@ -53,11 +53,13 @@ public struct RingMember: Sendable, Equatable {
     public var logID = ""
     /// The stamp that the member's log has reached; a log with a smaller stamp is an older copy.
     public var logStamp: Int64 = 0
-    /// The period of accepted samples that the member's log has lost; nil if other members have stored their copies.
+    /// The period for which the member's log has lost samples; nil if there is none, or once the other members have
+    /// flushed their copies.
     public var gap: LogGap?
     /// Age of the row, in milliseconds; nil if it is not known.
     public var registeredAge: Int64?
-    /// How long the member has held its place in tenant shards without a break, in milliseconds; nil if it is not known.
+    /// How long the member has been eligible for tenant shards without a break, in milliseconds; nil if it is not
+    /// known.
     package var placedAge: Int64?
     /// The member's shared settings; nil if an earlier version registered it.
     package var settings: SharedSettings?
@@ -91,7 +93,7 @@ public struct RingMember: Sendable, Equatable {
         self.deletionsSeen = deletionsSeen
     }
 
-    /// Whether the two members give the same ring: everything but ages, stamps, gaps and deletions is equal.
+    /// Whether two rows produce the same ring, which means that they differ only in ages, stamps, gaps and deletions.
     public func isPlaced(as other: RingMember) -> Bool {
         var other = other
         other.heartbeatAge = heartbeatAge

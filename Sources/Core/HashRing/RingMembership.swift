@@ -25,8 +25,7 @@ public struct RingMembership: Sendable {
         case idle
         /// Waits for its registration, its replay or both.
         case starting
-        /// Flushes the samples that it held when it returned, before it may be queried, because it missed deletions
-        /// while it was unavailable.
+        /// The ingester missed deletions while it was unavailable, so it flushes its samples before it may be queried.
         case restoring
         case serving
         /// Flushes everything before it leaves.
@@ -72,8 +71,7 @@ public struct RingMembership: Sendable {
         /// Sets which requests are accepted from now on.
         case serve(reads: Bool, writes: Bool)
         case flushEverything
-        /// Sets the sequence number of the last deletion that blocks stored from now on reflect; nil if the store knows
-        /// it.
+        /// Marks new blocks with the sequence number of the last deletion that the ingester saw; nil ends the marking.
         case setDeletionsSeen(Int64?)
         /// End the process.
         ///
@@ -127,7 +125,7 @@ public struct RingMembership: Sendable {
         generator = SplitMix64(seed: tokenSeed)
     }
 
-    /// - Parameter now: Milliseconds of any clock that does not go back.
+    /// - Parameter now: Milliseconds of a monotonic clock.
     public mutating func handle(_ event: Event, at now: Int64) -> [Effect] {
         if event.answersCall { pendingCallCount = max(0, pendingCallCount - 1) }
         let effects = decide(event, at: now)
@@ -299,7 +297,7 @@ public struct RingMembership: Sendable {
 
     private mutating func stopRequested() -> [Effect] {
         member.state = .leaving
-        // The unread part of the log stays for the next start.
+        // If the replay is unfinished, stop without a flush; the rest of the log is replayed at the next start.
         guard isReplayed else {
             phase = .stopped
             return [.serve(reads: false, writes: false), .stop(.left)]

@@ -1,7 +1,8 @@
 /// Keeps members in their tenant shards until queriers know their successors.
 ///
-/// A member that becomes read-only or leaves still answers, so a querier with an older ring has no reason to ask its
-/// successor. That does no harm unless successors alone can acknowledge a write. Times are milliseconds.
+/// A read-only or leaving member still answers queries, so a querier with an outdated ring does not query its
+/// successor. The querier could then miss a write that only successors acknowledged, so members are kept if their
+/// successors alone could form a write quorum. Times are milliseconds.
 package struct ShardHandover: Sendable {
     private let quorum: Quorum
     private let delay: Int64

@@ -20,7 +20,7 @@ public struct ShardSizes: Sendable {
 
     /// Notes that a size is no longer in force.
     ///
-    /// - Parameter now: Milliseconds of any clock that does not go back.
+    /// - Parameter now: Milliseconds of a monotonic clock.
     public mutating func note(_ size: Int, of tenant: String, until now: Int64) {
         var sizes = former[tenant] ?? []
         sizes.append(Former(size: size, until: now))

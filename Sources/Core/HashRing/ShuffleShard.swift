@@ -30,8 +30,8 @@ public struct ShuffleShard: Sendable, Hashable {
 
     /// The members that may have received series of the tenant in the past; nil if all members may have.
     ///
-    /// - Parameter settled: For each member, whether it was eligible for shards the whole time. A member that was not
-    ///   is picked together with the next member in the order, which had its place before.
+    /// - Parameter settled: For each member, whether it was eligible for shards the whole time. If it was not, the next
+    ///   member in the tenant's order is picked too, because that member received the series instead.
     /// - Returns: Indexes in the ring's list of members, ascending.
     public func readers(
         of ring: HashRing,

@@ -12,10 +12,11 @@ public enum TokenChoice {
     /// Unused tokens for a new member, ascending.
     ///
     /// The first member of a zone gets one token at a random place in each of `count` equal arcs. Later members take
-    /// their share in pieces, each from the largest arc of the member that owns most. Two members that do so at the
-    /// same time would get the same tokens, and one of them would get no series. So a member that sees another member
-    /// of its zone without tokens chooses at random, too; of two members that register and then read the ring, at least
-    /// one sees the other.
+    /// their share in pieces, each from the largest arc of the member that owns most.
+    ///
+    /// Two members that did this at the same time would get the same tokens, and one would get no series. A member
+    /// therefore uses the random method if it sees another member of its zone without tokens. Members register before
+    /// they read the ring, so at least one of the two sees the other.
     /// - Parameter members: The other members on the ring.
     public static func tokens(
         joining zone: String,

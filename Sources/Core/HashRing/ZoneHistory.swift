@@ -4,8 +4,8 @@
 /// one zone may hold all copies of a sample. After the ring gets enough zones, answers are counted by member until
 /// all samples from before are in blocks.
 ///
-/// The time before the first reading is unknown: a ring that has enough zones then is treated as if it always had
-/// them. The first seconds of a cluster, in which its members join one by one, do not count either.
+/// A ring that has enough zones at the first read is treated as if it always had them, because its past is unknown. The
+/// first seconds of a cluster, in which its members join one by one, are ignored too.
 public struct ZoneHistory: Sendable {
     /// The time since which the ring has had enough zones, in milliseconds; nil if it has too few.
     private var since: Int64?
@@ -24,7 +24,7 @@ public struct ZoneHistory: Sendable {
     ///
     /// - Parameters:
     ///   - hasZones: See ``HashRing/hasZones(for:)``.
-    ///   - now: Milliseconds of any clock that does not go back.
+    ///   - now: Milliseconds of a monotonic clock.
     public mutating func update(_ members: [RingMember], hasZones: Bool, at now: Int64) {
         defer { isFirst = false }
         guard hasZones else {

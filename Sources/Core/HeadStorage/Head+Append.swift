@@ -89,13 +89,13 @@ extension Head {
                 place: place(ofInstance: number)
             )
         )
-        // Whether the newest sample is a histogram is tracked in `others`, not in the record, so it is reset there.
+        // Tell `others` that the newest sample is now a float, because the record does not track the sample's kind.
         if record.pointee.flags.contains(.others) { noteNewestIsFloat(number) }
     }
 
     /// A hash that all series of a scrape target share; arbitrary if the series has no `instance` label.
     ///
-    /// It depends only on the labels, so that replicas cut the same chunks, whose digests queriers compare.
+    /// It depends only on the labels, so that all replicas cut identical chunks and queriers can compare their digests.
     private func place(ofInstance number: UInt32) -> UInt32 {
         let record = records[number]
         if let name = labelIndex.name("instance"),

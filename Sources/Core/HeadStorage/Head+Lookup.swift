@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Finds the sample that a series already has at a timestamp.
 extension Head {
-    /// The numbers of decoded or visited chunks at which a lookup builds a ``SampleLookup`` table for its window.
+    /// A lookup that decodes or visits this many chunks builds a ``SampleLookup`` table for its window.
     private static let costlyLookup = (decodedCount: 3, passedCount: 256)
 
     /// The size in bytes of the lookup tables for out-of-order samples, which are far larger than the samples.
@@ -89,7 +89,8 @@ extension Head {
             }
             chunk = self.chunk(header.older)
         }
-        // Weigh chunks by size too: a chunk with few histograms is no faster to decode, and may hold megabytes.
+        // Count each chunk as at least a full one, and more if it is large: a chunk with few histograms is no faster to
+        // decode, and may hold megabytes.
         var counts = headers.map { [least = settings.samplesPerChunk] in
             max(Int($0.count), least, Int($0.size) / 16)
         }

@@ -178,7 +178,7 @@ extension UnsafeMutablePointer<SeriesRecord> {
     /// - Parameter stream: At least one byte, and not more than 65,536 cells can hold.
     fileprivate func restoreStream(_ stream: UnsafeRawBufferPointer, in arena: inout CellArena) {
         guard let base = stream.baseAddress else { return }
-        // The tail gets the last bytes, and at least one.
+        // Leave at least one byte of the stream for the tail.
         let cellCount = (stream.count - 1) / SeriesRecord.tailCapacity
         for index in 0..<cellCount {
             let cell = arena.take()

@@ -1,7 +1,7 @@
 internal import ChunkCoding
 package import MetricsModel
 
-/// Takes back samples that were appended.
+/// Removes samples that this replica accepted but the other replicas refused.
 extension Head {
     /// Removes the samples of a series that have these timestamps and values.
     ///

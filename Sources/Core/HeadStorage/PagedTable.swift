@@ -1,4 +1,4 @@
-/// A table of trivial elements by number.
+/// A growable array of trivial elements, stored in pages.
 ///
 /// Full pages never move.
 ///

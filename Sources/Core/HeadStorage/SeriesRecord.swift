@@ -76,7 +76,7 @@ struct SeriesRecord {
 
     /// A 32-bit number for a log segment, never 0.
     ///
-    /// Two segments with the same number are so far apart that they never exist at the same time.
+    /// The numbers wrap around, but two segments with the same number are too far apart to exist at the same time.
     static func mark(ofSegment segment: UInt64) -> UInt32 {
         max(UInt32(truncatingIfNeeded: segment &+ 1), 1)
     }

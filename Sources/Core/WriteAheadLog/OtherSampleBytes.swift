@@ -2,8 +2,12 @@ internal import MetricsModel
 
 /// The bytes of a record's samples that are not plain floats.
 ///
-/// Each sample: differences of reference and timestamp from the previous one · kind byte · if there is a start
-/// timestamp, its distance from the timestamp as signed varint · the bits of a float, or ``HistogramBytes``.
+/// | Field of a sample | Encoding |
+/// | --- | --- |
+/// | Series reference, timestamp | Differences from the previous sample, as signed varints |
+/// | Kind | One byte |
+/// | Start timestamp, if any | Timestamp minus start timestamp, as a signed varint |
+/// | Value | The bit pattern of a float, or ``HistogramBytes`` |
 struct OtherSampleBytes {
     var bytes: [UInt8] = []
     private(set) var count: UInt64 = 0

@@ -3,8 +3,13 @@ internal import Glibc
 
 /// Writes the records of a segment in frames, and finds the frames again.
 ///
-/// A frame is: marker (4 bytes) · size of the record (4) · XXH3-64 of the record (8) · the record. All numbers
-/// are little-endian.
+/// A frame is the following header followed by the record; all numbers are little-endian.
+///
+/// | Field | Bytes |
+/// | --- | --- |
+/// | Marker | 4 |
+/// | Size of the record | 4 |
+/// | XXH3-64 of the record | 8 |
 public struct RecordFrame: Sendable {
     /// Bytes that a frame adds to its record.
     public static let headerSize = 16

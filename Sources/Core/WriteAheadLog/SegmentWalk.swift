@@ -24,7 +24,7 @@ public struct SegmentWalk: Sendable {
     private var frame: RecordFrame?
     private var gap: Gap?
 
-    /// A part without a record that may not have ended yet.
+    /// A range of bytes that contains no readable record, and whose end has not been found yet.
     private struct Gap {
         var start: Int
         var reason: SegmentDamage.Reason

@@ -44,9 +44,13 @@ struct StepBytes {
 
     /// Writes one run of equal steps.
     ///
-    /// In the first byte, bit 0 is set if the step repeats, bits 1 to 6 hold the lowest six bits of the zigzag-encoded
-    /// step, and bit 7 is set if its higher bits follow as a varint. If the step repeats, `count - 1` follows as a
-    /// varint.
+    /// | Field | Content |
+    /// | --- | --- |
+    /// | First byte, bit 0 | Set if the step repeats |
+    /// | First byte, bits 1–6 | The lowest six bits of the zigzag-encoded step |
+    /// | First byte, bit 7 | Set if the step has higher bits |
+    /// | Varint, if bit 7 is set | The higher bits of the step |
+    /// | Varint, if bit 0 is set | `count - 1` |
     private mutating func endRun(of count: UInt64) {
         guard count > 0 else { return }
         if bytes.count - size < Self.maximumRunSize {

@@ -2,8 +2,16 @@ internal import MetricsModel
 
 /// Encodes and decodes a block's header and directory.
 ///
-/// Header: magic, version, three zeros, stored size and size of the directory (u32), checksum (u64) of the
-/// stored directory, seeded with the hash of the sixteen bytes before it.
+/// The header has these fields:
+///
+/// | Field | Bytes |
+/// | --- | --- |
+/// | Magic | 4 |
+/// | Version | 1 |
+/// | Zeros | 3 |
+/// | Stored size of the directory | 4 |
+/// | Uncompressed size of the directory | 4 |
+/// | Checksum of the stored directory, seeded with the hash of the 16 bytes above | 8 |
 enum DirectoryCoding {
     /// The pages of all known sections, and the numbers of unknown ones.
     private struct Sections {

@@ -1,9 +1,9 @@
 public import MetricsModel
 
 extension LabelColumns {
-    /// The labels of the series in a selection, in their order; one piece for each label table.
+    /// Converts the labels of selected series to one ``LabelColumns`` per label table, keeping the series in order.
     ///
-    /// Each label costs a look-up by number. A string is copied once for each distinct label of a table.
+    /// Labels are looked up by number, so the strings of each distinct label are copied only once per table.
     public static func pieces(of series: [BlockSeries]) -> [LabelColumns] {
         var pieces: [LabelColumns] = []
         var start = 0

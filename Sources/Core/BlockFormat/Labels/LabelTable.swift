@@ -13,7 +13,7 @@ final class LabelTable: Sendable {
     let timestampColumns: [Int]
     /// First value column of each row.
     let valueColumns: [Int]
-    /// The samples that each row has besides plain floats; empty if no row has any.
+    /// The positions of each row's histograms and start timestamps; empty if all rows have only plain floats.
     let others: [OtherSampleSummary]
     /// The label columns, ordered by ascending name.
     let columns: [LabelColumn]

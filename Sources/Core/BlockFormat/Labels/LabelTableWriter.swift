@@ -38,8 +38,14 @@ enum LabelTableWriter {
 
     /// Encodes the rows as one table.
     ///
-    /// The fields are: metric, row count, size of the remaining bytes, float counts, first timestamp columns, the
-    /// fields of ``OtherSampleSummary`` (since version 2), and label columns.
+    /// | Field | Occurs |
+    /// | --- | --- |
+    /// | Metric, row count, size of the remaining bytes | Once |
+    /// | Float counts | One per row |
+    /// | First timestamp columns | One per row |
+    /// | The fields of ``OtherSampleSummary`` (since version 2) | One list per field, with an entry per row |
+    /// | Number of label columns | Once |
+    /// | Label columns | One per label name |
     static func encode(
         _ rows: ArraySlice<Row>,
         metric: Int,
@@ -116,8 +122,14 @@ enum LabelTableWriter {
     }
 }
 
-/// Writes label tables into pages: first row, first value column, since version 2 first start column and
-/// histogram chunk, number of tables, tables.
+/// Writes label tables into pages.
+///
+/// | Field of a page | Encoding |
+/// | --- | --- |
+/// | First row, first value column | Varints |
+/// | First start column, first histogram chunk (since version 2) | Varints |
+/// | Table count | Varint |
+/// | Tables | See ``LabelTableWriter`` |
 struct LabelPageWriter {
     private(set) var pages = PageWriter()
     private let version: UInt8

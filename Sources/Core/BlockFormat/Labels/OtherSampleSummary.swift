@@ -1,4 +1,4 @@
-/// Describes the samples that a row of a label table has besides plain floats.
+/// Describes the histograms and start timestamps of one row of a label table.
 struct OtherSampleSummary: Sendable {
     /// The columns with start timestamps of its floats, by number in the block; empty if all are unknown.
     var startColumns = 0..<0

@@ -8,7 +8,7 @@ public import MetricsModel
 /// block's exemplars comes first, then the pages with exemplars of the series and times, a few at a time. Only
 /// exemplars that are wanted are kept in memory.
 public struct BlockExemplars: Sendable {
-    /// How many milliseconds an exemplar may be before the first sample of its block, or after the last one.
+    /// How far an exemplar may lie before the first or after the last sample of its block, in milliseconds.
     public static let maximumDistance: Int64 = 7_200_000
 
     private let directory: BlockDirectory

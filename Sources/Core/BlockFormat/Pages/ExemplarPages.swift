@@ -2,12 +2,22 @@ internal import MetricsModel
 
 /// Writes exemplars into pages, and an index of those pages into the last page of the section.
 ///
-/// A page contains the exemplar count · the row count · for each row, its distance from the previous row and its
-/// exemplar count · the exemplars as ``ExemplarBytes``, each timestamp relative to the previous one. A row with many
-/// exemplars continues in the next page.
+/// A row with many exemplars continues in the next page.
 ///
-/// The index contains the page count and, for each page: its first row minus the first row of the previous page · last
-/// row minus first row · earliest time (signed) · latest time minus earliest time.
+/// | Part of a page | Content |
+/// | --- | --- |
+/// | Header | Exemplar count, row count |
+/// | For each row | Row number minus the previous row number, exemplar count |
+/// | For each exemplar | ``ExemplarBytes``, with the timestamp relative to the previous one |
+///
+/// The index contains the page count, followed by these fields for each page:
+///
+/// | Field | Stored as |
+/// | --- | --- |
+/// | First row | Difference from the first row of the previous page |
+/// | Last row | Difference from the first row |
+/// | Earliest time | Signed number |
+/// | Latest time | Difference from the earliest time |
 ///
 /// All these numbers are varints, and the first difference of each sequence is relative to 0.
 struct ExemplarPageWriter {

@@ -4,7 +4,8 @@ internal import Synchronization
 
 /// Compresses pages with zstd.
 ///
-/// A page that does not become smaller is stored as it is: equal sizes mean "not compressed".
+/// A page that does not shrink is stored uncompressed; readers detect this because its stored size equals its
+/// uncompressed size.
 ///
 /// `@unchecked Sendable`: only this value uses the context, and only one thread uses this value at a time.
 struct PageCompressor: ~Copyable, @unchecked Sendable {

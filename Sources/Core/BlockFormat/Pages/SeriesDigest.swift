@@ -39,10 +39,16 @@ public struct SeriesDigest: Sendable, Hashable {
     ///
     /// It does not depend on their encoding.
     ///
-    /// For plain floats it equals ``checksum(timestamps:values:)``. Otherwise that checksum seeds an XXH3-64 over
-    /// 64-bit words. First come the count and the values of the floats' start timestamps. Then each histogram adds its
-    /// timestamp, start timestamp, `schema << 8 | hint`, zero threshold, zero count, count, sum, and its positive
-    /// buckets, negative buckets and custom bounds, each list preceded by its length.
+    /// For plain floats it equals ``checksum(timestamps:values:)``. Otherwise that checksum seeds an XXH3-64 over these
+    /// 64-bit words:
+    ///
+    /// | Part | Words |
+    /// | --- | --- |
+    /// | Start timestamps of the floats | Their count (0 if all are unknown), then the timestamps |
+    /// | Each histogram | Timestamp, start timestamp, schema and hint, zero threshold, zero count, count, sum, lists |
+    ///
+    /// Schema and hint share one word, `schema << 8 | hint`. The lists are the positive buckets, negative buckets and
+    /// custom bounds, each preceded by its length.
     public static func checksum(of samples: SampleColumns) -> UInt64 {
         let floats = checksum(timestamps: samples.timestamps.span, values: samples.values.span)
         let hasStarts = samples.startTimestamps.contains { $0 != 0 }

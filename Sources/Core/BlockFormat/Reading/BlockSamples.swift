@@ -91,7 +91,7 @@ public struct BlockSamples: Sendable {
     ) throws(BlockFormatError) -> [BlockPage] {
         let end = pages.last?.items.upperBound ?? 0
         var isWanted = [Bool](repeating: false, count: pages.count)
-        // Neighbouring series mostly share their pages.
+        // Remember the columns of the last page found, because neighbouring series usually share their pages.
         var newest = 0..<0
         for one in series {
             let range = columns(one)

@@ -56,7 +56,7 @@ public struct BlockSelection: Sendable {
 
     /// The numbers of series and samples of all metrics that may match, from the directory.
     ///
-    /// The true numbers are never higher.
+    /// Both numbers are upper bounds for the result of the selection.
     public var candidates: (seriesCount: Int, sampleCount: Int) {
         plan.metrics.reduce(into: (0, 0)) { counts, index in
             counts.0 += directory.metrics[index].seriesCount

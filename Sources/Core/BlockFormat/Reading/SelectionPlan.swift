@@ -4,7 +4,7 @@ internal import MetricsModel
 struct SelectionPlan: Sendable {
     /// Indexes of the metrics that may match, ascending.
     let metrics: [Int]
-    /// The tests that have to be made with the label tables.
+    /// The matchers of labels other than `__name__`, which must be applied to the label tables.
     let tests: [LabelTest]
     /// The accepted values of each test that has a fixed list of values; they are checked against page filters.
     private let wanted: [WantedValues]

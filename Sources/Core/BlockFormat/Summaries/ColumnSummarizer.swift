@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// Summarizes a column of values, keeping the samples around the window boundaries of one query.
 struct ColumnSummarizer {
-    /// The fact that the reader needs about omitted samples; nil if it needs none.
+    /// The information that the query function needs about omitted samples; nil if it needs none.
     let fact: SummaryFact?
     let addsUp: Bool
     /// The indexes of the samples to keep; see ``KeptTimes/find(in:into:)``.
@@ -16,7 +16,7 @@ struct ColumnSummarizer {
         var pairCount = 0
     }
 
-    /// A run that cannot be omitted as a whole is tried again in pieces of this length.
+    /// If a run cannot be omitted as a whole, it is split into pieces of this length, which are omitted if possible.
     private static let pieceLength = 128
 
     /// Appends the kept samples.

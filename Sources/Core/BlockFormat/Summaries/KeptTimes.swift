@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// The times around which one query needs the samples of one block; see `docs/design/summaries.md`.
+/// The times around which a query needs a block's raw samples; see `docs/design/summaries.md`.
 package final class KeptTimes: Sendable {
     package let needs: SummaryUse.Needs
     /// Whether floats may be omitted.

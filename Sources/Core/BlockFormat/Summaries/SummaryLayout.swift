@@ -27,7 +27,7 @@ enum SummaryLayout {
     }
 }
 
-/// The contribution of the samples between two kept samples to the results of functions.
+/// What the omitted samples between two kept samples contribute to the results of query functions.
 struct OmittedFacts {
     private(set) var changes = 0
     /// The resets that the omitted samples add; -1 if an omitted NaN hides a decrease between the two kept samples.

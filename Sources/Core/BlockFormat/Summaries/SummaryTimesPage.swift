@@ -143,7 +143,9 @@ struct SummaryTimes {
     /// The timestamps of staleness markers, all of which are kept.
     let markers: UnsafeBufferPointer<Int64>
 
-    /// Whether no long gap is hidden, and two values are kept before each staleness marker that interrupts the series.
+    /// Whether the summary shows where the series is interrupted.
+    ///
+    /// For that, it must hide no long gap, and keep two values before each staleness marker within the series.
     var showsPauses: Bool {
         longestDistance <= SummaryUse.longestPause
             && (keepsPairs || markers.isEmpty || markers.first == timestamps.last)

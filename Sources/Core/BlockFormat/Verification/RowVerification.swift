@@ -53,7 +53,7 @@ struct RowVerification: Sendable {
             samples.supply(open.filter { !$0.page.isSummary })
             reader = samples
         } catch {
-            // This error was already reported when the pages were determined.
+            // Do not report the error again; it was reported when the needed pages were determined.
             skipRows()
             return
         }

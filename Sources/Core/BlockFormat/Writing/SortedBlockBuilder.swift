@@ -96,7 +96,7 @@ public struct SortedBlockBuilder: ~Copyable, Sendable {
         metadata: [MetricMetadata] = []
     ) throws(BlockBuildError) -> EncodedBlock {
         let summary = encoder.summary(seriesCount: seriesCount)
-        // The layout is moved out of `self`, so that appending the last pages does not copy all earlier ones.
+        // The layout is moved out of `self`, so that appending the last pages does not trigger a copy-on-write.
         var pages = BlockLayoutPass(
             symbols: LabelSymbols(names: []),
             version: BlockLayout.version

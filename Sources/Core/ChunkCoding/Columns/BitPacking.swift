@@ -1,4 +1,4 @@
-/// Stores numbers of the same width in bits without gaps, beginning at the lowest bit of the first byte.
+/// Bit-packs numbers of a fixed width, beginning at the lowest bit of the first byte.
 ///
 /// Allowed widths are 0 … 57 and 64. A number of up to 57 bits can be read with one unaligned 64-bit load;
 /// wider numbers take eight whole bytes.

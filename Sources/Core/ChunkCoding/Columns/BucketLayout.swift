@@ -3,13 +3,21 @@ internal import MetricsModel
 /// The fields that neighbouring histograms of a series have in common: schema, zero threshold, bucket indexes
 /// and bounds.
 ///
-/// In bytes: schema as signed varint · bits of the zero threshold, with the bytes in reverse order, as varint ·
-/// positive and negative indexes as spans · custom bounds: their count as varint and, unless it is 0, the size
-/// of a ``ValueColumn`` as varint and the column.
+/// | Field | Encoding |
+/// | --- | --- |
+/// | Schema | Signed varint |
+/// | Zero threshold | Varint of its byte-swapped bit pattern |
+/// | Positive indexes, negative indexes | A list of spans each |
+/// | Number of custom bounds | Varint |
+/// | Custom bounds, if any | Size as a varint, then a ``ValueColumn`` |
 ///
-/// Spans are runs of neighbouring buckets. They are stored as their count (varint), then each span's position and its
-/// length minus one (varint). The position of the first span is its first index (signed varint); that of a later span
-/// is the number of skipped indexes since the previous span, minus one (varint).
+/// A span is a run of neighbouring buckets. A list has the span count as a varint, then two fields per span:
+///
+/// | Field | Encoding |
+/// | --- | --- |
+/// | Position (first span) | Its first index, as a signed varint |
+/// | Position (later spans) | The number of indexes skipped since the previous span, minus one, as a varint |
+/// | Length | The number of buckets minus one, as a varint |
 struct BucketLayout {
     let schema: Int8
     let zeroThreshold: Double

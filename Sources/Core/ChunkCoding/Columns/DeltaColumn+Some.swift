@@ -49,7 +49,7 @@ extension DeltaColumn {
     }
 }
 
-/// Picks the wanted integers from one frame after the other.
+/// Extracts the wanted integers from a column, frame by frame.
 private struct WantedIntegers {
     private let indexes: UnsafeBufferPointer<Range<Int>>
     /// Whether frames contain differences.

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// How many times neighbours are subtracted before packing.
+/// The order of delta encoding that is applied to numbers before they are bit-packed.
 enum DeltaOrder: UInt8 {
     /// The numbers themselves; best for a gauge that changes irregularly.
     case none = 0

@@ -2,11 +2,15 @@ public import MetricsModel
 
 /// Encodes and decodes the histograms of one series losslessly.
 ///
-/// The first byte holds the format version (high four bits) and the encoding (low four), of which there is only
-/// `0`: reset hints in runs · layouts in runs, each for neighbouring histograms with the same buckets · zero
-/// counts, counts and sums as a ``ValueColumn`` each · for each layout, the counts of each bucket as a column.
-/// If only one histogram has a layout, all its counts are in one column. `docs/reference/formats/chunk.md` describes
-/// every byte.
+/// | Field | Content |
+/// | --- | --- |
+/// | First byte | Format version (high four bits) and encoding (low four bits, always 0) |
+/// | Reset hints | Run-length encoded |
+/// | Layouts | One ``BucketLayout`` for each run of histograms with the same buckets |
+/// | Zero counts, counts, sums | One ``ValueColumn`` each |
+/// | Bucket counts | For each run, one column per bucket; a run of one histogram has all counts in one column |
+///
+/// `docs/reference/formats/chunk.md` describes every byte.
 public enum HistogramColumn {
     static let version: UInt8 = 1
 

@@ -1,12 +1,18 @@
 internal import MetricsModel
 
-/// Signed integers in frames of 128.
+/// Encodes signed integers with frame-of-reference bit packing, in frames of 128.
 ///
 /// Each frame has its own reference and bit width.
 ///
-/// A frame is: width byte (bit 7: there are exceptions) · reference as signed varint · number of exceptions, if
-/// any · packed differences from the reference · exceptions as (index byte, signed varint). The packed bits of
-/// an exception are zero; the list holds its full number. All sums wrap around.
+/// | Field | Encoding |
+/// | --- | --- |
+/// | Width | One byte; bit 7 is set if the frame has exceptions |
+/// | Reference | Signed varint |
+/// | Exception count, if there are exceptions | One byte |
+/// | Differences from the reference | Bit-packed; 0 for an exception |
+/// | Exceptions | For each, its index as one byte and its full value as a signed varint |
+///
+/// All additions wrap around.
 enum IntegerFrames {
     static let frameCount = 128
     private static let exceptionsFlag: UInt8 = 0x80

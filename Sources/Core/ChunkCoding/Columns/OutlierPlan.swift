@@ -1,4 +1,4 @@
-/// A smaller width for a frame, made possible by listing a few numbers at one end of the range separately.
+/// A plan to pack a frame with a smaller bit width by storing its outliers separately.
 ///
 /// The reset of a counter or a missed scrape is a single number that would otherwise widen all 128 numbers of a
 /// frame.

@@ -1,10 +1,18 @@
 internal import MetricsModel
 
-/// The start timestamps of a series' samples as bytes: when counting began, in milliseconds.
+/// Encodes and decodes the start timestamps of a series' samples (when counting began, in milliseconds).
 ///
-/// The first byte holds the format version (high four bits) and the encoding (low four): `0` the same for all
-/// samples · `1` a fixed time before each sample · `2` the timestamp of the previous sample · `3` runs · `4`
-/// integers in frames. Start timestamps may be in any order; 0 means unknown.
+/// The first byte holds the format version (high four bits) and the encoding (low four):
+///
+/// | Encoding | Start timestamps |
+/// | --- | --- |
+/// | 0 | The same for all samples |
+/// | 1 | A fixed time before each sample |
+/// | 2 | The timestamp of the previous sample |
+/// | 3 | Run-length encoded |
+/// | 4 | Integers in frames |
+///
+/// Start timestamps may be in any order; 0 means unknown.
 public enum StartColumn {
     static let version: UInt8 = 1
 

@@ -1,11 +1,17 @@
 public import MetricsModel
 
-/// The timestamps of a series' samples as bytes.
+/// Encodes and decodes the timestamps of a series' samples.
 ///
 /// They are in milliseconds and strictly increase.
 ///
-/// The first byte holds the format version (high four bits) and the encoding (low four): `0` evenly spaced:
-/// first timestamp, step · `1` differences in frames · `2` differences of differences in frames.
+/// The first byte holds the format version (high four bits) and the encoding (low four):
+///
+/// | Encoding | Content |
+/// | --- | --- |
+/// | 0 | The first timestamp and the step of evenly spaced timestamps |
+/// | 1 | Deltas in frames |
+/// | 2 | Deltas of deltas in frames |
+///
 /// `docs/reference/formats/chunk.md` describes every byte.
 public enum TimestampColumn {
     static let version: UInt8 = 1

@@ -2,8 +2,12 @@ public import MetricsModel
 
 /// Encodes and decodes the float values of one series losslessly.
 ///
-/// The first byte holds the format version (high four bits), whether exceptions follow the body (bit 3) and the
-/// encoding (low three bits): `0` constant · `1` integers divided by a power of ten · `2` XOR.
+/// | Bits of the first byte | Meaning |
+/// | --- | --- |
+/// | 7–4 | Format version |
+/// | 3 | Set if exceptions follow the body |
+/// | 2–0 | Encoding: 0 for a constant, 1 for integers divided by a power of ten, 2 for XOR |
+///
 /// `docs/reference/formats/chunk.md` describes every byte.
 public enum ValueColumn {
     static let version: UInt8 = 1
@@ -179,8 +183,7 @@ public enum ValueColumn {
         }
     }
 
-    /// Appends the values at `indexes` if that is possible without unpacking the whole column, and returns whether it
-    /// is.
+    /// Tries to append the values at `indexes` without unpacking the whole column, and returns whether it succeeded.
     ///
     /// If it succeeds, only the column's last value can be NaN, such as the staleness marker of a series that has
     /// ended.
@@ -364,7 +367,7 @@ private struct DecimalForm {
     /// Replaces the integers, which are in the memory of the doubles, by their values.
     func convert(_ out: UnsafeMutablePointer<Double>, count: Int) {
         guard exponent > 0 else {
-            // This is the case for most counters. Division by 1 would change nothing, but take time.
+            // Skip the division when the divisor is 1, as it is for most counters.
             for index in 0..<count {
                 out[index] = Double(Int64(bitPattern: out[index].bitPattern) &<< shift)
             }

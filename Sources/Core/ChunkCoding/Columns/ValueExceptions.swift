@@ -1,9 +1,15 @@
 internal import MetricsModel
 
-/// The values that a column's encoding cannot hold, as runs of equal bits.
+/// The values that a column's encoding cannot represent, stored as runs of identical bit patterns.
 ///
-/// In bytes: number of runs as varint, then for each run the distance from the end of the previous one, its
-/// length less one (both varints), and a kind byte; after kind 0 follow the eight bytes of the value.
+/// The run count comes first, as a varint. Each run then has these fields:
+///
+/// | Field | Encoding |
+/// | --- | --- |
+/// | Distance from the end of the previous run | Varint |
+/// | Length minus one | Varint |
+/// | Kind | One byte |
+/// | Value, only for kind 0 | Eight bytes |
 struct ValueExceptions {
     private var runs: [Run] = []
     /// The number of values in all runs.

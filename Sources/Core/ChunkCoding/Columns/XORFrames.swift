@@ -3,9 +3,15 @@ internal import MetricsModel
 /// The bits of doubles, each XORed with the previous one, in frames of 128.
 ///
 /// This is the idea of Gorilla (Pelkonen et al. 2015), but with the same range of bits for a whole frame, so that a
-/// frame can be unpacked without branches. The first value is stored in full (eight bytes). A frame is: width byte
-/// (bit 7: there is a bitmap) · if the width is not 0, the number of low bits that are omitted · bitmap of the
-/// values that differ from the previous one, if any · their packed XORs.
+/// frame can be unpacked without branches. The first value is stored in full (eight bytes). Each frame has these
+/// fields:
+///
+/// | Field | Encoding |
+/// | --- | --- |
+/// | Width | One byte; bit 7 is set if there is a bitmap; a width of 0 ends the frame |
+/// | Number of omitted low bits | One byte |
+/// | Bitmap (optional) | One bit per value, set if it differs from the previous value |
+/// | XORs | Bit-packed; with a bitmap, only those that are not 0 |
 enum XORFrames {
     private static let bitmapFlag: UInt8 = 0x80
 

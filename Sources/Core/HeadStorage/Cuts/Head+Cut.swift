@@ -38,8 +38,8 @@ extension Head {
 
     /// Does a part of the work of the newest cut.
     ///
-    /// - Parameter limit: The maximum number of series to visit; it is fewer if many buckets of histograms have to
-    ///   be compressed.
+    /// - Parameter limit: The maximum number of series to visit; the call stops earlier if it has to compress many
+    ///   histogram buckets.
     /// - Returns: Whether there is more to do. The cut can be read only after this method has returned false.
     public mutating func continueCut(limit: Int) -> Bool {
         guard let first = unvisited else { return false }

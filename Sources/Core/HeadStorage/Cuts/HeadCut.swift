@@ -22,8 +22,8 @@ struct HeadCut {
     var newest = Int64.min
     /// For each of `series`, the chunk at which the search for the next older window begins.
     ///
-    /// It is the series' newest chunk in the oldest window read so far that has any; initially `CellArena.none`.
-    /// The array is empty if the cut has a single window.
+    /// Each entry is the series' newest chunk in the oldest window from which it has been read so far, or
+    /// `CellArena.none` before the first read. The array is empty if the cut has a single window.
     var reached: [UInt32] = []
     /// The start of the window that was read last.
     var lastRead = Int64.max

@@ -4,7 +4,7 @@ internal import MetricsModel
 struct WindowSegments {
     /// The segment numbers, by start of the window.
     private var segments: [Int64: UInt64] = [:]
-    /// The window of the last sample: most samples are in the same one.
+    /// The start of the last sample's window, which is cached because most samples fall into the same window.
     private var cachedStart = Int64.max
     private var cachedEnd = Int64.min
 

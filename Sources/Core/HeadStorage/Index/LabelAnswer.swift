@@ -14,7 +14,7 @@ public struct LabelAnswer: Sendable {
 }
 
 extension Head {
-    /// The result of a finished search without matchers, if it is valid for other time ranges, too.
+    /// Returns the result of a finished search without matchers for caching; nil if other time ranges cannot reuse it.
     ///
     /// - Parameter strings: The names or values that the search found.
     public func lasting(_ search: LabelSearch, _ strings: [String]) -> LabelAnswer? {

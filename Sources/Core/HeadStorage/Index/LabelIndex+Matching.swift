@@ -85,8 +85,7 @@ extension LabelIndex {
             passing.append(pair)
         }
         guard serialCount(with: passing) * 2 < serialCount else {
-            // Most series match: looking up the result for each of them is cheaper than sorting so many
-            // serials.
+            // Most series match, so return all serials: testing each series is cheaper than sorting so many postings.
             return (Array(0..<UInt32(serialCount)), others + [test])
         }
         return (serials(with: passing), others)

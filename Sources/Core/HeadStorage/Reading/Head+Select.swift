@@ -3,8 +3,8 @@ public import MetricsModel
 
 /// Reads series in slices.
 ///
-/// A search is continued until it is finished. If the label index was rebuilt meanwhile, the search is no
-/// longer current and has to begin again.
+/// The caller continues a search until it is finished. If the label index is rebuilt in between, the search becomes
+/// invalid and the caller must restart it.
 extension Head {
     /// Begins a search for all series that match.
     public func search(_ matchers: [LabelMatcher], _ range: TimeRange) -> SeriesSearch {

@@ -1,7 +1,7 @@
 internal import ChunkCoding
 public import MetricsModel
 
-/// Reads series in two steps, for callers that need them in another order than the one in which they are found.
+/// Finds series first and reads their chunks in a second step, so that callers can choose the order of reading.
 extension Head {
     /// The next series that match and may have samples in the range, without their chunks, in no particular
     /// order.

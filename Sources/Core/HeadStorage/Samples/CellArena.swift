@@ -25,8 +25,7 @@ struct CellArena: ~Copyable, @unchecked Sendable {
     /// The initial number of cells in the first page, which grows to full size before a second page is added.
     private static let smallestCapacity: UInt32 = 16
 
-    /// The maximum growth of the arena in bytes for `count` cells, rounded up to whole pages unless they fill less
-    /// than one.
+    /// The maximum growth of the arena in bytes for `count` cells; more than one page is rounded up to whole pages.
     static func size(ofCells count: Int) -> Int {
         let page = Int(pageCapacity)
         return (count < page ? count : (count + page - 1) / page * page) * cellSize

@@ -51,7 +51,8 @@ struct SampleLookup {
     /// The approximate number of bytes allocated.
     var size: Int { entryCount * Self.entrySize + samples.memorySize }
 
-    /// The number of entries that may be added; tables never grow much faster than samples arrive.
+    /// The number of entries that may still be added; the limit keeps tables from growing much faster than samples
+    /// arrive.
     var room: Int { Self.freeCount + lookupCount - entryCount }
 
     /// The timestamp up to which the table of a window has all samples; `Int64.min` if there is no table.

@@ -23,7 +23,7 @@ package enum Base64 {
 
     /// Decodes text without padding; nil if a character is not in the alphabet.
     ///
-    /// - Returns: The bytes, and the value of the bits after the last byte, which an encoder leaves 0.
+    /// - Returns: The bytes, and the value of the leftover bits after the last byte, which is 0 in canonical base64.
     package static func decode(
         _ text: some Collection<UInt8>,
         alphabet: Alphabet

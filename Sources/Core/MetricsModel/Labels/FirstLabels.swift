@@ -2,7 +2,7 @@
 package struct FirstLabels: Sendable {
     private let limit: Int
     private var candidates: [Labels] = []
-    /// The last label set to keep; nil while there are fewer than the limit.
+    /// The largest label set that is kept; nil until the candidates have been trimmed to exactly `limit` sets.
     private var last: Labels?
 
     /// - Parameter limit: At least 1.

@@ -1,7 +1,7 @@
 /// How a series key differs from the key before it.
 ///
-/// Successive series mostly differ in the value of one label. So a list of keys is stored as the differences: the sizes
-/// of the shared beginning and of the shared end, and the bytes between them.
+/// Successive series mostly differ in the value of one label. Each key is therefore stored as the lengths of the prefix
+/// and suffix that it shares with the previous key, plus the bytes between them.
 package struct KeyDifference {
     /// The length in bytes of the common prefix of the two keys.
     package let prefix: Int

@@ -3,7 +3,7 @@ enum GroupNames {
     private static let short = "(?<"
     private static let long = "(?P<"
 
-    /// The pattern with the long spelling of all named groups.
+    /// Rewrites each `(?<name>…)` group of a pattern as `(?P<name>…)`.
     static func lengthened(_ pattern: String) -> String {
         guard pattern.contains(short) else { return pattern }
         var result: [UInt8] = []

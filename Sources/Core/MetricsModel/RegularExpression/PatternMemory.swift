@@ -1,6 +1,6 @@
 /// Owns the arrays that matching reads through pointers.
 ///
-/// Without reference counting, a search takes a tenth of the time.
+/// Pointers avoid reference counting, which would make a search ten times slower.
 final class PatternMemory {
     private var blocks: [UnsafeMutableRawPointer] = []
 

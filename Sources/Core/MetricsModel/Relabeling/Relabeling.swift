@@ -89,8 +89,8 @@ public final class Relabeling: Sendable, Equatable {
         case .labeldrop, .labelkeep:
             for (name, _) in labels.pairs
             where step.expression.matches(name) == (rule.action == .labeldrop) {
-                // `labelkeep` keeps these labels. Without them, deltas would be read as a flat counter, or collide with
-                // the deltas of other senders.
+                // `labelkeep` never removes the temporality and sender labels of a delta series. Without them, deltas
+                // would be read as a flat counter, or collide with the deltas of other senders.
                 if rule.action == .labelkeep, name == Labels.temporality || name == Labels.sender,
                     labels[Labels.temporality] == "delta"
                 {
@@ -127,9 +127,9 @@ public final class Relabeling: Sendable, Equatable {
         labels.set(step.target.expand(captures), step.replacement.expand(captures))
     }
 
-    /// Maps each character by itself, as Go does.
+    /// Converts the case of each Unicode scalar separately, as Go does.
     ///
-    /// Characters that would become several are kept.
+    /// A scalar that would expand to several scalars is left unchanged.
     private static func mapped(
         _ text: String,
         _ mapping: KeyPath<Unicode.Scalar.Properties, String>

@@ -1,7 +1,11 @@
 /// Exemplars as bytes, for log records, messages and blocks.
 ///
-/// Timestamp minus a base as signed varint (wraps around) · bits of the value u64 · size of the labels as varint, 1 to
-/// ``Exemplar/maximumKeySize`` · the labels as a series key.
+/// | Field | Encoding |
+/// | --- | --- |
+/// | Timestamp minus a base | Signed varint; the subtraction wraps around |
+/// | Value | Bit pattern as u64 |
+/// | Size of the labels | Varint, 1 to ``Exemplar/maximumKeySize`` |
+/// | Labels | A series key |
 public enum ExemplarBytes {
     /// The size of the smallest exemplar, whose only label has a name and a value of one character.
     public static let minimumSize = 18

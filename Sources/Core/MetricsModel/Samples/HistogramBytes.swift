@@ -1,10 +1,15 @@
 /// The lossless encoding of one histogram, for log records and messages.
 ///
-/// Schema as signed varint · reset hint u8 · zero threshold, zero count, count, sum · positive and negative buckets ·
-/// custom bounds. A float is the varint of its bits with the eight bytes in reverse order, so that a small whole number
-/// takes three bytes. Buckets: their number as varint, their indexes, their counts; the first index is a signed varint,
-/// each later index is a varint of the number of indexes skipped before it. Bounds: their number as varint, then the
-/// bounds.
+/// | Field | Encoding |
+/// | --- | --- |
+/// | Schema | Signed varint |
+/// | Reset hint | One byte |
+/// | Zero threshold, zero count, count, sum | Floats |
+/// | Positive buckets, then negative buckets | Their number as a varint, their indexes, their counts as floats |
+/// | Custom bounds | Their number as a varint, then floats |
+///
+/// A float is the varint of its byte-swapped bit pattern, so that a small whole number takes three bytes. The first
+/// bucket index is a signed varint; each later one is a varint of the number of indexes skipped before it.
 public enum HistogramBytes {
     /// The size of the smallest histogram.
     public static let minimumSize = 9

@@ -1,6 +1,9 @@
 /// Metadata of one metric as bytes, for log records, messages and blocks.
 ///
-/// Kind u8 · name, help and unit, each as its size (varint) and UTF-8.
+/// | Field | Encoding |
+/// | --- | --- |
+/// | Kind | One byte |
+/// | Name, help, unit | For each, its size as a varint, then its UTF-8 bytes |
 public enum MetadataBytes {
     /// The size of the smallest entry.
     public static let minimumSize = 5

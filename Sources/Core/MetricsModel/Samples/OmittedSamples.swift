@@ -19,7 +19,7 @@ public struct OmittedSamples: Sendable, Equatable {
 /// The information that a function needs about omitted samples, besides their number.
 public enum SummaryFact: Sendable, Hashable {
     case nothing
-    /// The value before each reset: such samples are not omitted.
+    /// The function needs the value before each counter reset, so those samples are never omitted.
     case counter
     case changes
     case resets

@@ -8,8 +8,7 @@ public struct SampleMerge {
 
     /// - Parameter memory: Emptied; its memory is used for the result.
     public init(emptying memory: inout SampleColumns) {
-        // Moved out of the caller's variable: if two variables held the arrays, emptying them would allocate
-        // new ones.
+        // Move the arrays out of the caller's variable, because emptying shared arrays would allocate new ones.
         columns = memory
         memory = SampleColumns()
         columns.removeAll()

@@ -10,7 +10,7 @@ public struct SampleWindows: Sendable, Hashable {
     private let length: Int64
     public let count: Int
 
-    /// Nil if there are no gaps, or if a time is out of range.
+    /// Returns nil if there are no gaps between the windows, or if a window boundary overflows `Int64`.
     ///
     /// - Parameters:
     ///   - firstEnd: The inclusive end of the first window, in milliseconds. A window covers `(end - length, end]`.

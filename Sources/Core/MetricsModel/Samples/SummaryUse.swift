@@ -107,8 +107,8 @@ package struct SummaryUse: Sendable, Hashable {
 
 /// The length of the slots into which a summary divides time.
 ///
-/// A slot ends at a multiple of its length. The summary keeps its first and its last sample, and all samples of its
-/// last minute. The raw value is the length in hours.
+/// A slot ends at a multiple of its length. The summary keeps the first and last sample of each slot, and all samples
+/// of the slot's last minute. The raw value is the length in hours.
 package enum SummarySlot: UInt8, Sendable, CaseIterable {
     case hour = 1
     case sixHours = 6
