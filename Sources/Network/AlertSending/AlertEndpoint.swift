@@ -5,7 +5,7 @@ struct AlertEndpoint: Sendable {
     var server: FoundServer?
     /// Whether the receiver is a webhook rather than an Alertmanager.
     var isWebhook = false
-    /// Whether requests have the token of the common Alertmanagers, which a tenant must not learn.
+    /// Whether requests carry the bearer token of the common Alertmanagers, which must not leak to a tenant.
     var getsToken = false
 
     /// The suffix that is appended to the path of the URL.

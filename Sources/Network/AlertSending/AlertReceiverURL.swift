@@ -25,7 +25,7 @@ package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
 
     /// The DNS discovery prefixes of Thanos and Mimir.
     ///
-    /// There, `dnssrvnoa+` differs from `dnssrv+` only in which resolver looks up the addresses.
+    /// In those systems, `dnssrvnoa+` differs from `dnssrv+` only in which resolver looks up the addresses.
     private static let prefixes = [
         "dns+": Lookup.addresses, "dnssrv+": .services, "dnssrvnoa+": .services,
     ]

@@ -18,7 +18,7 @@ struct AlertTransport: Sendable {
 
     /// Sends the alerts of a receiver until it is gone or the process stops.
     func serve(_ receiver: AlertReceiver, at endpoint: AlertEndpoint) async {
-        // Only closing the connections can fail.
+        // Ignore the error, because it can only come from closing the connections.
         try? await requests.withClient(for: endpoint.text, address: endpoint.server?.address) {
             client in
             await receiver.run { batch, tenant in

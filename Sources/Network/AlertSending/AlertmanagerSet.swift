@@ -87,7 +87,7 @@ final class AlertmanagerSet: AlertSink {
                         tasks.addTask { await unknown.run { _, _ in throw error } }
                     }
                 } catch {
-                    // The last addresses stay in use.
+                    // The lookup has failed, so keep using the previous addresses.
                 }
                 isFirst = false
             } while (try? await cancelWhenGracefulShutdown {
@@ -144,7 +144,7 @@ final class AlertmanagerSet: AlertSink {
                 address: server.address
             ) != nil
         } catch {
-            // Each request fails and says that the proxy is invalid.
+            // Treat an invalid proxy setting as a proxy, so that each request fails with an error about it.
             return true
         }
     }

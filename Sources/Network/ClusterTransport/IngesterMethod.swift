@@ -14,7 +14,7 @@ enum IngesterMethod: String, CaseIterable {
     case labelNames = "LabelNames"
     case labelValues = "LabelValues"
     case exemplars = "Exemplars"
-    /// Takes a ``SelectMessage`` whose label is the metric.
+    /// Takes a ``SelectMessage`` whose `label` field holds the metric name.
     case metadata = "Metadata"
     /// Takes a ``SelectMessage`` without matchers; returns an empty list once everything is stored.
     case storeSamples = "StoreSamples"
@@ -26,19 +26,19 @@ enum IngesterMethod: String, CaseIterable {
     case wholeSince = "WholeSince"
     /// Takes a ``SelectMessage`` without matchers; returns a list.
     case changes = "Changes"
-    /// Takes a ``SelectMessage`` without matchers, whose label is `*` for all tenants; returns a list.
+    /// Takes a ``SelectMessage`` without matchers, whose `label` is `*` for all tenants; returns a list.
     case statistics = "Statistics"
     /// Takes a ``SelectMessage`` without matchers; returns a list with at most one timestamp.
     case newestSent = "NewestSent"
     /// Takes a ``ReplicaReadMessage`` and returns ``ReplicaAnswerMessage``s.
     case read = "Read"
-    /// Takes a ``SelectMessage`` whose label is a heartbeat; returns a list of heartbeats.
+    /// Takes a ``SelectMessage`` whose `label` holds a rule evaluator's heartbeat; returns all recent heartbeats.
     case ruleHeartbeats = "RuleHeartbeats"
-    /// Takes a ``SelectMessage`` whose label is the last seen log stamp; returns a list with one log stamp.
+    /// Takes a ``SelectMessage`` whose `label` holds the last seen log stamp; returns a list with one log stamp.
     case logStamp = "LogStamp"
-    /// Takes a ``SelectMessage`` whose label is the name of another ingester; returns an empty list.
+    /// Takes a ``SelectMessage`` whose `label` holds the name of another ingester; returns an empty list.
     case missedWrites = "MissedWrites"
-    /// Takes a ``SelectMessage`` whose label has a line for each series; returns a list of such lines.
+    /// Takes a ``SelectMessage`` whose `label` holds a line for each series; returns a list of such lines.
     case senders = "Senders"
 
     private static let service = "/engram.Ingester/"
@@ -74,7 +74,7 @@ enum IngesterMethod: String, CaseIterable {
 
     /// The header that marks a push stream whose samples Engram has produced itself instead of receiving them.
     static let ownWritesHeader = "engram-own-writes"
-    /// Asks for replies with receipts on a push stream.
+    /// The header that asks for a receipt in each push reply, with which the client can withdraw the write's samples.
     static let withdrawalsHeader = "engram-withdrawals"
 
     /// The headers of a read.

@@ -49,7 +49,7 @@ package struct TransportSettings: Sendable, Equatable {
     package var drainTimeout: Duration = .seconds(30)
     /// False if this process writes only samples that it has made itself.
     ///
-    /// Ingesters are told for the whole stream, because earlier versions would refuse a new flag of a batch.
+    /// The value is sent as a header of the push stream, because earlier versions would reject an unknown batch flag.
     package var writesForClients = true
     /// How the calls are protected.
     package var security = TransportSecurity.plaintextOnLoopback

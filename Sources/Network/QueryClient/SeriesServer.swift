@@ -58,7 +58,7 @@ package struct SeriesServer: Sendable {
     private let tenant: String?
     private let token: String?
 
-    /// Connects to servers while the closure runs.
+    /// Runs the closure with a client for the given servers.
     ///
     /// - Parameters:
     ///   - reading: Where queries go.

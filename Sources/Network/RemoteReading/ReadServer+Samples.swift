@@ -15,7 +15,8 @@ extension ReadServer {
         of selection: Selection,
         _ take: (Labels, SampleColumns) throws -> Void
     ) async throws {
-        // Other servers have no series without a name, and some refuse a query that only matches empty values.
+        // Require a metric name on other servers: some reject a selector whose matchers all match the empty value. No
+        // data is missed, because those servers have no series without a name.
         let matchers = isEngram ? selection.matchers : selection.namedMatchers
         let reply = try await send(
             isEngram ? "read?start_timestamps=1" : "read",

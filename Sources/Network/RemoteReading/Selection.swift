@@ -60,7 +60,7 @@ struct Selection {
                 return halves
             }
         }
-        // Series may differ only in which labels they have.
+        // No label could be split by its values, so split by whether a series has the label at all.
         return undivided.lazy.filter { $0 != Labels.metricName }.compactMap { halves($0, "") }.first
     }
 

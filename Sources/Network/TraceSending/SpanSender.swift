@@ -33,7 +33,9 @@ package final class SpanSender: Service {
 
     /// About how many bytes of spans one request has.
     private static let batchSize = 512 << 10
-    /// The number of intervals that spans wait unless ``enoughSpans`` are queued: a request costs more than a few spans.
+    /// The number of intervals between requests, unless ``enoughSpans`` are queued sooner.
+    ///
+    /// Waiting avoids the overhead of a request for just a few spans.
     private static let patience = 5
     private static let enoughSpans = 512
     private static let maximumAttempts = 5

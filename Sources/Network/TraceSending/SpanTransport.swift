@@ -37,7 +37,7 @@ struct SpanTransport: Sendable {
 
     func withClient(_ body: (OutgoingRequests.Client) async -> Void) async {
         let requests = OutgoingRequests(silenceLimit: settings.timeout, timeLimit: settings.timeout)
-        // Only closing the connections can fail.
+        // Ignore the error, because it can only come from closing the connections.
         try? await requests.withClient(for: endpoint.url(for: settings.format), body)
     }
 
@@ -72,7 +72,7 @@ struct SpanTransport: Sendable {
             request.headers.replaceOrAdd(name: header.name, value: header.value)
         }
         request.headers.replaceOrAdd(name: "content-type", value: settings.format.contentType)
-        // A sidecar would otherwise trace the sending of traces.
+        // Turn sampling off, or a sidecar proxy would trace the requests that send traces.
         request.headers.replaceOrAdd(name: "b3", value: "0")
         let body =
             switch settings.format {

@@ -61,8 +61,10 @@ package struct CapacityModel: Sendable, Equatable {
             / sizes.memoryUtilization
     }
 
-    /// Bytes of one ingester's write-ahead log and its checkpoints: the current time window, and the one that is being
-    /// flushed; an old checkpoint stays until the new one is complete.
+    /// The disk space in bytes for one ingester's write-ahead log and its checkpoints.
+    ///
+    /// The log covers the current time window and the one being flushed. An old checkpoint stays until the new one is
+    /// complete.
     package var ingesterDisk: Double {
         copiesPerSecond / Double(ingesters) * 2 * sizes.window
             * (figures.logBytesPerSample + figures.checkpointBytesPerSample)

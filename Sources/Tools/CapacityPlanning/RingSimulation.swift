@@ -64,7 +64,7 @@ package struct RingSimulation: Sendable {
         let seriesTokens = (0..<series).map { _ in UInt32.random(in: 0 ... .max, using: &generator)
         }
         var found = 0
-        // Once to warm the caches, once to measure.
+        // The lookups run twice: once to warm the caches, and once to measure.
         func lookUpAll() {
             for seriesToken in seriesTokens {
                 found &+=

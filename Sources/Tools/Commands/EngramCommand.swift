@@ -109,7 +109,7 @@ package struct EngramCommand: AsyncParsableCommand {
 
     /// The command that the words before the first option name.
     ///
-    /// - Throws: A `ValidationError` that lists the commands, if a word is none of them.
+    /// - Throws: A `ValidationError` that lists the commands, if a word is not a command.
     static func command(namedBy words: [String]) throws -> any ParsableCommand.Type {
         var command: any ParsableCommand.Type = Self.self
         for word in words.prefix(while: { !$0.hasPrefix("-") }) {

@@ -29,7 +29,8 @@ enum TerminalText {
             if value == 0x0A || value == 0x09 { return !keepsLayout }
             return value < 0x20 || 0x7F...0x9F ~= value
         }
-        // Fast path for long block dumps, which rarely have control characters; each has a control byte in UTF-8.
+        // Fast path for long block dumps. Checking bytes is enough, because the UTF-8 form of every control character
+        // has a byte in the same ranges.
         guard text.utf8.contains(where: { isControl(UInt32($0)) }) else { return text }
         var result = ""
         for scalar in text.unicodeScalars {

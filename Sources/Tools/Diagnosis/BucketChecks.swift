@@ -12,7 +12,7 @@ enum BucketChecks {
     /// The maximum number of listing pages, of 1000 keys each, that are checked; only a sweep lists the whole bucket.
     private static let listedPages = 20
 
-    /// The problems that the database shows, and that requests to the bucket find if the command has one configured.
+    /// Returns the problems that the database shows, plus those found by probing the bucket if one is configured.
     static func problems(_ state: BucketState, asking bucket: ManagedBucket?) async -> [Problem] {
         var (problems, state) = ([Problem](), state)
         do {

@@ -108,8 +108,8 @@ package struct Examination: Sendable {
         let distributors = others.count { $0.kind == .other(.distributor) }
         let queriers = others.count { $0.kind == .other(.querier) }
         let living = members.filter { $0.heartbeatAge <= heartbeatTimeout }
-        // Silent members may be running with another database. Skip the addresses of live members, which
-        // would answer instead.
+        // Also probe members without a recent heartbeat, because they may be running with another database. Skip those
+        // whose address a live member now has, because that member would answer instead.
         let silent = members.filter { member in
             let address = ProcessTarget.address(of: member)
             return member.heartbeatAge > heartbeatTimeout

@@ -71,7 +71,9 @@ struct RingChecks {
     /// Whether ingesters are running but none sends heartbeats to this database, so that its ring is out of date.
     var isOutdated: Bool { !unheard.isEmpty && unheard.count + dead.count == members.count }
 
-    /// - Parameter failure: Why a single `engram`, which needs no ring, does not answer either.
+    /// Reports that the ring is empty and that no single-process `engram` answers either.
+    ///
+    /// - Parameter failure: Why the request to the single-process `engram` failed.
     static func empty(_ failure: String) -> Problem {
         Problem(
             .critical,

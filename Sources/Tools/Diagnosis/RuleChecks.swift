@@ -34,9 +34,9 @@ struct RuleChecks {
                 series.first { $0.labels == labels }?.value
             }
             let (count, since) = (Words.whole(value(waiting) ?? 0), value(failingSince))
-            // Waiting alerts alone are no failure, since they also queue briefly for a healthy receiver. Earlier
-            // versions only count failures. A host name that does not resolve causes no failed request, so check `sent`
-            // too.
+            // Waiting alerts alone are not a failure, because they also queue briefly for a healthy receiver. Earlier
+            // versions do not report since when delivery fails, so fall back to their failure counter. Also check
+            // `sent`, because a host name that does not resolve causes no failed request.
             let isFailing = since.map { $0 > 0 } ?? (count > 0 && value(failures) ?? 0 > 0)
             guard isFailing || (count > 0 && value(sent) ?? 0 == 0) else { return nil }
             let receiver = Self.receiver(labels["webhook"], labels["alertmanager"])

@@ -109,7 +109,7 @@ enum StoreChecks {
     }
 
     static func problems(_ space: StoreSpace) -> [Problem] {
-        // Empty partitions and the blocks of the last hours take some space too.
+        // Allow 50 % plus 16 MiB of overhead, because empty partitions and recent blocks take space too.
         guard space.tableSize > space.blockSize + space.blockSize / 2 + (16 << 20) else {
             return []
         }

@@ -11,9 +11,9 @@ package enum ImportEvent: Sendable, Equatable {
     case finished(TenantID, day: Int64, ImportCounts)
     /// The day has failed; blocks that were already stored for it remain.
     case failed(TenantID, day: Int64, cause: String)
-    /// Whole days that are not read: the tenant keeps no samples before the time.
+    /// Whole days are skipped, because they are older than the tenant's retention, which begins at `before`.
     case expired(TenantID, days: Int, before: Int64)
-    /// Whole days that are not read: the tenant may not write samples after the time.
+    /// Whole days are skipped, because the tenant may not write samples later than `after`.
     case future(TenantID, days: Int, after: Int64)
     case note(String)
     /// Something is skipped, and the rest is imported.

@@ -48,7 +48,7 @@ struct ImportJournal {
             at: URL(filePath: path).deletingLastPathComponent(),
             withIntermediateDirectories: true
         )
-        // One write of a whole line, because other imports append too.
+        // Append the line with a single write, because other imports may append at the same time.
         let line = "\(String(entry.high, radix: 16)) \(String(entry.low, radix: 16))\n"
         let descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o600)
         defer { if descriptor >= 0 { close(descriptor) } }

@@ -4,7 +4,7 @@ package import MetricsModel
 
 /// The settings for what an import takes from its source, and how it stores it.
 package struct ImportSettings: Sendable {
-    /// The tenant of a source without tenants, or the only one to take from a source with tenants.
+    /// The tenant to import into; if the source has tenants of its own, only this one is imported.
     package var tenant: TenantID?
     /// The only tenant that servers use if multi-tenancy is off; the default for ``tenant``.
     package var defaultTenant: TenantID?

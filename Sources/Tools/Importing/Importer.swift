@@ -28,7 +28,7 @@ package final class Importer {
     private static let readingShare = 0.6
 
     /// - Parameters:
-    ///   - store: Nil only for a dry run, which then counts as for an empty store.
+    ///   - store: Nil only for a dry run, which then treats the store as empty.
     ///   - now: Milliseconds since the Unix epoch.
     ///   - onEvent: Called often; must return at once.
     package init(

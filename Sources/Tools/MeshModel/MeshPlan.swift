@@ -3,9 +3,9 @@ package struct MeshPlan: Sendable {
     package struct Workload: Sendable {
         package enum Proxy: Sendable, CaseIterable {
             case sidecar
-            /// A waypoint reports the requests that it receives, and ztunnel its connections.
+            /// The workload is in ambient mode: a waypoint reports its incoming requests, and ztunnel its connections.
             case ambient
-            /// It is outside the mesh.
+            /// The workload is outside the mesh.
             case absent
         }
 

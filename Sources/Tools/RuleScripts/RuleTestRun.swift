@@ -27,7 +27,7 @@ package struct RuleTestRun {
         }.map(\.element)
     }
 
-    /// The names in checks that no alerting rule has; such an alert never fires.
+    /// The alert names that checks refer to but no alerting rule defines; these alerts can never fire.
     package var unknownAlerts: [ByteString] {
         let known = groups.flatMap(\.rules).filter { $0.kind == .alerting }.map {
             ByteString($0.name)

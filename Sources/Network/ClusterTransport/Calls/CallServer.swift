@@ -132,7 +132,8 @@ final class CallServer: Sendable {
             CallHandler(call, .server, limit: settings.maximumMessageSize)
         )
         change { $0.taskCount += 1 }
-        // Not a child task, because joining a group and watching the stream from there would wake three more threads.
+        // Use an unstructured task: a child task that joins a group and watches the stream would wake three more
+        // threads.
         let task = Task {
             await answer(call)
             change { $0.taskCount -= 1 }

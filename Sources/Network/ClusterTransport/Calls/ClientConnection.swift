@@ -19,7 +19,7 @@ final class ClientConnection: Sendable {
 
     private let settings: TransportSettings
     private let state = Mutex(State())
-    /// Set when the server has shown that it speaks HTTP/2, or never will.
+    /// Set once the server has answered in HTTP/2, or the connection attempt has failed.
     private let decided = StopSignal()
     /// Set when no more calls can begin.
     let retired = StopSignal()
@@ -163,7 +163,7 @@ final class ClientConnection: Sendable {
         do {
             return try await streams.openStream { stream in
                 stream.eventLoop.makeCompletedFuture {
-                    // Otherwise the stream would wait for a connection that is closed.
+                    // Fail now if the connection has closed, because the stream would keep waiting for it.
                     guard stream.parent?.isActive == true else {
                         throw ChannelError.ioOnClosedChannel
                     }

@@ -10,7 +10,7 @@ struct ConnectionState<Connection> {
     }
 
     private enum Phase {
-        /// There was no attempt yet, or the last connection was lost: the next attempt decides.
+        /// Calls wait for the result of a connection attempt: the first one, or the first after a lost connection.
         case connecting
         case connected(Connection)
         /// The last attempt has failed, and others follow.

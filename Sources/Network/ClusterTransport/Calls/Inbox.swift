@@ -15,7 +15,7 @@ struct Inbox<Reader> {
 
     init(capacity: Int = 1 << 20) { self.capacity = capacity }
 
-    /// Takes the next part, or keeps the reader until there is one.
+    /// Takes the next part, or stores the reader so that it is resumed when a part arrives.
     ///
     /// - Returns: The result, and whether receiving had stopped and has to continue.
     mutating func next(

@@ -28,7 +28,7 @@ final class KeepaliveHandler: ChannelInboundHandler {
             return context.fireUserInboundEventTriggered(event)
         }
         if timer == nil {
-            // Nothing was exchanged yet.
+            // Close without GOAWAY, because nothing has been exchanged yet.
             context.close(promise: nil)
         } else {
             context.writeAndFlush(wrapOutboundOut(RawFrame.goAway), promise: nil)

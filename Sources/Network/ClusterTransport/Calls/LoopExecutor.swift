@@ -2,7 +2,7 @@ internal import NIOCore
 
 /// Runs tasks on the thread of a connection.
 ///
-/// A task that only passes messages on takes less time there than it takes to wake another thread.
+/// For a task that only forwards messages, waking another thread would take longer than the work itself.
 final class LoopExecutor: TaskExecutor {
     private let loop: any EventLoop
 

@@ -5,8 +5,8 @@ internal import Synchronization
 
 /// One call: a stream of an HTTP/2 connection, as the task that makes or answers the call sees it.
 ///
-/// Functions that wait are not ended by cancellation, only by the end of the stream. So the owner of the task calls
-/// ``abandon()`` when it is cancelled.
+/// Waiting methods ignore task cancellation, but return when the stream ends. The owner of the task must therefore call
+/// ``abandon()`` when the task is cancelled.
 final class RPCCall: Sendable {
     /// Something that the other end has sent.
     enum Part: Sendable {

@@ -29,7 +29,7 @@ package final class IngesterClientPool: Sendable {
         var isStopped = false
     }
 
-    /// - Parameter positions: Learns the position of the database from all responses.
+    /// - Parameter positions: Receives the database position (such as the timeline) that each response reports.
     package init(
         settings: TransportSettings = .init(),
         positions: (any PositionExchange)? = nil,

@@ -95,7 +95,8 @@ struct PushWindow<Waiter> {
 
     /// Whether to refuse a tenant's write because the server is slow.
     ///
-    /// While the server answers, only a tenant with an old pending write is refused, as its writes may be the cause.
+    /// If the server still answers other writes, only tenants with a write pending for `slowAfter` or longer are
+    /// refused, because their own writes may be causing the delay.
     private func isSlow(for tenant: TenantID, at now: ContinuousClock.Instant) -> Bool {
         guard let deadline = nextDeadline else { return false }
         let oldDeadline = now - settings.slowAfter + settings.writeTimeout

@@ -27,7 +27,7 @@ package final class RemoteIngesterClient: IngesterClient {
 
     /// - Parameters:
     ///   - identity: The ingester that has to answer; nil for whichever has the address.
-    ///   - positions: Learns the ingester's position of the database, before the caller gets a response.
+    ///   - positions: Receives the database position that a response reports, before the caller gets the response.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
     package init(
         address: String,
@@ -123,7 +123,7 @@ package final class RemoteIngesterClient: IngesterClient {
                 await call.onLoop {
                     async let _ = self.send(on: call)
                     let result = await self.receive(call)
-                    // Otherwise the sending task may wait for a server that has stopped reading.
+                    // Abandon the call, or the sending task could keep waiting for a server that has stopped reading.
                     call.abandon()
                     return result
                 }
@@ -145,7 +145,7 @@ package final class RemoteIngesterClient: IngesterClient {
             }
             try await call.endRequest()
         } catch {
-            // The receiving task sees the failure too, and reports its cause.
+            // Ignore the error, because the receiving task sees it too and reports its cause.
         }
     }
 
@@ -180,7 +180,8 @@ package final class RemoteIngesterClient: IngesterClient {
 
     private func report(_ mismatch: String) {
         pushes.lose(cause: mismatch)
-        // Logged once, because the client keeps trying in case the ingester is replaced.
+        // Log the mismatch only once: it recurs, because the client keeps reconnecting in case the ingester is
+        // replaced.
         let isTold = toldMismatch.withLock { told in
             defer { told = true }
             return told

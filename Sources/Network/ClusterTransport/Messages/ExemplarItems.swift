@@ -25,7 +25,7 @@ extension SelectedExemplars: ListItem {
 
     /// Splits a series with many exemplars into several items with the same labels.
     ///
-    /// No two of them fit into one piece, so that the receiver can join them when it joins the pieces.
+    /// No two of these items fit into one piece, so the receiver needs to rejoin them only at piece boundaries.
     func split(into size: Int) -> [SelectedExemplars] {
         var parts: [SelectedExemplars] = []
         var part = SelectedExemplars(labels: labels, exemplars: [])

@@ -3,8 +3,12 @@ internal import MetricsModel
 
 /// The exemplars of a batch, which follow its histograms in a ``PushMessage``.
 ///
-/// Layout: exemplar count u32 · size of their bytes u32 · one past each row's last exemplar u32 · ``ExemplarBytes``,
-/// each with the timestamp of the previous one as its base (0 for the first).
+/// | Type | Content |
+/// | --- | --- |
+/// | u32 | Number of exemplars |
+/// | u32 | Size of the encoded exemplars in bytes |
+/// | u32 per row | Index one past the row's last exemplar |
+/// | ``ExemplarBytes`` per exemplar | The exemplar; its timestamp is relative to the previous one, or to 0 |
 struct ExemplarRows {
     private let batch: WriteBatch
     private let bytes: [UInt8]
@@ -38,7 +42,13 @@ struct ExemplarRows {
     }
 }
 
-/// The metadata of a batch, which is last in the message: entries u32 · size of their bytes u32 · ``MetadataBytes``.
+/// The metadata of a batch, which follows its exemplars in a ``PushMessage``.
+///
+/// | Type | Content |
+/// | --- | --- |
+/// | u32 | Number of entries |
+/// | u32 | Size of the encoded entries in bytes |
+/// | ``MetadataBytes`` per entry | The entry |
 struct MetadataEntries {
     private let count: Int
     private let bytes: [UInt8]
@@ -78,7 +88,7 @@ struct MetadataEntries {
 }
 
 extension [Exemplar] {
-    /// All exemplars as bytes, each with the timestamp of the previous one as its base.
+    /// The encoded exemplars; each timestamp is relative to the previous one.
     var encoded: [UInt8] {
         var bytes: [UInt8] = []
         var timestamp: Int64 = 0

@@ -3,8 +3,14 @@ internal import MetricsModel
 
 /// The histograms of a batch, which follow its floats in a ``PushMessage``.
 ///
-/// Layout: histogram count u32 · size of their bytes u32 · one past each row's last histogram u32 · timestamps i64 ·
-/// start timestamps i64, if the message's flags say so · ``HistogramBytes``.
+/// | Type | Content |
+/// | --- | --- |
+/// | u32 | Number of histograms |
+/// | u32 | Size of the encoded histograms in bytes |
+/// | u32 per row | Index one past the row's last histogram |
+/// | i64 per histogram | Timestamp |
+/// | i64 per histogram | Start timestamp, if the message's flags say so |
+/// | ``HistogramBytes`` per histogram | The histogram |
 struct HistogramRows {
     private let batch: WriteBatch
     private let bytes: [UInt8]

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import NIOHPACK
 
-/// Writes and reads the response header that carries the position of the database.
+/// Writes and reads the response header that carries the database position, such as its timeline.
 extension PositionExchange {
     private static var header: String { "engram-database" }
 

@@ -3,10 +3,9 @@ internal import MetricsModel
 
 /// A batch on the push stream, with a sequence number that its response repeats.
 ///
-/// The columns are written as they are in memory, so that writing and reading are copies. Columns that are not
-/// needed are omitted: the ends of samples if every row has one sample, and the ends of keys if no row has a key.
-/// Timestamps are differences to the smallest one, in 0, 2, 4 or 8 bytes. A series with one sample takes 24 to 26
-/// bytes.
+/// The columns are written as they are in memory, so encoding and decoding only copy bytes. Columns that are not needed
+/// are omitted: `sampleEnds` if every row has one sample, and `keyEnds` if no row has a key. Timestamps are differences
+/// to the smallest one, in 0, 2, 4 or 8 bytes. A series with one sample takes 24 to 26 bytes.
 struct PushMessage: WireMessage {
     static let kind: UInt8 = 1
 

@@ -8,7 +8,7 @@ struct RPCReader {
     /// Offset of the next field.
     private(set) var offset = 0
 
-    /// Whether the message has the version after ours.
+    /// Whether the message's version is one higher than the version that this process writes.
     var isNewer = false
 
     /// The bytes must outlive the reader.

@@ -56,7 +56,7 @@ enum RemoteFailure: WireMessage, Equatable {
 
     private static func cut(_ text: String) -> String {
         guard text.utf8.count > maximumTextSize else { return text }
-        // If the cut splits a character, the three bytes of U+FFFD replace the one to three bytes left of it.
+        // The result may exceed the limit by two bytes, because a split character becomes the three-byte U+FFFD.
         return String(decoding: text.utf8.prefix(maximumTextSize), as: UTF8.self)
     }
 }

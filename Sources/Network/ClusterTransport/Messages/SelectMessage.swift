@@ -6,7 +6,9 @@ struct SelectMessage: WireMessage, Equatable {
     static let kind: UInt8 = 4
 
     var request: SelectRequest
-    /// The label whose values are requested, or the metric whose metadata is; empty in other requests.
+    /// The label name in a request for label values, or the metric name in a request for metadata.
+    ///
+    /// Some other methods pass their argument in this field; see ``IngesterMethod``.
     var label: String
 
     init(_ request: SelectRequest, label: String = "") {
@@ -19,7 +21,7 @@ struct SelectMessage: WireMessage, Equatable {
         self.init(everything, label: request.metric ?? "")
     }
 
-    /// The label of a request for the statistics of all tenants.
+    /// The value of `label` that requests the statistics of all tenants.
     private static let allTenants = "*"
 
     /// A request for statistics.

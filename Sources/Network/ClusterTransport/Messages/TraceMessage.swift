@@ -1,7 +1,7 @@
 internal import NIOHPACK
 internal import Telemetry
 
-/// The trace context of the next batch on the push stream, whose headers cannot carry a context for each write.
+/// The trace context of the next batch on the push stream; it is a message because headers are sent only once.
 ///
 /// Earlier versions refuse this message, so it is sent only to a server whose response has ``header``.
 struct TraceMessage: WireMessage {

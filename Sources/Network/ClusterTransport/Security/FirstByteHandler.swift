@@ -2,8 +2,8 @@ internal import NIOCore
 
 /// Detects from its first byte whether an accepted connection has TLS, and then adds TLS to it.
 ///
-/// Later handlers are told only afterwards that the connection is open, because HTTP/2 would start to write at once,
-/// without TLS.
+/// It holds back `channelActive` until that byte arrives, because the HTTP/2 handler would otherwise start writing
+/// before TLS is added.
 final class FirstByteHandler: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
 

@@ -36,7 +36,9 @@ package final class TransportIdentity: Sendable {
         var contexts: IdentityContexts
         /// The files that were last accepted or reported.
         var last: Result<IdentityBytes, IdentityError>
-        /// Files whose key and certificate do not match, seen once: one file may have been replaced before the other.
+        /// File contents whose key and certificate did not match at the last check.
+        ///
+        /// A mismatch is reported only when it is seen twice, because one file may be replaced before the other.
         var unfit: IdentityBytes?
     }
 

@@ -109,7 +109,7 @@ final class HandshakeWatch: ChannelInboundHandler, RemovableChannelHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         let isNameWrong = error as? NIOSSLExtraError == .failedToValidateHostname
         let error: any Error = isNameWrong ? WrongNameError(name: name) : error
-        // A port scanner or health check closes the connection without sending anything, which is no failed handshake.
+        // Ignore a peer that just closes the connection, as port scanners and health checks do.
         if !isTold, error as? NIOSSLError != .uncleanShutdown {
             isTold = true
             let peer = context.remoteAddress.map { "\($0)" } ?? "unknown"

@@ -32,7 +32,7 @@ struct PushReceiver: Sendable {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
                 await draining.wait()
-                // The client may have gone already, which the reading task notices.
+                // Ignore a failed send: if the client has gone, the reading task notices it.
                 if draining.isSet { try? await call.send(Payload(PushReply.goodbye)) }
             }
             try await call.onLoop { try await answer(call) }

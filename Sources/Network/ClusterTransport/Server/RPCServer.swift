@@ -8,7 +8,7 @@ package final class RPCServer: Sendable {
     private let server: CallServer
     /// Set when no more calls are accepted; running ones continue.
     private let draining = StopSignal()
-    /// Set when the server listens, or never will.
+    /// Set once the server is listening, or has failed to start.
     private let started = StopSignal()
     private let listening = Mutex<Result<String, any Error>>(.failure(CancellationError()))
 

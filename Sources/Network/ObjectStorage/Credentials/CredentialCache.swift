@@ -6,7 +6,7 @@ actor CredentialCache {
     private let clock: SigningClock
     private let logger: Logger
     private var renewal = CredentialRenewal()
-    /// The running fetch, which all requests share and none owns; the time limits of its transport end it.
+    /// The running fetch, shared by all requests; no request cancels it, so only the transport's timeouts limit it.
     private var fetch: Task<Void, Never>?
 
     init(_ fetcher: CredentialFetcher, clock: SigningClock, logger: Logger) {

@@ -8,8 +8,8 @@ struct S3Credentials: Sendable, Equatable {
     let expiration: Int64?
 
     /// - Parameters:
-    ///   - expiration: In the form of RFC 3339.
-    ///   - source: Names the place of the values in errors.
+    ///   - expiration: The expiry time in RFC 3339 format.
+    ///   - source: Where the credentials came from; error messages begin with it.
     init(
         id: String?,
         secret: String?,
@@ -21,7 +21,7 @@ struct S3Credentials: Sendable, Equatable {
             throw S3SetupError("\(source): the ID of the access key or its secret is missing")
         }
         let token = token?.trimmed.nonEmpty
-        // The key ID and the token are sent in HTTP headers.
+        // Allow only visible ASCII, because the key ID and the token are sent in HTTP headers.
         guard (id + (token ?? "")).utf8.allSatisfy({ 0x21...0x7E ~= $0 }) else {
             throw S3SetupError("\(source): the ID of the access key or the token is not one word")
         }

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import Synchronization
 
-/// The clock for signing requests: the local time, corrected to the bucket's time once the bucket refuses it.
+/// The clock for signing requests: local time, adjusted to the server's time after a rejection for clock skew.
 final class SigningClock: Sendable {
     private let clock: any ProcessClock
     private let offset = Atomic<Int64>(0)

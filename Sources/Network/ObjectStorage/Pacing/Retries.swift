@@ -1,6 +1,6 @@
 internal import ClusterInterface
 
-/// Decides what follows the failed attempts of one request.
+/// Decides whether and how a request is retried after a failed attempt.
 struct Retries {
     enum Step: Equatable {
         case fail

@@ -64,7 +64,7 @@ struct AttemptFailure: Error, Equatable {
         case (_, "ExpiredToken"), (_, "InvalidToken"), (_, "InvalidTokenId"),
             (_, "TokenRefreshRequired"), (_, "InvalidAccessKeyId"), (_, "SignatureDoesNotMatch"):
             reason = .staleCredentials
-        // A 404 without this code may come from a proxy, and says nothing about the object.
+        // Require `NoSuchKey`, because a plain 404 may come from a proxy and does not prove that the object is missing.
         case (404, "NoSuchKey"), (416, _):
             reason = .missing
         default:
@@ -82,7 +82,7 @@ struct AttemptFailure: Error, Equatable {
         }
     }
 
-    /// A copy whose cause is one short line without the secrets, whatever the server sent.
+    /// Returns a copy whose `cause` is one short line without any of the `secrets`, which a server might echo.
     func cleaned(of secrets: [Secret?]) -> AttemptFailure {
         let masked = secrets.compactMap { $0?.revealed.nonEmpty }
             .reduce(cause) { $0.replacingOccurrences(of: $1, with: "***", options: .literal) }

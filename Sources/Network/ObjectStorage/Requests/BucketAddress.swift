@@ -5,7 +5,7 @@ struct BucketAddress: Sendable, Equatable {
     let scheme: String
     /// The value of the header `Host`.
     private(set) var authority: String
-    /// The path before the slash and the key; empty if the bucket is in the host.
+    /// The part of the URL path before `/KEY`; empty if the bucket name is in the host name.
     let path: String
     /// Redirects may lead only to this host and its subdomains.
     private let domain: String

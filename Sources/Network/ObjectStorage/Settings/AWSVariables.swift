@@ -4,7 +4,7 @@ internal import Foundation
 struct AWSVariables {
     let environment: [String: String]
 
-    /// The value of a variable without white space around it, which secrets of Kubernetes often have.
+    /// The value of a variable, trimmed because Kubernetes secrets often have surrounding white space.
     subscript(name: String) -> String? {
         environment[name]?.trimmed.nonEmpty
     }

@@ -17,7 +17,7 @@ package struct S3Settings: Sendable, Equatable {
     package var tlsTrustRootsFile = ""
     /// Empty for the default of the bucket.
     package var storageClass = ""
-    /// `AES256`, `aws:kms` or the ARN of a key of KMS; empty for the default of the bucket.
+    /// `AES256`, `aws:kms` or the ARN of a KMS key; empty for the default of the bucket.
     package var encryption = ""
     /// The maximum number of requests in flight.
     package var concurrency = 64

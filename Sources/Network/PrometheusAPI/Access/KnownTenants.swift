@@ -32,7 +32,7 @@ package actor KnownTenants {
 
     private func list() async throws -> [TenantID] {
         defer { listedAt = .now }
-        // Ingesters come first, so that a tenant that is flushed meanwhile is found.
+        // Ask the ingesters before the store, so that a tenant that is flushed in between is not missed.
         let recent = await statistics.statistics(nil)
         guard recent.hasAllTenants else {
             throw APIError(

@@ -26,10 +26,10 @@ enum SitePolicy {
         return host?.lowercased() != request.authority?.lowercased()
     }
 
-    /// Whether a program sent a GET request on purpose.
+    /// Whether a GET request comes from a script or tool, rather than from a browser or a link checker.
     ///
-    /// Browsers send GET for each link that someone follows, and for links and pictures that no one has looked at.
-    /// Their user agents all begin with `Mozilla/`. Programs that check links send HEAD.
+    /// Browsers also send GET without the user's intent, for example to prefetch links and load images. They are
+    /// recognised by a user agent that begins with `Mozilla/`. Link checkers send HEAD.
     static func isDeliberate(_ request: HTTPRequest) -> Bool {
         request.method == .get && request.headerFields[.userAgent]?.hasPrefix("Mozilla/") != true
     }

@@ -27,7 +27,7 @@ struct TenantPattern {
 
     func tenants(among known: [TenantID], visible: [LabelMatcher]) async throws -> TenantSet {
         var found: [TenantID] = []
-        // The tenant is not known yet, so its time slices cannot be used; yield regularly to let other requests run.
+        // Yield regularly to let other requests run, because per-tenant scheduling needs a known tenant.
         let sliceSize = Self.matchesPerSlice / max(1, alternatives.count)
         for (index, tenant) in known.enumerated() {
             if index > 0, index.isMultiple(of: sliceSize) {

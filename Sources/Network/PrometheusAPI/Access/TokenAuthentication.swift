@@ -5,7 +5,7 @@ internal import MetricsModel
 internal import Querying
 internal import Synchronization
 
-/// Admits requests by their access tokens, or by what a service mesh says about requests without one.
+/// Admits requests by their access token or, if they have none, by the client identity that a service mesh reports.
 package final class TokenAuthentication: Sendable {
     private let directory: any AccessTokenDirectory
     private let mesh: MeshAccess
@@ -31,7 +31,7 @@ package final class TokenAuthentication: Sendable {
     /// - Parameters:
     ///   - hasTLS: Whether the connection has TLS.
     ///   - allowsFederation: Whether a request may read the data of several tenants.
-    ///   - hasPattern: Whether a pattern will choose among the tenants of the caller, so that none are returned.
+    ///   - hasPattern: Whether the request has a tenant pattern; it is resolved later, so no tenants are returned.
     /// - Returns: nil if the route is for anyone.
     func admit(
         _ request: Request,
@@ -107,7 +107,7 @@ package final class TokenAuthentication: Sendable {
         }
         let named = try Authentication.namedTenants(request, for: access)
         if named == nil, access == .optionalTenants {
-            // The route needs no tenant, so it also serves callers whose tenants do not fit into one request.
+            // The route needs no tenant, so continue without one if the caller has all tenants or more than `limit`.
             guard case .only(let own) = caller.tenants, own.count <= limit else { return nil }
         }
         return try TenantSet(

@@ -40,7 +40,7 @@ final class DeletionBacklog: Sendable {
             }
         }
         let all = try await store.deletionsInForce(of: tenant, overlapping: .all) + unstored
-        // A single request has limits of its own, and waiting would not help it.
+        // Always admit a request if the backlog is empty: it has its own size limits, and waiting would free no room.
         if all.count > 1 { try await checkSize(of: all, tenant) }
         return try await order()
     }

@@ -73,7 +73,7 @@ package struct OperationsAPI: Sendable {
                 [.get],
                 ["/metrics"],
                 for: .operators,
-                // A Prometheus that scrapes should not be able to change anything.
+                // Require only the read scope, so that the token of a scraping Prometheus cannot change anything.
                 scope: .read,
                 "Shows the metrics of the process.",
                 answers: [

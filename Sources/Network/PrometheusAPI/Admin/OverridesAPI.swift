@@ -148,8 +148,9 @@ package struct OverridesAPI: Sendable {
 
     static func tag(_ version: Int64) -> String { "\"\(version)\"" }
 
-    /// The author of a change; a client with a token can put any name into `X-Engram-Author`, so
-    /// the name of its token comes first.
+    /// The author of a change, from `X-Engram-Author`.
+    ///
+    /// A client can put any name into that header, so with a token the result is `TOKEN NAME (HEADER VALUE)`.
     private static func author(of request: Request, _ context: APIContext) throws -> String {
         let named = try text(authorField.flatMap { request.headers[$0] }, "X-Engram-Author")
         guard let caller = context.caller else { return named }

@@ -7,8 +7,8 @@ struct FormParameters {
     /// The parameters that may be read; nil for any.
     private let declared: [Route.Parameter]?
 
-    /// - Parameter declared: The parameters of the route. A debug build stops if the handler reads another one, because
-    ///   `docs/reference/api.md` would not have it.
+    /// - Parameter declared: The parameters of the route. A debug build traps if the handler reads an undeclared one,
+    ///   because it would be missing from `docs/reference/api.md`.
     init(declared: [Route.Parameter]? = nil) { self.declared = declared }
 
     /// The parameters of the URL.

@@ -57,7 +57,8 @@ package struct JSONBuffer {
 
     /// Writes an object of label names and values, in order of name.
     package mutating func labels(_ labels: Labels) {
-        // A label without escapes needs its name, its value and six more bytes in JSON, and no less in the series key.
+        // Without escapes, a label is no longer in JSON than in the series key, so the key's size plus braces is
+        // enough.
         let size = labels.key.count + 2
         let written = bytes.writeWithUnsafeMutableBytes(minimumWritableBytes: size) {
             PlainText.write(labels, to: $0)

@@ -28,7 +28,8 @@ enum PlainText {
     /// - Returns: The number of bytes written; 0 if a name or value is not plain or the memory is too small.
     static func write(_ labels: Labels, to target: UnsafeMutableRawBufferPointer) -> Int {
         labels.key.withUnsafeBufferPointer { key in
-            // A label needs six bytes besides its name and value in JSON, and at least as many in the series key.
+            // The key's size plus braces is enough: JSON adds six bytes per label, and the series key adds at least
+            // six.
             guard target.count >= key.count + 2 else { return 0 }
             var cursor = LabelCursor(key)
             var offset = 1
@@ -71,7 +72,7 @@ enum PlainText {
     private static func isSpecial(_ byte: UInt8) -> UInt8 {
         func bit(_ condition: Bool) -> UInt8 { condition ? 1 : 0 }
         let isUnprintable = bit(byte &- 0x20 >= 0x7f - 0x20)
-        // `"` and `&` differ in one bit, and so do `<` and `>`.
+        // One comparison finds both `"` and `&`, which differ in one bit; the same holds for `<` and `>`.
         return isUnprintable | bit(byte | 4 == UInt8(ascii: "&"))
             | bit(byte | 2 == UInt8(ascii: ">")) | bit(byte == UInt8(ascii: "\\"))
     }

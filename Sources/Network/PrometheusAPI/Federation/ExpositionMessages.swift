@@ -5,7 +5,7 @@ internal import Querying
 internal import RemoteWrite
 internal import TextFormats
 
-/// Writes samples as messages `io.prometheus.client.MetricFamily`, each after its length.
+/// Writes samples as length-prefixed `io.prometheus.client.MetricFamily` protobuf messages.
 struct ExpositionMessages: ExpositionWriter {
     /// The values of `MetricType`.
     private enum Kind: UInt64 {

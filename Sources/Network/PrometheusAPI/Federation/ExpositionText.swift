@@ -44,7 +44,7 @@ struct ExpositionText: ExpositionWriter {
         if isOpenMetrics { bytes.writeString("# EOF\n") }
     }
 
-    /// Declares the type of a metric, unless that would be the second declaration for its lines, which parsers refuse.
+    /// Writes the `# TYPE` line of a metric, unless an earlier one covers it; parsers reject a second declaration.
     private mutating func begin(_ name: String, _ type: String) {
         guard ByteString(name) != metric else { return }
         metric = ByteString(name)

@@ -115,12 +115,12 @@ struct AnswerSpool: Sendable {
         let last: ByteBuffer
         let claim: MemoryClaim
 
-        /// Returns the first bytes of `range`, as many as one write to the client should have.
+        /// Returns the bytes for the next write to the client, from the start of `range`.
         func part(of range: Range<Int>) throws -> ByteBuffer {
             guard range.lowerBound < stored, let file else {
                 let start = last.readerIndex + range.lowerBound - stored
-                // A writer accepts any part at once. Writing the last kilobyte separately makes it wait, and
-                // so keep the claim, until the client has the rest.
+                // A write of any size returns at once, and only the next write waits for the client. So send the last
+                // kilobyte separately, which keeps the memory claim alive until the client has read the rest.
                 let count = range.count > 64 << 10 ? range.count - 1024 : range.count
                 return last.getSlice(at: start, length: count) ?? ByteBuffer()
             }

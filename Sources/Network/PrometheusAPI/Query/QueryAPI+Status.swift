@@ -58,7 +58,7 @@ extension QueryAPI {
         ]
     }
 
-    /// The `features` that Grafana reads: without an entry, it sees a Prometheus whose rules cannot be edited.
+    /// The `features` reported to Grafana; without any, Grafana treats the server as a Prometheus with read-only rules.
     ///
     /// `ruler_config_api` stands for rules that can be edited, `federated_rules` for rules about several tenants.
     private var editingFeatures: [String] {

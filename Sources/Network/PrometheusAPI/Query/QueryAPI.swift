@@ -269,7 +269,7 @@ package struct QueryAPI: Sendable {
             of: try context.tenants,
             matching: selectors,
             in: try range(parameters, context),
-            // One more entry tells whether the list was cut off.
+            // Fetch one entry more than the limit, to detect whether the list is truncated.
             limit: (1..<Int.max).contains(limit) ? limit + 1 : nil,
             partial: try parameters.partialAnswer()
         )

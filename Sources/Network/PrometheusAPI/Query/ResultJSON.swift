@@ -117,7 +117,7 @@ enum ResultJSON {
         write: (Element, inout JSONBuffer) throws -> Void
     ) rethrows {
         let isCut = limit > 0 && elements.count > limit
-        // This warning goes first, so that it is shown and not only counted.
+        // Put this warning first, because warnings beyond `maximumNotes` are only counted.
         if isCut { warnings.insert("results truncated due to limit", at: 0) }
         for (index, element) in elements.prefix(isCut ? limit : elements.count).enumerated() {
             if index > 0 { json.raw(",") }

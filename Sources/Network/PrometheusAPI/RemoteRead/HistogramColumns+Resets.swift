@@ -9,7 +9,7 @@ extension HistogramColumns {
     mutating func exposeResets() {
         for index in values.indices.dropFirst() {
             let (last, next) = (values[index - 1], values[index])
-            // Other changes of the schema or of the bounds are resets in themselves.
+            // Skip gauges and stale markers, and also a higher schema or changed bounds, which already signal a reset.
             guard next.resetHint != .gauge, !next.isStaleMarker, next.schema <= last.schema,
                 next.usesCustomBounds == last.usesCustomBounds,
                 next.customBounds == last.customBounds

@@ -27,7 +27,8 @@ struct ResourceMiddleware: RouterMiddleware {
         let tenant = context.requestedTenants?.tenants[0] ?? .anonymous
         context.memory = RequestMemory(of: tenant, in: resources.ledger)
         try context.memory.take(head: request.head)
-        // Probes and operators must not wait for any tenant. A write changes threads once its body has arrived.
+        // Probes and operator requests stay off the tenants' threads, so that no tenant can delay them. A write moves
+        // to its tenant's threads later, once its body has arrived.
         if route.access.isForTenants, !route.isWrite {
             context.executor = resources.executors(tenant)
         }

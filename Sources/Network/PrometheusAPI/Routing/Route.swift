@@ -13,7 +13,7 @@ struct Route: Sendable {
     enum Access: Sendable {
         /// No tenant is needed, and none is read.
         case anyone
-        /// Like ``anyone``, but the proxy in front should keep tenants away.
+        /// A route for operators: it needs no tenant, and a proxy in front should block tenants from calling it.
         case operators
         /// Exactly one tenant.
         case tenant

@@ -90,7 +90,7 @@ extension Router where Context == APIContext {
 private struct RouteMiddleware: RouterMiddleware {
     let route: Route
 
-    /// By convention, scripts of pages that have a sign-in of their own send this header.
+    /// The header that, by convention, marks requests from a web page with its own sign-in form.
     private static let requestedWith = HTTPField.Name("X-Requested-With")
 
     func handle(

@@ -19,7 +19,7 @@ enum RuleBody {
                 status: .contentTooLarge
             )
         }
-        // The nodes of YAML and the parsed rules take far more than their text.
+        // Charge 16 times the body's size, because YAML nodes and parsed rules take far more memory than their text.
         try context.memory.take(16 * body.readableBytes, for: .requests)
         guard let text = String(validating: body.readableBytesView, as: UTF8.self),
             !text.utf8.contains(0)

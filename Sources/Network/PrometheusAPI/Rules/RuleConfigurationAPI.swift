@@ -47,7 +47,7 @@ package struct RuleConfigurationAPI: Sendable {
 
     /// - Parameter states: The API for requests that want rule states in Prometheus' JSON format.
     func routes(beside states: RulesAPI? = nil) -> [Route] {
-        // Grafana lists the groups with a token that may only read.
+        // Also accept the read scope, because Grafana lists the groups with a read-only token.
         reading(beside: states).map { route in
             var route = route
             route.otherScope = .read

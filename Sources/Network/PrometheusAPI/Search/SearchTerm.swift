@@ -1,15 +1,15 @@
-/// A text that names and values are compared with, as the search of Prometheus 3.14 does it.
+/// A search term, which is matched against names and values in the same way as in Prometheus 3.14.
 struct SearchTerm: Sendable {
     enum Method: String, CaseIterable, Sendable {
-        /// The characters of the term have to occur in this order.
+        /// The text must contain the characters of the term in order, possibly with gaps.
         case subsequence
-        /// The term is in the text, or both are similar.
+        /// The text must contain the term, or be similar to it.
         case jaroWinkler = "jarowinkler"
     }
 
     private let characters: [Unicode.Scalar]
     private let method: Method
-    /// The lowest score of a similar text, 0…1.
+    /// The minimum score of a fuzzy match, from 0 to 1.
     private let threshold: Double
 
     init(_ term: String, by method: Method, threshold: Double) {
@@ -28,7 +28,7 @@ struct SearchTerm: Sendable {
             return score > 0 && score >= threshold ? score : nil
         case .jaroWinkler:
             if let start = Self.position(of: characters, in: text) {
-                // The score falls from 1 at the beginning to 0.1 at the end.
+                // The score falls from 1 for a match at the start of the text to 0.1 for a match at its end.
                 return 1 - 0.9 * Double(start) / Double(text.count - characters.count)
             }
             guard threshold > 0 else { return nil }
@@ -46,7 +46,7 @@ struct SearchTerm: Sendable {
     }
 }
 
-/// Rates how close together the characters of a term are in a text that has them in the same order.
+/// Scores a subsequence match: the closer together the term's characters are in the text, the higher the score.
 private enum Subsequence {
     /// A factor that reserves the score 1 for an exact match.
     private static let scale = 0.999
@@ -64,7 +64,10 @@ private enum Subsequence {
         return best < 0 ? 0 : best / Double(term.count * term.count) * scale
     }
 
-    /// Each run of neighbouring characters adds the square of its length; gaps subtract their share of the text.
+    /// Rates the match that begins at `start`; nil if there is none.
+    ///
+    /// Each run of consecutive matching characters adds the square of its length. Each gap subtracts its length divided
+    /// by the length of the text.
     private static func rating(
         of term: [Unicode.Scalar],
         in text: [Unicode.Scalar],
@@ -84,13 +87,13 @@ private enum Subsequence {
             rating += Double((next - runStart) * (next - runStart))
             runEnd = next
         }
-        // The text after the last run counts half.
+        // The text after the last run costs half as much as a gap.
         if runEnd < text.count { rating -= Double(text.count - runEnd) * share * 0.5 }
         return rating
     }
 }
 
-/// The similarity of two texts by Winkler (1990), for typing errors.
+/// The Jaro-Winkler similarity of two strings (Winkler, 1990), which lets a search tolerate typos.
 private enum JaroWinkler {
     /// The weight of each character in a common prefix.
     private static let prefixWeight = 0.1

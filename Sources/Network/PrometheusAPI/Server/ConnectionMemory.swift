@@ -23,7 +23,7 @@ final class ConnectionMemory: ChannelInboundHandler {
     private var buffer: MemoryClaim?
     private var wantsLargeBuffer = false
     private var isRefused = false
-    /// Whether the decoder has passed on a large amount at once; the charge for it stays until the connection ends.
+    /// Whether the decoder's buffer has grown large; it never shrinks, so it stays charged until the connection ends.
     private(set) var hasLargeDecoder = false
 
     init(_ ledger: MemoryLedger, isHTTP1: Bool) {

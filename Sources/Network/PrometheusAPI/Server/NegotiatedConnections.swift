@@ -108,7 +108,7 @@ extension HTTPServerBuilder {
 }
 
 extension Request {
-    /// The request with a rare method, such as PROPFIND, replaced by TRACE, which the router can refuse.
+    /// The request, with a method unknown to the router (such as PROPFIND) replaced by TRACE, which no route accepts.
     fileprivate var withKnownMethod: Request {
         guard !Router<APIContext>.methods.contains(method) else { return self }
         var head = head

@@ -1,9 +1,9 @@
 internal import NIOCore
 internal import NIOTLS
 
-/// Tells by the first bytes of a connection without TLS whether it has HTTP/2 (RFC 9113, 3.3), and removes itself.
+/// Detects HTTP/2 on a plaintext connection from its first bytes (RFC 9113, 3.3), and then removes itself.
 ///
-/// It reports the protocol as a handshake of TLS does, so that both kinds of connections are set up alike.
+/// It reports the protocol with the same event as a TLS handshake, so both kinds of connections share their setup.
 final class PrefaceReader: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer

@@ -1,9 +1,9 @@
 /// Joins JavaScript modules into one text, so that a browser needs one request instead of a hundred.
 ///
-/// Each module becomes a function that runs once and returns what it exports. Only the forms that our files have are
-/// known: `import { a, b as c } from "…";`, `await import("…")`, and `export` before a function, a constant or a class. The
-/// formatter writes each of them at the same place of a line. Imports have no cycles, and the text of a template literal
-/// does not span lines.
+/// Each module becomes a function that runs once and returns what it exports. Only the syntax that our files use is
+/// supported: `import { a, b as c } from "…";`, `await import("…")`, and `export` before a function, a constant or a
+/// class. The bundler relies on how the code formatter lays these out. Imports must have no cycles, and the text of a
+/// template literal must not span lines.
 struct ModuleBundle {
     /// All modules by their paths.
     private let texts: [String: String]

@@ -13,7 +13,7 @@ package struct WebAPI: Sendable {
         package var version: String
         /// `none`, `header` or `token`.
         package var authentication: String
-        /// The address of a trace, with `{trace_id}` in the place of its ID; empty if there is none.
+        /// The URL template for links to traces, with `{trace_id}` as the placeholder; empty if there is none.
         package var traceLink: String
         /// See the key `ui.traceSearch`.
         package var traceSearch = ""

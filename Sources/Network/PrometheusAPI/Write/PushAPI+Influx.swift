@@ -56,7 +56,7 @@ extension PushAPI {
 
     /// The InfluxDB version header, without which some clients fail.
     ///
-    /// Version 1.8 is the one that has the paths of both 1 and 2.
+    /// Engram reports version 1.8, because that version serves the paths of both InfluxDB 1 and 2.
     private static let influxVersion = HTTPField.Name("X-Influxdb-Version")
 
     @Sendable private func pushInflux(

@@ -21,7 +21,7 @@ enum WriteContent {
         return compression
     }
 
-    /// The compression of remote write, which is snappy; clients that try others rely on being refused.
+    /// Accepts only snappy for remote write; clients that try another compression need the refusal to fall back.
     static func compression(_ headers: HTTPFields) throws(WriteFailure) -> BodyCompression {
         guard let encoding = headers[.contentEncoding] else { return .snappy }
         guard BodyCompression(name: encoding) == .snappy else {

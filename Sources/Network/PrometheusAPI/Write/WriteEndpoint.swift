@@ -94,7 +94,7 @@ package struct WriteEndpoint: Sendable {
     /// The maximum number of compressed bytes of one request.
     private var maximumBodySize: Int { distributor.settings.maximumRequestSize }
 
-    /// - Throws: ``PushError``, which is already counted, or an error of the connection.
+    /// - Throws: ``PushError``, which the metrics have already counted, or an error of the connection.
     private func body(
         of request: Request,
         from tenant: TenantID,

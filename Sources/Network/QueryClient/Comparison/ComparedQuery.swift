@@ -1,13 +1,13 @@
 internal import Foundation
 
-/// A query that two servers are asked, with its time.
+/// A query to send to both servers in a comparison, and its evaluation time or range.
 package struct ComparedQuery: Sendable, Equatable {
     package var expression: String
     /// nil if the query has no time of its own.
     package var time: Query.Time?
     /// For a selector with a range: samples up to this time, in milliseconds, are not compared.
     ///
-    /// Prometheus 2 and servers with its engine have the sample at the start of the range, and others do not.
+    /// Prometheus 2 and servers with its engine include a sample exactly at the start of the range; others do not.
     package var rangeStart: Int64?
     /// The tolerance for this query; nil to use ``ServerComparison/tolerance``.
     package var tolerance: Double?
@@ -32,7 +32,7 @@ package struct ComparedQuery: Sendable, Equatable {
         .enumerated() {
             let line = line.trimmingCharacters(in: .whitespaces)
             guard !line.isEmpty, !line.hasPrefix("#") else { continue }
-            // A query can begin with a brace, too: {job="api"}.
+            // A line that begins with a brace is not always JSON: it may be a selector such as {job="api"}.
             guard line.hasPrefix("{"), let entry = try Self.entry(line, number: index + 1) else {
                 queries.append(ComparedQuery(line))
                 continue

@@ -42,7 +42,8 @@ struct Backup {
             guard result.damage.isEmpty || attempt == Self.maximumAttempts else { continue }
             try await copyDatabase(&line)
             let copy = try EmbeddedStore(path: copyPath, settings: .alone)
-            // If the count has changed, the copied log may have samples that the copied file considers deleted.
+            // Start over if a deletion was flushed meanwhile: the copied log may have samples that the copied database
+            // considers deleted.
             let isConsistent = try await copy.flushedDeletionCount() == deletions
             if isConsistent { try await verify(copy, &result, &line) }
             await copy.close()

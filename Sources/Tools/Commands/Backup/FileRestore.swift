@@ -47,7 +47,8 @@ struct FileRestore {
                 "\(present[0]) exists; with --force, the data that is there is set aside"
             )
         }
-        // No server starts while the marker exists. An interrupted restore may have moved files, so its marker stays.
+        // The marker file keeps servers from starting. If an interrupted restore left one, keep it even if this restore
+        // fails, because files may already have been moved.
         let marker = path + Self.unfinished
         let wasInterrupted = access(marker, F_OK) == 0
         if !wasInterrupted { _ = try FileHandle.creating(marker) }

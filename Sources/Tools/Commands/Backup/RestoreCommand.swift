@@ -131,7 +131,7 @@ struct RestoreCommand: AsyncParsableCommand {
         }
         let isNew = try await access.database.schemaVersion() == 0
         _ = try await access.migrate()
-        // This comes first, because ingesters that have seen a later state send no heartbeat until it is done.
+        // Accept the restore first, because ingesters that have seen a later state send no heartbeats until then.
         try await RingCommand.acceptAsRestored(access)
         let members = try await settledMembers(access)
         let dead = members.filter { $0.heartbeatAge > heartbeat.timeout }
@@ -152,7 +152,8 @@ struct RestoreCommand: AsyncParsableCommand {
         while true {
             let waited = Int64((.now - began) / .milliseconds(1))
             let members = try await access.store.members()
-            // An old heartbeat proves nothing, because the ingester may have refused this database until now.
+            // Wait for fresh heartbeats: a live ingester may have an old one, because it refused this database until
+            // now.
             let open = members.filter { $0.heartbeatAge >= waited }
             guard !open.isEmpty, waited <= heartbeat.timeout else { return members }
             line.show(

@@ -190,7 +190,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     private func settings(for target: ImportTarget) throws -> ImportSettings {
         let environment = ProcessInfo.processInfo.environment.filter { !$0.value.isEmpty }
-        // Unlike /tmp, /var/tmp is rarely in memory.
+        // Prefer /var/tmp, because /tmp is often held in memory.
         let temporary =
             environment["TMPDIR"] ?? (access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp")
         var settings = ImportSettings(temporaryDirectory: temporary, parseSelector: Self.matchers)
@@ -198,7 +198,7 @@ struct ImportCommand: AsyncParsableCommand {
         settings.defaultTenant = target.hasTenants ? nil : .anonymous
         settings.range = TimeRange(start: start ?? .min, end: end.map { $0 + 1 } ?? .max)
         if fillGaps, end == nil {
-            // Samples that are still on their way would look like a gap.
+            // Skip the last ten minutes, because samples that have not arrived yet would look like a gap.
             settings.range.end = SystemClock.now() - 600_000
             printError(
                 "Warning: --fill-gaps leaves out the last ten minutes, unless you give --end\n"

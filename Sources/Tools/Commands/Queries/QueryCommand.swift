@@ -25,7 +25,7 @@ struct QueryCommand: ServerCommand {
             """
     )
 
-    // A query may begin with a minus sign, as an option does.
+    // Collect unrecognized arguments, because a query that begins with a minus sign looks like an option.
     @Argument(parsing: .allUnrecognized, help: "The query.")
     var expression: [String]
 

@@ -41,7 +41,7 @@ struct RetentionStatus: Decodable {
     /// The rules, followed by a default rule for all other series.
     var allRules: [Rule] { rules + [Rule(period: period)] }
 
-    /// A line for each rule that hides samples from a reader who begins at `start`.
+    /// Returns a warning for each retention rule that hides samples at or after `start`.
     ///
     /// Times are milliseconds since the Unix epoch.
     func warnings(from start: Int64, now: Int64) -> [String] {

@@ -165,7 +165,8 @@ struct StoreAccess: Sendable {
         onEvent: @escaping @Sendable (CompactionEvent) -> Void
     ) async throws -> Compactor {
         try await loadLimits()
-        // A failover may have lost a longer retention. The check for lost commits then restarts the change delay.
+        // Wait for the check for lost commits, because a failover may have lost a change to a longer retention. If
+        // commits were lost, the check restarts the delay before a retention change takes effect.
         try await (opened.kind as? any StoreHistory)?.waitForChecks(sleep: SystemClock().sleep)
         return Compactor(
             settings: compaction,

@@ -32,7 +32,7 @@ struct MetricPoint {
         mayHaveStart = kind == .counter || kind == .histogram || kind == .summary
     }
 
-    /// Must be called for a sample that is not added, because the next one may repeat its series.
+    /// Clears the cached series; call it for a skipped sample, or the next sample could go to the wrong series.
     mutating func forgetSeries() { series = nil }
 
     @inline(__always)

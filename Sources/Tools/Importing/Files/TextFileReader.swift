@@ -72,7 +72,7 @@ struct TextFileReader: ~Copyable {
         if sample.hasExemplar { try point.add(parser.exemplar(at: timestamp), to: sample.key) }
     }
 
-    /// The first 13-digit timestamp, in 2001; a millisecond timestamp of at least this value cannot be truncated.
+    /// The smallest 13-digit timestamp in milliseconds (in 2001); a timestamp this large has lost no digits.
     private static var firstOfThirteenDigits: Int64 { 1_000_000_000_000 }
 
     private mutating func finish() throws {

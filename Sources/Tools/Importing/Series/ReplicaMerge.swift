@@ -66,7 +66,8 @@ struct ReplicaMerge {
             let isInner = before != nil && after != nil
             let length = (after ?? range.end) - (before ?? range.start)
             guard length > interval + (isInner ? interval / 2 : interval / 10) else { continue }
-            // A timestamp marks the start of a scrape, so close samples may be misordered. Stay half an interval away.
+            // Keep half an interval away from the edges of the gap: a timestamp marks only the start of a scrape, so
+            // close samples of two replicas may have been read in the opposite order.
             let first = before.map { time in
                 replica.times.partitioningIndex { $0 - time > interval / 2 }
             }

@@ -31,7 +31,7 @@ extension Expression {
             node.selector.shift.pin(at: time)
             return .matrixSelector(node)
         case .subquery(var node):
-            // Selectors inside of a subquery are relative to its times.
+            // Pin only the subquery, because the selectors inside it are evaluated relative to its steps.
             node.shift.pin(at: time)
             return .subquery(node)
         case .parenthesized(var node):

@@ -71,7 +71,7 @@ struct LoadReader {
 
     private func checkTimes(_ series: ScriptLoad.Series) throws(SyntaxFault) {
         let count = Int64(series.points.count)
-        // Leaves room for the offsets and ranges of queries.
+        // Limit times to 292 years, so that adding the offsets and ranges of queries cannot overflow.
         guard !count.multipliedReportingOverflow(by: load.step).overflow,
             count * load.step <= Int64.max / 1_000_000
         else { throw SyntaxFault(reason: "a point is later than 292 years after the start") }

@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 
 extension HistogramColumns {
-    /// Sets the hint of each histogram that continues the previous one and has no hint yet.
+    /// Marks each histogram without a reset hint as "not a reset" if it continues the previous histogram's counts.
     ///
     /// Scripts expect the storage to do this. A histogram that does not continue the previous one keeps its
     /// hint; Prometheus' storage also says `unknown` whenever it begins a new chunk.
