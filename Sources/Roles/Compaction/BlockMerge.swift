@@ -44,7 +44,7 @@ public struct BlockMerge: ~Copyable, Sendable {
     private var columns = SampleColumns()
     /// Series that were merged so far, counted once for each block that has them.
     public private(set) var passedCount = 0
-    /// Whether the last block ended with a series of which the next block has further samples.
+    /// Whether the last merged block ended in the middle of a series, which continues in the next block.
     package private(set) var hasDividedSeries = false
     /// The value that ``passedCount`` reaches once all blocks are merged.
     public let seriesCount: Int
@@ -138,7 +138,7 @@ public struct BlockMerge: ~Copyable, Sendable {
         guard let first = lowestSource(), let series = sources[first].scan.current,
             let labels = sources[first].labels
         else { return }
-        // Moved out and back, so that its memory is used again.
+        // The buffer is moved out and back, so that its memory is reused.
         var memory = SampleColumns()
         swap(&memory, &columns)
         var merge = SampleMerge(emptying: &memory)

@@ -72,7 +72,7 @@ public struct CompactionPlan: Sendable, Equatable {
         }
         let isMoved = merged.contains { $0.objectKey != nil }
         if isDayHeld || isMoved && !isQuiet && Self.size(fresh) < Self.largestWaitingSize {
-            // The held block stays, or more late samples will come, so the day's blocks are left alone.
+            // Merge only the new blocks, because a block of the day is held or more late samples are expected.
             jobs =
                 fresh.count >= Self.lateCount
                 ? [

@@ -3,8 +3,9 @@ internal import CoreMetrics
 internal import MetricsModel
 
 extension Compactor {
-    /// Processes deletion requests before anything is merged, because a block that has not seen a request is not
-    /// merged with others.
+    /// Processes deletion requests.
+    ///
+    /// This runs before the merges, because a block is not merged while a request still has to be applied to it.
     func delete(_ tally: PassTally) async throws {
         guard let deletions else { return }
         // Without this flag, each tenant in turn would wait for an unavailable bucket.

@@ -262,12 +262,11 @@ public final class Compactor: Sendable {
     }
 
     private func jobs(of day: CompactionDay) async throws -> [CompactionPlan.Job] {
-        // Deletions are read after the blocks: a request that comes later is newer than all that these blocks have
-        // seen.
+        // Read the deletions after the blocks, so that the list includes every request that these blocks have seen.
         let found = try await store.blocks(of: day.tenant, overlapping: day.range)
         let inForce = try await store.deletionsInForce(of: day.tenant, overlapping: .all)
         // A block with an unprocessed deletion cannot be merged with one that has seen the deletion: the merged block
-        // would either lose samples of the one or keep samples of the other.
+        // would either keep deleted samples or lose samples written after the deletion.
         let isMeant = { (block: BlockRecord) in
             inForce.contains { $0.number > block.deletionsSeen && $0.range.overlaps(block.range) }
         }

@@ -88,7 +88,7 @@ struct DeletionPass {
             let cause = report.failure ?? "the bucket does not answer"
             report.failure = leftCount == 1 ? cause : "\(cause); \(leftCount) blocks are left"
         }
-        // A request that a late block has not seen stays for the next pass.
+        // The store refuses to finish a request that a newly stored block has not seen; the next pass retries it.
         for deletion in stored where try await store.advance(deletion, to: .done) {
             report.finished += 1
         }

@@ -1,9 +1,10 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Decides what retention removes of a tenant: the samples that none of its recent policies keeps.
+/// Decides which of a tenant's samples retention removes: those that none of its recent policies keeps.
 ///
-/// A block loses a series only when all of the block is past the period, so it is written again once for each period.
+/// A block loses a series only when the whole block is past that series' retention period, so the block is rewritten
+/// once for each period.
 struct RetentionPlan: Sendable {
     /// The blocks that lose the same series.
     struct Step: Sendable {

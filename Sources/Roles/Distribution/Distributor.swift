@@ -250,7 +250,8 @@ public final class Distributor: Sendable {
         } catch {
             throw PushError(error)
         }
-        // Labels that a reader has assembled may be far larger than the body, and so may the tables of short series.
+        // Reserve more memory if needed: assembled labels, and the tables for short series, may be far larger than the
+        // body.
         let tables = request.scratch.series.rows.count * DistributorSettings.bytesPerSeries
         let needed =
             max(tables, request.scratch.series.messageSize) + request.scratch.series.entrySize

@@ -26,7 +26,7 @@ public struct PushOutcome: Sendable, Equatable {
     /// Whether the request comes from an HA replica that is not elected, so that nothing of it had to be stored.
     public internal(set) var isDeduplicated = false
 
-    /// Whether a replica may have kept a sample that was refused, in the place of the acknowledged value.
+    /// Whether a replica may have kept a sample that was refused, instead of the acknowledged value.
     package private(set) var mayKeepRefusedValue = false
 
     mutating func noteUnconfirmedWithdrawal() {

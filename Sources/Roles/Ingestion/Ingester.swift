@@ -93,7 +93,7 @@ public final class Ingester: IngesterClient {
     ///
     /// Samples that are in a head by then can still be read, and later flushes include them.
     public func setLife(_ life: MemberLife) {
-        // The last run may have flushed just before its end.
+        // Report a recent flush, because the previous run may have flushed just before it ended.
         if life.takesReads, !self.life.takesReads { heads.noteFlushOfAll() }
         journal.lifecycle.withLock { $0 = life }
     }
@@ -150,7 +150,8 @@ public final class Ingester: IngesterClient {
             try await admit(batch.tenant)
         }
         let life = life
-        // The last writes before a stop can be withdrawn until they are flushed.
+        // A stopping ingester still accepts withdrawals, so that its last writes can be withdrawn until they are
+        // flushed.
         guard life.takesWrites || life.takesReads && batch.withdrawnReceipt != nil else {
             throw IngesterError.notAcceptingWrites(state: life.name)
         }
@@ -214,12 +215,12 @@ public final class Ingester: IngesterClient {
         let batch = append.batch
         return try tenant.state.withLock { state throws(IngesterError) in
             guard !state.isForgotten else { return false }
-            // Checked again under the lock. A flush that begins after the state has changed takes this lock later, so
-            // that it includes all samples.
+            // Check the state again under the lock. A flush that begins after a state change takes this lock later, so
+            // it includes all accepted samples.
             let life = life
             guard life.takesWrites else { throw .notAcceptingWrites(state: life.name) }
-            // For the same reason: samples that the flush of a recovery has not seen must not be added before the log
-            // accepts them.
+            // Check the log under the lock too, so that no sample is added after the flush of `recoverLog` and before
+            // the log works again.
             if let cause = log.failureReason {
                 throw .notAcceptingWrites(state: "read only, its log failed: \(cause)")
             }

@@ -48,7 +48,7 @@ public struct IngestionSettings: Sendable {
     }
     /// The milliseconds after a write in which a distributor can still withdraw it; see `docs/design/merging.md`.
     package var withdrawalTime: Int64 = 1000
-    /// Lets time pass before a replica stores a cut with new samples, so that refused ones can be withdrawn from it.
+    /// Waits before a replica stores a cut with new samples, so that refused ones can be withdrawn from it.
     package var pause: @Sendable (Duration) async -> Void = { _ in }
 
     public init() {}

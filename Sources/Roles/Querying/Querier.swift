@@ -165,7 +165,7 @@ public final class Querier: Sendable {
         _ read: TenantRead
     ) async throws -> PlanTree {
         var tree = plan.tree
-        // Above this limit, the estimate does not read labels, so it would also count series that a token hides.
+        // Lift the limit if a token hides series: above it the estimate reads no labels, and would count hidden series.
         let limit =
             read.tenants.visible.isEmpty ? admission.settings.maximumEstimateLabelSize : .max
         for selector in plan.selectors {
@@ -226,7 +226,7 @@ public final class Querier: Sendable {
         "max_query_lookback hides the samples older than \(DurationText.text(milliseconds: milliseconds))"
     }
 
-    /// Retries a response with its reads running alone, if it does not fit in memory beside the tenant's other requests.
+    /// Builds a response; if the tenant's other requests leave too little memory, retries with its reads running alone.
     package func repeatingIfCrowded<Value>(
         _ respond: () async throws -> Value
     ) async throws -> Value {

@@ -3,8 +3,9 @@ internal import MetricsModel
 
 /// Moves the bytes of old blocks into a bucket and back.
 ///
-/// Any number of movers may share a store, and each may die at any step: bytes leave the database in the transaction that
-/// names their verified object, and an upload that is never named is removed by a sweep. A mover holds one block in memory.
+/// Any number of movers may share a store, and each may die at any step: bytes leave the database in the transaction
+/// that records their verified object in the catalog, and a sweep removes uploads that are never recorded. A mover
+/// holds one block in memory.
 package struct BlockMover: Sendable {
     /// An event during a pass.
     package enum Event: Sendable {
@@ -55,7 +56,7 @@ package struct BlockMover: Sendable {
 
     /// Stops all moves, and brings the bytes of all blocks back into the database; their objects are released.
     ///
-    /// - Throws: As ``moveDueBlocks(onEvent:)``. Another call continues.
+    /// - Throws: As ``moveDueBlocks(onEvent:)``. The next call resumes the work.
     package func moveAllBack(onEvent: (Event) -> Void) async throws -> Report {
         try await catalog.state().check(bucket.objects)
         try await catalog.setMovedBack(true)
@@ -74,7 +75,7 @@ package struct BlockMover: Sendable {
     }
 
     /// - Parameter move: Returns false if there was nothing to do.
-    /// - Returns: Whether it has failed for a reason that concerns only this block.
+    /// - Returns: Whether the move has failed for a reason that concerns only this block.
     private func attempt(
         _ block: BlockRecord,
         _ report: inout Report,
@@ -99,7 +100,7 @@ package struct BlockMover: Sendable {
         try await uploader.probe(keys)
         let key = keys.key(for: block, random: bucket.random())
         guard try await catalog.beginMove(of: block, to: key) else { return false }
-        // In pieces, so that no transaction is long and the block is in memory only once.
+        // Read in pieces, so that no transaction is long and the block is in memory only once.
         var body: [UInt8] = []
         body.reserveCapacity(block.size)
         for piece in RangeRequests.plan([0..<block.size]).map(\.bytes) {

@@ -2,11 +2,11 @@ package import ClusterInterface
 internal import MetricsModel
 internal import Synchronization
 
-/// Puts the bytes of blocks into the bucket, verified and described, once the bucket has proved to be usable.
+/// Uploads blocks to the bucket, verifies them and writes their descriptions, after probing that the bucket works.
 package final class BlockUploader: Sendable {
     /// Where the samples of a new block come from.
     package enum Source {
-        /// Blocks in the database, which has room for the new one too if the bucket fails.
+        /// Blocks in the database; if the upload fails, the new block is stored there too.
         case database
         /// Blocks of which at least one is in the bucket.
         case bucket
@@ -25,7 +25,7 @@ package final class BlockUploader: Sendable {
     private let isRecovery: Bool
     private let state = Mutex(State())
 
-    /// How long work that does not need the bucket avoids it after a failure, in milliseconds.
+    /// How long optional uploads are skipped after a failure, in milliseconds.
     private static let pause: Int64 = 60_000
 
     /// - Parameter isRecovery: While the database waits to become the owner of the bucket, a recovery stores its results

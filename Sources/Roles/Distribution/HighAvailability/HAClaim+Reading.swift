@@ -26,7 +26,7 @@ extension WriteScratch {
         return HAClaim(
             cluster: HAClusterID(tenant: tenant, cluster: cluster),
             replica: replica,
-            // A sample from the future must not keep its replica elected.
+            // Clamp the time, so that a sample from the future does not keep its replica elected.
             newestSample: newestSample.map { min($0, now) }
         )
     }

@@ -15,15 +15,14 @@ internal import MetricsModel
 /// after which a client sends its backlog. Sample times are limited to the time of receipt: a sample from the future
 /// must not keep its replica elected.
 ///
-/// The store makes the election: of several distributors that write, one that has seen the newest version wins. This
-/// type says what to write, and adopts what was written. The time at which the elected replica was last received from
-/// is written when the store's record is older than the update timeout. So other distributors see it alive before the
-/// failover timeout ends. Times are milliseconds by the caller's clock, which may jump; ages in rows are by the store's
-/// clock.
+/// The store decides the election: if several distributors write, one that has seen the newest version wins. This type
+/// says what to write, and adopts what was written. The time of the elected replica's last request is written when the
+/// store's record is older than the update timeout. So other distributors see the replica alive before the failover
+/// timeout ends. Times are milliseconds by the caller's clock, which may jump; ages in rows are by the store's clock.
 struct HAElection: Sendable, Equatable {
     /// The decision on how to handle a request.
     enum Decision: Sendable, Equatable {
-        /// The request comes from the elected replica. Samples up to a time are dropped; nil stores all.
+        /// The request comes from the elected replica. Samples up to the time `after` are dropped; nil stores all.
         case accept(after: Int64?)
         /// The request comes from another replica.
         case deduplicate
@@ -36,7 +35,7 @@ struct HAElection: Sendable, Equatable {
         var replica: String
         /// Version of the election in the store; 0 if the store has lost it.
         var version: Int64
-        /// Samples up to this time come from the replica before; `Int64.min` if there was none.
+        /// Samples up to this time come from the previously elected replica; `Int64.min` if there was none.
         var startTime: Int64
         /// Time of the newest stored sample of any replica; `Int64.min` if there is none.
         var newestSample: Int64
@@ -199,7 +198,8 @@ struct HAElection: Sendable, Equatable {
             new.newestSample = max(new.newestSample, old.newestSample)
             new.startTime = max(new.startTime, old.startTime)
         } else {
-            // The distributor that wrote the row may not know the last samples that this one stored of the old replica.
+            // Move the start forward: the row's writer may not know the old replica's last samples that were stored
+            // here.
             new.startTime = max(new.startTime, old.newestSample)
         }
         elected = new

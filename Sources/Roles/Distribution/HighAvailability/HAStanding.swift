@@ -22,6 +22,6 @@ enum Admission {
     case byElection
     /// The request comes from the failover buffer, and its replica was elected since; samples up to a time are dropped.
     case replay(after: Int64)
-    /// This process has made its samples. They have no HA replica, and do not count against the tenant's rate.
+    /// This process has produced the samples itself. They have no HA replica, and are exempt from the rate limit.
     case own
 }

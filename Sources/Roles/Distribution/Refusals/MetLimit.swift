@@ -12,11 +12,11 @@ public struct MetLimit: Sendable, Equatable {
         self.value = value
     }
 
-    /// The limit behind a reason.
+    /// Finds the limit that causes refusals for this reason.
     ///
-    /// If two limits are set, it is the one for the whole cluster.
+    /// If two limits are set, the one for the whole cluster is chosen.
     ///
-    /// nil if there is no limit behind the reason, or if the limit is a list.
+    /// Returns nil if the reason has no limit, or if the limit is a list.
     init?(_ reason: DiscardReason, in limits: TenantLimits) {
         let met = reason.limits.compactMap { definition in
             definition.text(in: limits).map { (definition, $0) }

@@ -1,7 +1,6 @@
 internal import MetricsModel
 
-/// Counts what is refused of a request, and describes the first refusal for the client and some others for
-/// ``DiscardLog``.
+/// Counts the refusals of a request, and describes the first one for the client and a few more for ``DiscardLog``.
 struct RefusalTally: Sendable {
     /// A refused series.
     struct Example: Sendable {
@@ -14,7 +13,7 @@ struct RefusalTally: Sendable {
     /// The first refusal, with its series and reason; nil if there is none.
     private(set) var first: String?
     private(set) var counts: [DiscardReason: Int] = [:]
-    /// Some of the refused series, with at least one for each reason; each series is there once for a reason.
+    /// Some of the refused series, with at least one for each reason; a series appears at most once per reason.
     private(set) var examples: [Example] = []
     /// The number of refusals whose description was built.
     private var describedCount = 0

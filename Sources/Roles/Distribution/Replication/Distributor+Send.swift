@@ -263,7 +263,7 @@ extension WritePlan {
         of write: PreparedWrite
     ) throws(AnswerError) -> [QuorumWrite.RefusedSample] {
         guard answer.unknownRows.allSatisfy({ Int($0) < target.batch.rowCount }),
-            // Each row at most once: otherwise the second batch could be larger than the first.
+            // Each row may be named at most once; otherwise the second batch could be larger than the first.
             answer.unknownRows.count <= target.batch.rowCount
         else { throw .outOfRange }
         var refused: [QuorumWrite.RefusedSample] = []

@@ -256,7 +256,7 @@ extension WritePlan.Target {
     }
 }
 
-/// Numbers sets of replicas in order of appearance; open addressing, because it is called for each series.
+/// Assigns numbers to replica sets in order of appearance; uses open addressing for speed, as it runs for each series.
 private struct ReplicaSetNumbers {
     private var sets: [ReplicaSet] = []
     /// The group numbers plus one; 0 is a free slot.

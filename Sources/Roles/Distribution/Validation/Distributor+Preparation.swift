@@ -28,7 +28,7 @@ extension Distributor {
             return PreparedWrite(preparation, of: request, standing: standing)
         }
         let scratch = request.scratch
-        // A request from the failover buffer did not count against the rate when it was received, and does not now.
+        // Requests from the failover buffer are exempt from the rate limit, both on receipt and when they are replayed.
         if case .byElection = admission { try checkRate(of: scratch, preparation) }
         if masks.isEmpty { preparation.fingerprint(scratch) }
         let receivedSize = scratch.series.sideSize

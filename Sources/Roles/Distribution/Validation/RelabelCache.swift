@@ -1,5 +1,5 @@
 internal import MetricsModel
-// The recorded API of this module lists the conformances of `Optional`, one of which is declared in PromQL.
+// This import keeps the module's recorded API unchanged, which lists a conformance of `Optional` declared in PromQL.
 internal import PromQL
 
 /// The result of relabelling for known series, so that the rules are applied once for a series instead of once for a

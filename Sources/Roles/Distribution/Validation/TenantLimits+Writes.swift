@@ -6,7 +6,7 @@ extension TenantLimits {
     /// The labels that identify HA clusters and replicas; nil if there is no deduplication.
     public var highAvailability: HALabels? {
         get {
-            // With one label for both, each replica would be a cluster of its own and lose its name.
+            // The two labels must differ, or each replica would be a cluster of its own and lose its name.
             guard acceptHASamples, ByteString(haClusterLabel) != ByteString(haReplicaLabel) else {
                 return nil
             }

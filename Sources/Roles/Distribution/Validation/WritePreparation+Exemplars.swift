@@ -36,7 +36,7 @@ extension WritePreparation {
                 let exemplar = try exemplar.content.get()
                 let timestamp = exemplar.timestamp
                 guard !isSuperseded(timestamp) else {
-                    // The exemplar of the other replica is stored, or was refused.
+                    // Drop the exemplar, because the previously elected HA replica has already delivered this time.
                     dropped.exemplars += 1
                     continue
                 }

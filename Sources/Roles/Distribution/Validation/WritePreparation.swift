@@ -107,7 +107,7 @@ struct WritePreparation {
                     )
                     if hasChanged {
                         if !droppedLabel.isEmpty {
-                            // The label can be found for certain only in a canonical key.
+                            // Remove the replica label now, because it can be found reliably only in a canonical key.
                             scratch.series.removeLabel(named: droppedLabel, ofRow: row)
                         }
                         fingerprint = scratch.series.withKey(ofRow: row) {

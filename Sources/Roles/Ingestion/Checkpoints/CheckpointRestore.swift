@@ -20,7 +20,7 @@ struct CheckpointRestore {
     private var end = LogPosition(segment: 0, offset: 0)
     private(set) var newestCut: UInt64 = 0
     private var tenant: TenantHead?
-    /// Whether the current tenant is skipped, because the log after its trim has all that it needs.
+    /// Whether the current tenant is skipped, because it was trimmed and will be rebuilt from the log alone.
     private var isSkipping = false
     private var isComplete = false
 

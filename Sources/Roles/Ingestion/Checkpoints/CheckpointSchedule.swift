@@ -1,8 +1,8 @@
-/// Decides when the next checkpoint is due: when the samples in the log have grown by an eighth of the size of the last
-/// one.
+/// Decides when the next checkpoint is due.
 ///
-/// So all checkpoints together have at most eight times as many bytes as these samples. Definitions of series do not
-/// count: reading them from the log takes no longer than reading them from a checkpoint.
+/// It is due when the samples logged since the last checkpoint reach an eighth of that checkpoint's size. So
+/// checkpoints write at most eight times as many bytes as the logged samples. Definitions of series do not count:
+/// reading them from the log takes no longer than reading them from a checkpoint.
 struct CheckpointSchedule {
     /// Bytes of samples in the log since the last checkpoint began.
     private var grown = 0

@@ -13,7 +13,7 @@ extension Ingester {
     /// flush. The heads are copied in slices while writes continue. Each slice says how much of the log it includes.
     ///
     /// - Returns: Whether there is a new checkpoint.
-    /// - Throws: If it cannot be written. The one before then stays.
+    /// - Throws: If it cannot be written. The previous checkpoint then stays in place.
     public func checkpointIfDue() async throws -> Bool {
         guard life.takesReads, log.failureReason == nil,
             journal.checkpoints.withLock({ $0.isDue(least: settings.minimumLogPerCheckpoint) })
@@ -50,7 +50,7 @@ extension Ingester {
 
     private func copy(_ tenant: TenantHead, to writer: any CheckpointWriter) async throws {
         for _ in 0..<Self.attempts {
-            // The work of a cut that has just begun or ended has to be done first.
+            // Before copying, complete the remaining work of a cut that has just begun or ended.
             while tenant.state.withLock({ state in
                 state.head.continueCut(limit: Flusher.seriesPerSlice)
                     || state.head.continueFinishing(limit: Flusher.seriesPerSlice)

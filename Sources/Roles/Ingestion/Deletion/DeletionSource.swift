@@ -12,7 +12,7 @@ struct DeletionSource: Sendable {
         try DeletionRules(await store.deletionsInForce(of: tenant, overlapping: .all), parse: parse)
     }
 
-    /// The deletions of a tenant after a number, as if they were still pending.
+    /// The deletions of a tenant with a number above `seen`, all treated as pending.
     func missed(of tenant: TenantID, after seen: Int64) async throws -> DeletionRules {
         var missed = try await store.deletions(of: tenant, overlapping: .all)
             .filter { $0.number > seen }

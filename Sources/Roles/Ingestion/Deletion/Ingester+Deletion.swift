@@ -4,7 +4,7 @@ public import MetricsModel
 internal import Synchronization
 internal import WriteAheadLog
 
-/// Deleted samples are flushed and then removed from blocks; what else is left of them is removed here.
+/// Removes deleted series, exemplars and metadata from memory; deleted samples are flushed and removed from blocks.
 extension Ingester {
     /// Sets where deletions are read; without it, deleted series, exemplars and metadata stay in memory until they are old.
     ///

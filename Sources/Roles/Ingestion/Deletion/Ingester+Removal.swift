@@ -59,7 +59,7 @@ extension Ingester {
         from state: inout TenantHead.State
     ) {
         state.apply(removal)
-        // A log that has failed accepts nothing, and is deleted before the next write.
+        // Skip the record if the log has failed: it accepts nothing, and is deleted before the next write.
         guard log.failureReason == nil, !state.isForgotten else { return }
         _ = journal.append(LogRecordEncoder.removal(removal, tenant: tenant))
     }
@@ -74,7 +74,7 @@ extension TenantHead.State {
         for metric in removal.metadata { metadata.remove(metric) }
     }
 
-    /// Repeats a removal, and frees the memory at once, so that a replay needs no more than the run before it.
+    /// Replays a removal and frees the memory at once, so that the replay needs no more memory than the original run.
     mutating func replay(_ removal: LoggedRemoval) {
         apply(removal)
         guard !removal.series.isEmpty else { return }

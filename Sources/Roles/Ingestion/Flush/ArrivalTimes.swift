@@ -5,10 +5,10 @@
 struct ArrivalTimes {
     /// All samples that were received before this time belong to cuts.
     private(set) var cutThrough = Int64.min
-    /// For each end of a window, the last time at which no later sample had arrived; ascending.
+    /// For each window end, the last time at which all uncut samples were before that end; in ascending order.
     private var looks: [(windowEnd: Int64, at: Int64)] = []
 
-    /// - Parameter windowEnd: All samples that belong to no cut are before it; nil if there are none.
+    /// - Parameter windowEnd: An upper bound on the timestamps of all uncut samples; nil if there are none.
     mutating func look(windowEnd: Int64?, at now: Int64) {
         let end = windowEnd ?? .min
         while let last = looks.last, last.windowEnd >= end { looks.removeLast() }

@@ -133,8 +133,8 @@ final class CutPublisher: Sendable {
         do {
             try await store.publish(block)
         } catch StoreError.deleted(_, let newest) where block.deletionsSeen == nil {
-            // This ingester had stored all samples that these deletions apply to before they were processed. So these
-            // are new samples, written after the deletions.
+            // Mark the block as having seen the deletions. This ingester flushed all samples that they apply to before
+            // they were processed, so the block has only samples that were written afterwards.
             block.deletionsSeen = newest
             try await store.publish(block)
         }

@@ -1,10 +1,11 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// A record of an ingester's flushes, and of those that a database is known to have.
+/// Tracks the blocks that an ingester has flushed, and which of them the database is known to have.
 ///
-/// A block is *kept* with its bytes at first. The next mark of the database becomes its *receipt*. When the database
-/// has got far enough beyond that mark, only a *trace* of the block stays: its tenant and times.
+/// A block is *kept* with its bytes at first. The next `StoreMark`, a point in the database's history, becomes its
+/// *receipt*. When the database has got far enough beyond that mark, only a *trace* of the block stays: its tenant and
+/// times.
 ///
 /// Invariant: blocks and receipts ascend by number, so the blocks without a receipt are the last ones.
 struct FlushJournal {
@@ -110,7 +111,7 @@ struct FlushJournal {
     mutating func goBack(to terms: [String: Int64]) {
         notes.receipts = Array(notes.receipts.prefix { $0.mark.isReached(by: terms) })
         notes.traces = notes.traces.compactMap { trace in
-            // The earlier blocks of a trace may have survived.
+            // Shorten a trace that the database has partly reached, because its earlier blocks may have survived.
             guard let reached = terms[trace.mark.term], reached >= trace.firstProgress else {
                 return nil
             }
@@ -136,7 +137,7 @@ struct FlushJournal {
 
     // MARK: Time passes
 
-    /// Notes the mark of a term that is checked.
+    /// Records a new mark of the database, whose term must have been checked.
     ///
     /// - Parameter through: The newest block that was committed before the mark was made; nil if there is none.
     /// - Returns: The numbers of the blocks whose bytes are no longer needed.
@@ -225,7 +226,8 @@ struct FlushJournal {
             at: place
         )
         guard notes.traces.count > Self.maximumTraces else { return }
-        // Merges the neighbours whose span is smallest for their age, so that recent traces stay the most precise.
+        // Merge the two adjacent traces that span the least time relative to their age, so that recent ones stay
+        // precise.
         let traces = notes.traces
         func cost(_ later: Int) -> Double {
             let end = Double(traces[later].mark.progress)

@@ -4,8 +4,7 @@ public import MetricsModel
 internal import Synchronization
 internal import Telemetry
 
-/// The store of an ingester whose database may go back in time: keeps flushed blocks for a while, and stores them again
-/// if the database has lost them.
+/// A block store that keeps flushed blocks for a while, and stores them again if a database failover has lost them.
 ///
 /// ``FlushJournal`` decides; see `docs/design/failover.md`.
 public final class FlushKeeper: BlockStore {
@@ -118,7 +117,7 @@ public final class FlushKeeper: BlockStore {
         let (term, seen) = (history.currentTerm, state.withLock { $0.deletionsSeen })
         let isNew = try await store.publish(block)
         var kept = block
-        // If it is stored again, all deletions that were pending or came later apply to it.
+        // Record the deletions seen so far, so that pending and later ones apply if the block is stored again.
         kept.deletionsSeen = block.deletionsSeen ?? seen
         let (entry, evicted) = state.withLock { $0.journal.add(block.record, in: term) }
         notKept.increment(by: evicted.count)
@@ -183,7 +182,8 @@ public final class FlushKeeper: BlockStore {
             limit: FlushJournal.maximumDeletions
         )
         if !doubtful.isEmpty {
-            // A database that went back may reuse numbers, so a block's number does not prove that it has seen a request.
+            // Lower `seen` below all unknown requests, because a database that has lost commits may reuse request
+            // numbers.
             let unknown = state.withLock { $0.journal.unknown(among: deletions) }
             let seen = unknown.reduce(status.deletionsSeen) { min($0, $1.number - 1) }
             try await storeAgain(doubtful, in: term, seenAtMost: seen)
@@ -194,7 +194,7 @@ public final class FlushKeeper: BlockStore {
         }
         let (expired, completeSince) = state.withLock { state in
             state.journal.remember(deletions)
-            // Blocks that were stored again came after the mark.
+            // The mark is no receipt for blocks that were just stored again, because it was made before them.
             let isCovering = status.isMarkNew && doubtful.isEmpty
             let expired = state.journal.advance(
                 to: status.mark,
@@ -213,7 +213,7 @@ public final class FlushKeeper: BlockStore {
         }
     }
 
-    /// Ends the wait of queries for this ingester, unless the ring that they use may still lack it.
+    /// Lets queries stop waiting for this ingester, unless their copy of the ring may still lack it.
     private func endWait(
         in term: String,
         isComplete: Bool,

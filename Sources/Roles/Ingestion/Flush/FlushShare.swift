@@ -5,7 +5,7 @@ public import MetricsModel
 ///
 /// Replicas hold the same samples, and one copy in the store is enough. Each ingester stores its share of a window at
 /// once. Later it stores those other series that no replica has stored. If ingesters see different rings for a moment,
-/// there may be one copy more, but never one less.
+/// a series may be stored twice, but is never omitted.
 public struct FlushShare: Sendable {
     private let ring: HashRing
     private let instance: String

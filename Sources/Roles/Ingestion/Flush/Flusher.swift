@@ -131,7 +131,7 @@ struct Flusher: Sendable {
             guard let end = end(state, now) else { return nil }
             state.arrivals.cut(before: end)
             begun.takesAll = end == .max
-            // The schedule advances even if nothing was stored, because finding that out takes a pass over all series.
+            // Advance the schedule even if there is nothing to cut, because each attempt takes a pass over all series.
             if end < .max { state.schedule.cut(before: end) }
             guard state.head.startCut(id: id, before: end) else {
                 state.head.startRemovingSeries(idleSince: now - idleTime)
@@ -239,8 +239,8 @@ struct Flusher: Sendable {
 
     /// Removes a cut that is in blocks.
     private func finish(_ cut: UInt64, of tenant: TenantHead) async {
-        // A query that has asked this ingester before has the samples from memory. One that asks later reads the
-        // catalog afterwards, and finds the blocks.
+        // No query misses these samples: an earlier one got them from memory, and a later one reads the catalog after
+        // asking this ingester, so it finds the blocks.
         let idleBefore = now() - idleTime
         tenant.state.withLock { state in
             state.head.startFinishing(cut, removingSeriesIdleSince: idleBefore)

@@ -15,7 +15,7 @@ extension Ingester {
 
     /// Stores all samples in memory that the store does not have, including those of open windows.
     public func flushAll() async -> FlushReport {
-        // The log may be read only in part, and its segments are still needed.
+        // Do not flush during the replay, because the log may be only partly read and its segments are still needed.
         guard life.takesReads else { return FlushReport() }
         log.rotate()
         return await flusher.flush(nil, isUrgent: true) { _, _ in .max }

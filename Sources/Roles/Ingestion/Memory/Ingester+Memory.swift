@@ -23,7 +23,8 @@ extension Ingester {
     public func watchMemory() async -> FlushReport? {
         metrics.memoryLimit.record(marks.limit)
         let isHigh = measureMemory() > marks.highMark
-        // A replay refers to series by their numbers, and calls `relieveReplay` when they may leave memory.
+        // Do nothing during a replay, which refers to series by number and calls `relieveReplay` when removing them is
+        // safe.
         guard isHigh, life.takesReads, relief.withLock({ $0.isDue(at: now()) }) else {
             return nil
         }
@@ -46,7 +47,7 @@ extension Ingester {
     /// - Throws: ``IngesterError/overloaded(what:limit:)`` if the tenant may not write.
     func checkMemory(forWriteOf tenant: TenantID, weight: Int) throws(IngesterError) {
         guard ledger.shortage(of: tenant, weight: weight, for: .samples) != nil else { return }
-        // An estimate alone must not refuse a write.
+        // Measure the head first, so that no write is refused because of an estimate.
         if let head = heads.existing(tenant), head.memory.isEstimated { head.measure() }
         if let shortage = ledger.shortage(of: tenant, weight: weight, for: .samples) {
             throw IngesterError(shortage)
@@ -81,13 +82,13 @@ extension Ingester {
         return marks.largest(of: sizes).map { all[$0] }
     }
 
-    /// The divisors of a window that successive early flushes keep in memory: a half, then an eighth.
+    /// How much of a window each successive early flush keeps in memory, as a divisor: a half, then an eighth.
     ///
     /// 0 keeps nothing, not even samples with timestamps in the future.
     private static let keptShares: [Int64] = [2, 8, 0]
 
-    /// Stores the oldest samples of the largest tenants until memory is below the limit, or until flushing frees no
-    /// more.
+    /// Stores the oldest samples of the largest tenants until memory is down to ``MemoryMarks/target``, everything is
+    /// flushed, or a flush fails.
     private func relieveMemory() async -> FlushReport {
         var report = FlushReport()
         metrics.earlyFlushes.increment()

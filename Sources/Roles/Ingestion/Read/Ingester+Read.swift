@@ -9,7 +9,7 @@ extension Ingester {
     public func series(_ request: SelectRequest) async throws -> [Labels] {
         guard let read = try await beginRead(request) else { return [] }
         if let limit = request.limit { return try await firstSeries(limit, of: read) }
-        // The parts are sorted at the same time; sorting all of them then only merges these runs.
+        // Each task sorts its own part, so that the final sort only has to merge sorted runs.
         return try await read.collect { head, search, _ in
             head.series(&search, limit: head.labelSetsPerSlice)
         } size: {

@@ -27,7 +27,8 @@ final class ReplayGate: Sendable {
     /// Batches that were given temporary heads; some of them may have been closed already.
     private let arrivals = Atomic(0)
 
-    /// The maximum number of new batches for a last round; so few are read quickly enough for writes to wait.
+    /// The maximum number of new batches in the last round, low enough that writes wait only briefly while they are
+    /// read.
     private static let fewBatches = 64
     /// After this number of rounds writes wait in any case: the log may grow as fast as it is read.
     private static let maximumRounds = 16
@@ -61,7 +62,7 @@ final class ReplayGate: Sendable {
             switch state.withLock({ $0.phase }) {
             case .open: return heads
             case .replaying(let temporaryHeads):
-                // Counted before anything is appended: a round without arrivals leaves none for the next one.
+                // Count the batch before it is appended, so that a round that sees no arrivals cannot miss a write.
                 arrivals.add(1, ordering: .sequentiallyConsistent)
                 return temporaryHeads
             case .held: await waitUntilChanged()

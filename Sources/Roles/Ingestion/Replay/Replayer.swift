@@ -35,7 +35,7 @@ struct Replayer: Sendable {
             journal.checkpoints.withLock { $0.noteSize(size) }
             return restored
         } catch {
-            // Without a checkpoint there may be writes in the heads already.
+            // Clear the heads only if the restore has begun; without a checkpoint they may already hold writes.
             if restore.hasBegun { heads.removeAll() }
             throw error
         }

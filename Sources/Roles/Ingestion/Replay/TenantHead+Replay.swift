@@ -132,8 +132,8 @@ extension TenantHead.State {
                 var series = known[index]
                 if series == nil {
                     let key = UnsafeBufferPointer(rebasing: keys[definition.key])
-                    // A series that the head refuses now would not have been logged. Its key was checked by the thread
-                    // that read the record.
+                    // Errors can be ignored, because only series that the head accepted were logged. The thread that
+                    // read the record has already checked the key.
                     series = try? head.createSeries(
                         definition.fingerprint,
                         key: key,

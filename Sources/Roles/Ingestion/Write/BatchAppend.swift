@@ -132,8 +132,8 @@ struct BatchAppend {
         next = part.count < rest.count ? (row, next.floats + part.count, 0) : (row + 1, 0, 0)
     }
 
-    /// Appends the floats and histograms of a row in order of time, so that samples of one kind do not make those of
-    /// the other late.
+    /// Appends the floats and histograms of a row in order of time, so that samples of one kind do not put those of the
+    /// other kind out of order.
     private mutating func appendAnyKind(
         ofRow row: Int,
         to series: SeriesReference,

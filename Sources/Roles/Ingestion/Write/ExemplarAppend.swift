@@ -172,10 +172,10 @@ struct ExemplarAppend {
         )
     }
 
-    /// The log records of what is new.
+    /// The log records for the new exemplars and metadata.
     ///
-    /// If nothing is new, but something was there before, the record is empty: the answer then waits until the first
-    /// copy is durable.
+    /// If the batch has only duplicates, an empty record is logged, so that the response waits until the first copy is
+    /// durable.
     var records: [[UInt8]] {
         var records: [[UInt8]] = []
         if exemplarsStored + exemplarsDuplicate > 0 {

@@ -11,7 +11,7 @@ extension Ingester {
 
     private struct Progress {
         var reading: RepeatedSamples.Reading
-        /// How often the row has each timestamp that is not released yet.
+        /// The number of times that each timestamp occurs in the row, for the timestamps that are not released yet.
         var counts: [Int64: Int] = [:]
         var ticket: LogTicket?
     }

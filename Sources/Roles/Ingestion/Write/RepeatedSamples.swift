@@ -51,7 +51,7 @@ struct RepeatedSamples {
 
     /// Notes that a write gives up a copy, and returns whether all writes that rely on it have done so.
     ///
-    /// - Parameter count: How often the write had the sample.
+    /// - Parameter count: The number of times that the sample occurs in the write.
     mutating func release(_ key: UInt64, count: Int, _ reading: inout Reading) -> Bool {
         guard isValid(reading.receipt) else { return false }
         var counts = releases.removeValue(forKey: key) ?? [:]

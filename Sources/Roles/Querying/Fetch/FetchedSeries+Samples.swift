@@ -42,7 +42,7 @@ extension FetchedSeries {
         var values = NeededValues.all
         /// If there are any, floats outside of them may be left out.
         var windows: SampleWindows?
-        /// The fact that the reader needs about the samples that summaries omit; nil if it needs none.
+        /// The information that the reader needs about the samples that summaries omit; nil if it needs none.
         var fact: SummaryFact?
         var mayOmit = true
     }
@@ -151,7 +151,7 @@ extension FetchedSeries {
         // Check for cancellation first, because matching the rules' selectors can take milliseconds per series.
         if isCancelled() { throw QueryError.cancelled }
         let labels = storedLabels(at: index)
-        // Every rule applies to a block that has seen no deletion.
+        // Test all rules by asking for a block that has seen no deletion.
         return rules.hidden(of: labels, in: .block(seen: .min)).isEmpty ? nil : labels
     }
 

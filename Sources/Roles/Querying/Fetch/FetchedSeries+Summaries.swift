@@ -88,7 +88,8 @@ extension FetchedSeries {
         return needed
     }
 
-    /// Disables a series' summaries if it has histograms, and in blocks that overlap its samples from another source.
+    /// Disables a series' summaries in blocks that overlap another source of it, and in all blocks if it has
+    /// histograms.
     private func forbidMixed(_ parts: ArraySlice<Part>, _ needed: inout [NeededSamples]) throws {
         let inBlocks = parts.prefix { Int($0.place) < stored.count }
         func forbid(overlapping range: TimeRange, except other: Int32 = -1) {

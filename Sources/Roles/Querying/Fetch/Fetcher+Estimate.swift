@@ -35,7 +35,7 @@ extension StoredEstimate {
         let start = max(range.start, end)
         guard range.end > start else { return 0 }
         let samples = (Double(range.end) - Double(start)) / interval
-        // A higher number means that the range is far longer than the data.
+        // Give no estimate above a billion samples, which would mean that the range is far longer than the data.
         return samples < 1e9 ? Int(samples.rounded(.up)) : nil
     }
 }

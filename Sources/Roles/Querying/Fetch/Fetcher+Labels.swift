@@ -58,8 +58,8 @@ extension Fetcher {
                 found.append(try await recentLabels(name, part).answer)
                 continue
             }
-            // Hidden series can only be recognized by whole label sets, and the last series may have the first value,
-            // so the limit is dropped.
+            // Fetch all label sets without a limit: hidden series are recognized only by their whole label sets, and
+            // the value that sorts first may belong to the last series.
             (part.limit, fetcher.lists) = (nil, lists.part())
             var texts = LabelTexts(of: name, limit: request.limit, in: lists)
             for labels in try await fetcher.visibleRecentSeries(part, deleted).answer

@@ -66,9 +66,9 @@ public final class LossCopy: Sendable {
         var losses = try await store.unacknowledgedLosses()
         let gone = Set(self.losses).subtracting(losses)
         if !gone.isEmpty {
-            // The database may have reverted to an earlier state and lost these records. Recording an acknowledged loss
-            // again changes nothing. A recovery removes the loss of unknown objects, and a sweep finds it again if it
-            // is still true.
+            // Record vanished losses again, because the database may have reverted to an earlier state; for an
+            // acknowledged loss this changes nothing. Skip the loss of unknown objects: a recovery removes it, and a
+            // sweep records it again if it still applies.
             for loss in self.losses where gone.contains(loss) && loss.cause != .objectsUnknown {
                 try await store.record(loss)
             }

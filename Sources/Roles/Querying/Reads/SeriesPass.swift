@@ -99,7 +99,7 @@ extension Fetcher {
 }
 
 extension SeriesPass {
-    /// Passes that together have the same series, each of them in order.
+    /// This pass, split if necessary into several passes that are each in label order.
     ///
     /// Blocks sort series by metric, and by labels within a metric. That is not the order of labels if a label's name is
     /// before `__name__`, such as `Zone`, or if series have no name.

@@ -171,7 +171,7 @@ package struct SeriesReader: Sendable {
         }
     }
 
-    /// The first series that are read together: those whose samples in blocks have about ``QueryingSettings/readPartSize``
+    /// The leading entries to read together, whose samples in blocks take about ``QueryingSettings/readPartSize``
     /// bytes.
     private func part(
         of entries: ArraySlice<(labels: Labels, index: Int)>,

@@ -41,7 +41,7 @@ extension Fetcher {
 
     /// Asks the ingesters of a tenant, and asks again if some did not answer and others have joined.
     ///
-    /// A missing ingester is tolerated because others have its samples, so all of these others have to be known.
+    /// A missing ingester is tolerated only because other replicas have its samples, and these may have just joined.
     func withReaders<Answer>(
         of tenant: TenantID,
         _ ask: (ReadSet) async throws -> Asked<Answer>

@@ -3,7 +3,8 @@ internal import MetricsModel
 
 /// Decides which series have to be fetched from which ingester, after some have sent series and the others digests.
 ///
-/// In the end, for each series of each ingester, the querier has the same bytes, or has fetched it from that ingester.
+/// In the end, the querier has every ingester's copy of every series: either from that ingester, or as identical bytes
+/// from another one.
 struct ReplicaComparison {
     private typealias Digest = (fingerprint: Fingerprint, checksum: UInt64)
 
@@ -21,7 +22,8 @@ struct ReplicaComparison {
     ///   - sent: The digests of the series that were received.
     ///   - told: The digests of the other members, with the failure domain of each.
     init(sent: [SeriesDigests], told: [(member: Int, domain: UInt32, digests: [SeriesDigests])]) {
-        // Usually each domain has exactly what was sent, and no table is needed.
+        // Compare sums first: usually each failure domain has exactly the received series, so no lookup table is
+        // needed.
         let total = Self.sum(sent)
         var sums: [UInt32: UInt64] = [:]
         for one in told { sums[one.domain, default: 0] &+= Self.sum(one.digests) }

@@ -31,7 +31,8 @@ enum ReplicaCounts {
             groups.compactMap { group in group.first.map { ($0, group.counted) } }
                 .sorted { $0.0 < $1.0 }.map(\.1)
         }
-        // If there are only as many ingesters as copies, their responses are usually equal, and no table is needed.
+        // If the number of ingesters equals the replication factor, their responses are usually equal, and no table is
+        // needed.
         guard Set(answers.map(checksum)).count > 1 else {
             for piece in answers.first ?? [] {
                 let numbers = groupNumbers(piece)

@@ -125,7 +125,7 @@ final class SeriesStreams: Sendable {
                 endForwarding()
             } catch {
                 state.withLock { $0.failure = $0.failure ?? error }
-                // Ingesters that wait have to end, too.
+                // Resume the waiting streams, so that they end too.
                 endForwarding()
                 throw error
             }

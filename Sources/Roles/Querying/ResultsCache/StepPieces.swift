@@ -1,6 +1,6 @@
-/// The steps of a range query, divided just after the multiples of a duration.
+/// The steps of a range query, split into pieces that each end at a multiple of a duration, inclusive.
 ///
-/// A step needs samples before it. So the step at midnight belongs to the day that ends there, whose blocks have them.
+/// A step reads the samples before it, so the step at midnight belongs to the day that ends there.
 struct StepPieces: Sendable, Equatable {
     struct Piece: Sendable, Equatable {
         /// The first and the last step of the query in this piece, in milliseconds.

@@ -127,7 +127,7 @@ final class ReadGate: Sendable {
         }
     }
 
-    /// Retries a request with its reads running alone, if its response does not fit beside the tenant's other requests.
+    /// Runs a request; if the tenant's other requests leave too little memory, retries with its reads running alone.
     func repeatingIfCrowded<Value>(_ respond: () async throws -> Value) async throws -> Value {
         var attempt = 1
         while true {
@@ -208,7 +208,7 @@ final class ReadGate: Sendable {
     ) async throws -> ReadAnswer<Value> {
         let handle = TaskHandle<ReadAnswer<Value>>()
         let read = makeRead(subject, attempt.deadline, partial) { handle.cancel() }
-        // Requests with a query have to be parsed before this check.
+        // A request with a query is checked later, after the query has been parsed.
         if !subject.hasQuery {
             try read.applyRejections(reading: TimeRange(start: subject.start, end: subject.end))
         }

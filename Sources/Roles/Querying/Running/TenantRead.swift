@@ -4,10 +4,10 @@ internal import PromQL
 internal import Scheduling
 internal import Synchronization
 
-/// One request to the querier, with all rules that hold for it; nothing reads series without it.
+/// One request to the querier, with all restrictions that apply to it; every read of series goes through one.
 ///
 /// It owns the tenants, the selector of their token, retention, deletions, known losses, memory and the deadline. The
-/// ``ReadGate`` makes it, and ``selections(_:in:)`` is the way to ingesters and blocks.
+/// ``ReadGate`` creates it, and ``selections(_:in:)`` gives access to ingesters and blocks.
 final class TenantRead: Sendable {
     let subject: QuerySubject
     let deadline: QueryDeadline
@@ -117,14 +117,14 @@ final class TenantRead: Sendable {
     /// Returns the warnings about data that the result may lack; call it after the fetch.
     func takeWarnings() async -> [String] {
         let ranges = ranges.withLock { exchange(&$0, with: []) }
-        // The querier that asks for a part adds the warnings of the whole query.
+        // A part gets no warnings, because the querier that requested it adds those of the whole query.
         guard !ranges.isEmpty, subject.measured != .part else { return [] }
         return lookbackWarnings(for: ranges) + (await warnings(in: ranges))
     }
 
     /// Returns a warning if `max_query_lookback` hides a part of the ranges that a client has asked for.
     private func lookbackWarnings(for ranges: [TimeRange]) -> [String] {
-        // Reports read far beyond their own range, and warn about the coverage of that range themselves.
+        // Skip service reports: they read far beyond their own range, and warn about its coverage themselves.
         guard subject.measured != .services,
             let lookback = tenants.smallest(
                 \.maxQueryLookbackMilliseconds,
@@ -218,7 +218,7 @@ final class TenantRead: Sendable {
 
     func willRead(_ samples: Int) { sampleCount.add(samples, ordering: .relaxed) }
 
-    /// Whether an ingester did not answer, which may have samples that were not acknowledged.
+    /// Whether some ingester did not answer, so that the result may lack unacknowledged samples.
     var lacksIngester: Bool { isIncomplete.load(ordering: .relaxed) }
 
     func noteMissingIngester() { isIncomplete.store(true, ordering: .relaxed) }

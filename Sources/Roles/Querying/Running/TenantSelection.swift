@@ -135,7 +135,7 @@ struct TenantSelection: Sendable {
 
     /// Calls `body` with all deletions of the tenant that overlap the range, whatever their selectors are.
     func forEachPageOfDeletions(_ body: ([SeriesDeletion]) async throws -> Void) async throws {
-        // The first read is cached, and finds nothing for most tenants.
+        // Check `deletions(_:)` first, because it is cached and finds nothing for most tenants.
         guard try await !fetcher.deletions(request).isEmpty else { return }
         try await fetcher.forEachPageOfDeletions(request, body)
     }

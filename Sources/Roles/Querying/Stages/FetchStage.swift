@@ -6,7 +6,7 @@ internal import Synchronization
 internal import Telemetry
 internal import Traffic
 
-/// The fourth stage: the series of all selectors are fetched from ingesters and blocks, and handed to the evaluation.
+/// The fifth stage: the series of all selectors are fetched from ingesters and blocks, and handed to the evaluation.
 struct FetchStage: Sendable {
     /// The series of each selector of a query.
     struct Fetched: Sendable {
@@ -169,7 +169,7 @@ struct FetchStage: Sendable {
             if let shards = scope.shards(of: index) {
                 var options = options
                 options.shards = shards
-                // The samples of each step can only be counted with their timestamps.
+                // Use no summaries if samples are counted per step, because that needs the timestamp of each sample.
                 options.summaryUse = query.request.countsSteps ? nil : selectors[index].summaryUse
                 options.probe = scope.probe(of: index)
                 source = try await fetch(selectors[index], query.read, options, memory)

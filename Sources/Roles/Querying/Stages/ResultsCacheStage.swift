@@ -49,8 +49,8 @@ struct ResultsCacheStage: Sendable {
                 cachedCount += Int((steps.upperBound - steps.lowerBound) / request.step) + 1
                 number += 1
             } else {
-                // There are at most two evaluations, at the start and at the end, because each may read blocks of a
-                // whole day.
+                // Evaluate at most two ranges, one at the start and one at the end, because each may read a whole day's
+                // blocks.
                 let isStart = number == 0
                 let next = isStart ? known.firstIndex { $0 != nil } ?? pieces.count : missingEnd
                 let steps = pieces[number].steps.lowerBound...pieces[next - 1].steps.upperBound

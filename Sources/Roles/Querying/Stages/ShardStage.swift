@@ -21,7 +21,7 @@ struct ShardStage: Sendable {
 
     /// The selectors by which a query may be divided, if it turns out to be large.
     func shardedSelectors(of query: PlannedQuery) -> Set<Int> {
-        // The series of several tenants are not in the order of their fingerprints.
+        // Federated queries are not sharded, because the series of several tenants are not in fingerprint order.
         guard settings.peers?.isEmpty == false, query.isPlain, !query.request.tenants.isFederated
         else { return [] }
         return ShardedAggregations(query.plan).selectors

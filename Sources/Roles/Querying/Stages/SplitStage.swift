@@ -14,10 +14,10 @@ struct SplitStage: Sendable {
 
     /// The number of pieces that are in memory at the same time: one is evaluated while others wait for the store.
     private var concurrentPieces: Int { min(cores, 4) }
-    /// The maximum number of days and of bytes in memory for evaluating small pieces together.
+    /// The limits for combining small pieces into one evaluation: a number of days, and a number of bytes in memory.
     ///
-    /// Combining pieces saves round trips, and fewer blocks are read for two pieces. Queries of fewer days skip the
-    /// size estimate.
+    /// Combining pieces saves round trips, and fewer blocks are read twice. Queries of fewer days skip the size
+    /// estimate.
     private static let together = (days: 16, size: 256 << 20)
     /// The bytes that a series of a block takes beside its samples, and a generous estimate for a sample.
     private static let (seriesSize, sampleSize) = (512, 8)

@@ -27,8 +27,9 @@ package struct Alert: Sendable, Equatable, Codable {
     package var sentAt: Int64?
     /// The receipts of the webhooks that were configured while the alert fired; nil until it fires.
     var receipts: [WebhookReceipt]?
-    /// Whether the alert gets the tenant label, because several tenants had rules when it began to fire; fixed until it
-    /// ends.
+    /// Whether the alert gets the tenant label.
+    ///
+    /// It does if several tenants had rules when it began to fire. The value stays fixed until the alert ends.
     var hasTenantLabel: Bool?
 
     /// The annotation that says why an alert keeps firing although it is not in its rule's result.

@@ -31,7 +31,7 @@ struct TenantQueues: Sendable {
     static let maximumRequests = 8
     /// The delays between retries for a tenant whose requests fail.
     private static let backoff = Backoff(first: .milliseconds(500), longest: .seconds(15))
-    /// How long a tenant is shown that alerts were dropped, in milliseconds.
+    /// How long a tenant sees the error about dropped alerts, in milliseconds.
     private static let dropMemory: Int64 = 900_000
 
     /// An empty queue, which is copied for each new tenant.

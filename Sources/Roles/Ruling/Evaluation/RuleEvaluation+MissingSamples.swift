@@ -74,7 +74,8 @@ extension RuleEvaluation {
     private func missingOfSender() async throws -> MissingSamples? {
         guard let newest = options.newestSent,
             (1..<Self.maximumSilence).contains(sampleTime - newest),
-            // A short range selector is empty sooner than a sender counts as down, but the group has waited meanwhile.
+            // Count the group's delay as silence too, because a short range selector is empty before a sender counts as
+            // down.
             sampleTime + options.delay - newest >= Self.silence,
             try await hadSeries(at: newest)
         else { return nil }

@@ -63,7 +63,8 @@ struct BacklogWait: Sendable {
         self.start = start
         guard now - start < Self.maximumWait else { return nil }
         var limits: [Int64?] = []
-        // A large lag may stem from an earlier outage, so the wait is skipped only for senders that are long gone.
+        // Wait for senders that lag more than usual, unless they are long gone; a large lag may stem from an earlier
+        // outage.
         if let arrival, arrival.lag < RuleEvaluation.maximumSilence,
             arrival.newest < now - min(arrival.lag, arrival.usualLag ?? .max) - Self.slack
         {

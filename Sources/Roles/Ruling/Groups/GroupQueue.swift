@@ -58,7 +58,7 @@ package struct GroupQueue: Sendable {
     /// - Parameters:
     ///   - storedAt: When groups were written to the store; groups from files have no entry.
     ///   - loading: Tenants that may have more groups than these; their stored states wait for a later call.
-    /// - Returns: The groups that have got such a state, and are quarantined.
+    /// - Returns: The quarantined groups among those that this call has resumed from a waiting state.
     @discardableResult
     package mutating func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
@@ -135,7 +135,7 @@ package struct GroupQueue: Sendable {
             .map { ($0, $1.partition, $1.state) }.sorted { $0.key < $1.key }
     }
 
-    /// Continues a group from its stored state, or ends the state if the group is gone.
+    /// Resumes a group from its stored state, or schedules the removal of the state if the group no longer exists.
     private mutating func resume(_ key: RuleGroupKey, from state: GroupState, at now: Int64) {
         guard let partition = partitions[key.partition] else { return }
         if let group = groups[key] {
@@ -229,8 +229,9 @@ package struct GroupQueue: Sendable {
 
     // MARK: Evaluations
 
-    /// Takes groups whose evaluation time has come: first those of tenants with the fewest running evaluations, and of
-    /// these the groups whose last turn is longest ago.
+    /// Takes the groups that are due.
+    ///
+    /// Tenants with the fewest running evaluations go first, and among their groups those that have waited longest.
     ///
     /// A group is not returned again until ``end(_:)`` is called.
     ///
@@ -272,7 +273,7 @@ package struct GroupQueue: Sendable {
         return taken
     }
 
-    /// The factor by which all running evaluations may exceed their usual maximum when a tenant begins one.
+    /// The factor by which the concurrency limit is raised when this tenant starts an evaluation.
     ///
     /// A single evaluation can run for minutes. So a tenant does not wait for others if it has no running
     /// evaluation, or fewer than half as many as the busiest tenant.
@@ -336,7 +337,8 @@ package struct GroupQueue: Sendable {
 
     /// Postpones a group because the cluster did not answer.
     ///
-    /// - Parameter hasIngesters: Whether the ingesters have answered, so that single rules may be the cause.
+    /// - Parameter hasIngesters: Whether the ingesters have answered, in which case individual rules may have caused
+    ///   the failure.
     /// - Returns: The state to show until the retry; nil if this worker does not evaluate the group any more.
     package mutating func postpone(
         _ due: DueGroup,

@@ -1,4 +1,4 @@
-/// Learns how old the newest sample of a tenant gets before the next one comes, and tells when it is older than that.
+/// Learns the usual lag of a tenant's newest sample, and detects when samples are later than usual.
 ///
 /// A ruler does not see most of what delays samples, such as a restart of a distributor, a load balancer or the sender.
 /// It sees only that they are late.

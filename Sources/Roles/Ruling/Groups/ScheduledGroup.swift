@@ -83,7 +83,8 @@ struct ScheduledGroup: Sendable {
 
     /// Postpones the evaluation for the retry interval.
     ///
-    /// - Parameter hasIngesters: Whether the ingesters have answered, so that single rules may be the cause.
+    /// - Parameter hasIngesters: Whether the ingesters have answered, in which case individual rules may have caused
+    ///   the failure.
     mutating func postpone(because reason: String, hasIngesters: Bool, at now: Int64) {
         retryAt = now + GroupQueue.retryInterval
         isPostponed = true

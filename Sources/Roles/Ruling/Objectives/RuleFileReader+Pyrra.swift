@@ -197,7 +197,7 @@ extension RuleFileReader {
             first.factor * ((0...1).contains(allowed) ? allowed : 0) * scaled(first.long)
             + scaled(first.pending)
         let absent = (flag("absent", of: node) == false ? [] : indicator.watched).map { matchers in
-            // The `le` matcher becomes a label of the alert, so that another spelling of the bound does not raise it.
+            // Move `le` from the selector to the alert's labels, so that a differently spelled bound raises no alert.
             let bound = matchers.first { $0.name == "le" && $0.operation == .equal }.map {
                 node.scalar(Self.template(of: $0.value))
             }

@@ -15,7 +15,7 @@ extension Ruler {
     private static let recoveryTime: Int64 = 300_000
     /// After this time, a group that is catching up goes back into the queue, so that other groups get their turn.
     private static let turnSeconds = 2.0
-    /// The rules of a group that needs several turns get a warning from this delay on, in milliseconds.
+    /// The delay in milliseconds from which the rules of a group that is still catching up get a warning.
     private static let longDelay: Int64 = 30_000
     private static let delayWarning =
         "The group's evaluations are behind their schedule, so its results and alerts are late. If this lasts, give the tenant's slow groups longer intervals."

@@ -21,7 +21,7 @@ package final class Ruler: Sendable {
         var storeAwayAt: Int64?
     }
 
-    /// The maximum number of groups that are evaluated at the same time.
+    /// The usual maximum number of groups that are evaluated at the same time; ``GroupQueue`` may exceed it.
     static let maximumConcurrent = 8
 
     let evaluator: GroupEvaluator
@@ -265,7 +265,7 @@ package final class Ruler: Sendable {
         _ partition: HeldPartition
     ) async -> SaveOutcome {
         guard !isStoreAway else { return .failed }
-        // The state is stored once the partition has a lease.
+        // Do not save the state of a borrowed partition yet; it is stored once the partition has a lease.
         guard !isBorrowed(partition) else { return .saved }
         do {
             let row = RuleStateRow(

@@ -32,8 +32,8 @@ struct TemplatePattern {
             // In Go's expressions the dot matches no line break.
             expression = try RegularExpression("(?-s:\(pattern))")
         } catch {
-            // Detecting an oversized pattern takes as long as the whole budget of a template allows, so the rest of it
-            // is charged.
+            // Charge the rest of the budget, because detecting an oversized pattern takes as long as a whole template
+            // may.
             if error.code == .patternTooLarge {
                 try call.budget.spend(bytes: TemplateBudget.maximumBytes - call.budget.bytes)
             }

@@ -6,9 +6,9 @@ internal import MetricsModel
 struct ObjectDescription: BucketDocument, Equatable {
     let tenant: TenantID
     let level: Int
-    /// The names of the deletion requests that overlap the block and do not concern its samples.
+    /// The names of the deletion requests that overlap the block and that the block has already seen.
     ///
-    /// Their numbers would not do, because a restored or a new database gives the same numbers to other requests.
+    /// Names are stored instead of numbers, because a restored or new database reuses numbers for other requests.
     let seenDeletions: [String]
 
     /// - Parameter deletions: At least those of the tenant that overlap the block.

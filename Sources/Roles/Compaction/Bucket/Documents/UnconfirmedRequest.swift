@@ -2,7 +2,8 @@ internal import ClusterInterface
 internal import JSONCoding
 internal import MetricsModel
 
-/// A deletion, or the undoing of one, by a database that may be the next owner of the bucket or only a copy.
+/// A request to delete series or to undo a deletion, made by a database that may be the next owner of the bucket or
+/// only a copy.
 ///
 /// It changes nothing by itself. If that database is lost before it becomes the owner, a recovery asks the operator.
 struct UnconfirmedRequest: BucketDocument, Sendable, CustomStringConvertible {

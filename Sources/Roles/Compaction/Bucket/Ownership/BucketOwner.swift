@@ -18,7 +18,7 @@ package struct BucketOwner: Sendable {
         return try await claim(remembering: &owned)
     }
 
-    /// Claims the bucket for a process that outlives restarts and failovers of its database, which then need no wait.
+    /// Claims the bucket, without the usual wait if this process owned it before its database restarted or failed over.
     ///
     /// - Parameter owned: The database for which the caller has last owned the bucket.
     package func claim(remembering owned: inout DatabaseIdentity?) async throws -> BucketRight {
@@ -125,7 +125,9 @@ package struct BucketOwner: Sendable {
         OwnerMark(state, interval: Int64(bucket.interval / .milliseconds(1)))
     }
 
-    /// Keeps blocks from being spread over two buckets, of which a process can read only one.
+    /// Records the bucket's location in the catalog, after checking that the bucket has all moved blocks.
+    ///
+    /// A process reads only one bucket, so blocks must not be spread over two.
     private func adoptLocation(_ state: BucketState) async throws {
         let location = bucket.objects.location
         let isKnown = state.location == location

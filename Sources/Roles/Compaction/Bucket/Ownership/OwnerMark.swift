@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import JSONCoding
 
-/// The object by which a bucket knows the database that may change it; the owner renews it regularly.
+/// The object in the bucket that names the database that may change the bucket; the owner renews it regularly.
 struct OwnerMark: BucketDocument, Equatable, Sendable {
     var database: DatabaseIdentity
     /// A counter that grows when an operator hands the bucket over.

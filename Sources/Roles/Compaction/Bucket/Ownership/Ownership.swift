@@ -98,7 +98,7 @@ struct Ownership: Equatable, Sendable {
         _ = takeOver(from: found, as: fresh)
         guard let found, fresh.time - found.time < found.silence else { return }
         own?.database.term = ""
-        // The time since the last renewal counts as watched.
+        // The time since the last renewal counts towards the wait.
         let since = min(found.time, fresh.time)
         watch = Watch(term: fresh.database.term, began: fresh.time, mark: found, since: since)
     }

@@ -142,7 +142,7 @@ package struct CatalogRecovery: Sendable {
         return ObjectKeys(store: chosen.name, formerStores: former.map(\.description).sorted())
     }
 
-    /// Lets a restored database succeed its own later state as the owner.
+    /// Makes a restored database the successor of the bucket's owner, which is the same database before the restore.
     private func reclaim(_ state: BucketState) async throws {
         let owner = BucketOwner(bucket)
         guard !bucket.settings.isReadOnly else { return }

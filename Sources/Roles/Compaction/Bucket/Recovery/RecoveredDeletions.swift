@@ -9,7 +9,8 @@ struct RecoveredDeletions: Sendable {
         let name: String
         /// Whether the database has it, as its own or from an earlier recovery.
         let isKnown: Bool
-        /// Whether an earlier or later state of this database has made it, so that it concerns the blocks of the catalog.
+        /// Whether this database made the request, before or after a restore, so that it applies to the catalog's
+        /// blocks.
         let isOwn: Bool
         /// Whether this recovery brings its series back.
         let isUndone: Bool

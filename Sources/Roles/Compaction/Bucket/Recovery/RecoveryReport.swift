@@ -16,7 +16,7 @@ package struct RecoveryOptions: Sendable {
     /// Selects the objects of other databases that are added to the catalog.
     package enum Source: Sendable, Equatable {
         case none
-        /// The objects of the only database that is gone, unless this database has lost blocks of its own.
+        /// The objects of a database that is gone, if there is exactly one and this database has lost no blocks itself.
         case predecessor
         case store(String)
     }
@@ -54,7 +54,7 @@ package struct RecoveryReport: Sendable, Equatable {
     /// Objects that are not needed, and are removed after the keeping time.
     package var releasedCount = 0
     package var undescribedCount = 0
-    /// One line for each object that could not be entered, up to a hundred.
+    /// One line for each object that could not be added to the catalog, up to a hundred.
     package var failures: [String] = []
     package var failedCount = 0
     /// How many of the failed objects the database has refused; they may be intact.

@@ -113,7 +113,7 @@ struct RecoveryRun {
         }
     }
 
-    /// Retires a block of the catalog whose object is marked as retired, if this run has entered its successors.
+    /// Retires a block of the catalog whose object is marked as retired, if this run has added its successors.
     private mutating func retireIfReplaced(_ block: BlockRecord) async throws {
         let live = try await recovery.store.blocks(of: block.tenant, overlapping: block.range)
         guard let block = live.first(where: { $0.objectKey == block.objectKey }),
@@ -130,7 +130,8 @@ struct RecoveryRun {
             deletions.unseen(by: block, try await description(of: block)).contains(
                 where: \.isUndone
             )
-        // The same block may have been moved back, and then into a new object.
+        // Keep a block that this run has added: it may have been moved back to the database, and then into a new
+        // object.
         guard isNew, areKnown, !isUndone, !entered.contains(block.id) else {
             _ = try await repeatDeletions(on: block) { !$0.isUndone }
             return
@@ -246,12 +247,13 @@ struct RecoveryRun {
         if let same, try await isOutdated(same, by: found) { lostKey = same.objectKey }
         if same == nil || lostKey != nil { report.add(record) } else { report.releasedCount += 1 }
         guard !options.isDryRun else { return }
-        // A description that lacks a request which stays undone would let the next recovery apply it.
+        // If a deletion is undone, have the description rewritten; otherwise the next recovery would apply the
+        // deletion.
         let isRight = found.isDescribed && !deletions.all.contains(where: \.isUndone)
         try await bucket.catalog.enter(found.block, isDescribed: isRight, insteadOf: lostKey)
     }
 
-    /// Whether the object that the catalog names is lost, or was deleted before the same samples were stored again.
+    /// Whether the catalog's object for the block is lost, or has seen fewer deletion requests than the found object.
     private func isOutdated(_ same: BlockRecord, by found: FoundBlock) async throws -> Bool {
         guard let key = same.objectKey else { return false }
         guard try await bucket.objects.has(key, size: same.size) else { return true }
@@ -259,7 +261,7 @@ struct RecoveryRun {
             > deletions.unseen(by: same, found.description).count
     }
 
-    /// Deals with an object whose bytes or description are not there.
+    /// Releases or reports an object whose bytes or description are missing.
     private mutating func leave(_ object: BucketListing.Block) async throws {
         if object.isRetired || options.undescribed == .discard { return try await release(object) }
         guard object.size == nil else {

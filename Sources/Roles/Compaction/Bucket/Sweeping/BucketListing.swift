@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// Lists a bucket page by page, and puts the keys that belong to one block together.
 ///
-/// S3 lists them side by side. With a service that does not, a block appears in several parts, each without the others.
+/// S3 lists these keys consecutively. If a service does not, a block appears several times, each with some of its keys.
 struct BucketListing {
     /// The objects of one upload of a block.
     struct Block: Sendable {

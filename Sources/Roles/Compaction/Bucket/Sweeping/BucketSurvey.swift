@@ -107,7 +107,7 @@ package struct BucketSurvey {
             )
         }
         var unknown = own
-        // Read after the list, so that a request that was made meanwhile is known.
+        // Read the catalog after listing the bucket, so that a request made meanwhile does not count as unknown.
         let known = Set(
             try await bucket.catalog.deletions(of: nil, overlapping: .all).map {
                 ByteString($0.name)

@@ -11,7 +11,7 @@ package struct BucketSweep: Sendable {
     package struct Report: Sendable, Equatable {
         /// The number of listed objects of this store.
         package var listed = 0
-        /// The number of listed objects that no block names, before any was removed.
+        /// The number of listed objects that no block of the catalog refers to, counted before any removal.
         package var unnamed = 0
         package var removed = 0
         package var result = SweepResult()
@@ -110,7 +110,7 @@ package struct BucketSweep: Sendable {
         report.result.unknown = try await survey.finish()
         try await findMissing(name, &report.result)
         try await catalog.finishSweep(name, with: report.result)
-        // A recovery needs the marks of objects that a restored catalog still names.
+        // Keep the marks if a recovery may follow: it needs those of objects that a restored catalog still refers to.
         if survey.own.count > 0 || !bucket.settings.removesObjects { repairs.staleMarks = [] }
         if isOwner { try await repair(repairs, survey, state.keys) }
         if isOwner, bucket.settings.removesObjects {
@@ -147,7 +147,7 @@ package struct BucketSweep: Sendable {
         return due.count { $0.size != nil }
     }
 
-    /// Asks for each object that the list lacks, because it may have been uploaded meanwhile.
+    /// Counts the lost objects; each one that the listing lacks is checked again, as it may have been uploaded since.
     private func findMissing(_ sweep: String, _ result: inout SweepResult) async throws {
         for block in try await catalog.blocks(unseenBy: sweep, limit: ManagedBucket.pageSize) {
             guard let key = block.objectKey, try await !bucket.objects.has(key, size: block.size)
@@ -167,7 +167,8 @@ package struct BucketSweep: Sendable {
             try await catalog.deletions(of: nil, overlapping: .all).map { ByteString($0.name) }
         )
         settled.formIntersection(survey.deletions.map { ByteString($0.name) })
-        // Only descriptions, and the absence of retirement marks, say that a deletion was undone.
+        // Keep the requests while descriptions are missing or objects are unknown: the bucket records an undone
+        // deletion only through descriptions and the absence of retirement marks.
         if try await !catalog.undescribedBlocks(limit: 1).isEmpty || survey.own.count > 0 {
             settled = []
         }
@@ -203,8 +204,9 @@ package struct BucketSweep: Sendable {
 }
 
 extension BucketState {
-    /// Whether the database may be new, copied or of an earlier time, and has not been compared with the bucket since.
+    /// Whether the database may be new, copied or restored, and has not been compared with the bucket since.
     ///
-    /// A recent base backup looks like a restart or a failover, so these await a sweep too.
+    /// This is also true after a restart or a failover, because both look the same as a restore of a recent base
+    /// backup.
     package var awaitsFirstSweep: Bool { sweepFinishedAge == nil || !isSweptInTerm }
 }

@@ -2,7 +2,7 @@ package import ClusterInterface
 
 /// Reads the objects of all blocks over time, so that damage is found before a query needs their bytes.
 package struct ObjectCheck: Sendable {
-    /// A block whose object is lost or has other bytes.
+    /// A block whose object is lost or corrupt.
     package typealias Damage = (block: BlockRecord, cause: String)
 
     private let bucket: ManagedBucket

@@ -33,7 +33,7 @@ enum NumberSyntax {
 
     /// A decimal float, a hexadecimal one such as `0x10p0`, or `inf`, `infinity` and `nan` in any case.
     ///
-    /// - Returns: Infinity for a number that is too large, and nil for any other text.
+    /// - Returns: Infinity for a number that is too large, and nil for a text that is not a number.
     static func float(_ text: some StringProtocol) -> Double? {
         guard text.utf8.allSatisfy(UTF8.isASCII) else { return nil }
         var digits = Substring(text)
