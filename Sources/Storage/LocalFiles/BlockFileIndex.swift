@@ -4,7 +4,7 @@
 ///
 /// Files are filled one after the other and never changed afterwards. The oldest file is deleted first, as a
 /// whole. So the cache never exceeds its limit and never moves data, and a crash can damage only the end of the
-/// last file. With a file for each page, 10 GB would be 300,000 files.
+/// last file. Each file holds many records, because a cache of 10 GB would otherwise need 300,000 files.
 struct BlockFileIndex {
     struct Location: Equatable {
         /// Number of the file.

@@ -5,7 +5,7 @@ public struct LimitUsage: Sendable, Equatable {
     public var tenant: TenantID
     /// The name of the limit in Cortex, as in ``LimitDefinition/externalName``.
     public var limit: String
-    /// The usage divided by the limit; 1 if the limit is reached.
+    /// The usage divided by the limit; 1 or more means that the limit is reached.
     public var ratio: Double
 
     public init(tenant: TenantID, limit: String, ratio: Double) {

@@ -16,7 +16,7 @@ enum DurationValue {
 
     /// The time in milliseconds, rounded; nil if it is not safely representable.
     ///
-    /// Leaves two bits of headroom, so that offsets and ranges can be added without overflow.
+    /// The magnitude is limited to 2^62, so that offsets and ranges can be added without overflow.
     static func timestamp(seconds: Double) -> Int64? {
         let milliseconds = (seconds * 1000).rounded(.toNearestOrAwayFromZero)
         guard milliseconds.magnitude <= 0x1p62 else { return nil }

@@ -21,7 +21,7 @@ struct Births {
 
     /// A target that is not scraped for more than this many milliseconds, while others are, counts as a new target.
     ///
-    /// The limit bounds how far back a count has to read, and how many recorded hours a late sample can change.
+    /// This limits how far back samples must be read, and how many hours of a ``Recording`` a late sample can change.
     static let longestGap = Slots.day
     /// The extra events that first values may contain and still count as new, whatever the later rate is.
     ///

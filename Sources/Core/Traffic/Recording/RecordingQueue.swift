@@ -50,7 +50,9 @@ package struct RecordingQueue: Sendable {
 
     package func hasWork(at now: Int64) -> Bool { rounds.contains { $0.notBefore <= now } }
 
-    /// Takes the round whose turn it is; it has to be put back after its step.
+    /// Removes and returns the first round that is ready to run; nil if there is none.
+    ///
+    /// The caller runs one step of the round, and must then call ``putBack(_:hasFailed:at:)``, even after a failure.
     package mutating func take(at now: Int64) -> RecordingRound? {
         rounds.firstIndex { $0.notBefore <= now }.map { rounds.remove(at: $0).round }
     }

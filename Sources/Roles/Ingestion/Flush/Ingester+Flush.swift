@@ -13,7 +13,7 @@ extension Ingester {
         }
     }
 
-    /// Stores all samples in memory that the store does not have, including those of open windows.
+    /// Flushes all samples that the store does not have yet, even if their time window has not ended.
     public func flushAll() async -> FlushReport {
         // Do not flush during the replay, because the log may be only partly read and its segments are still needed.
         guard life.takesReads else { return FlushReport() }

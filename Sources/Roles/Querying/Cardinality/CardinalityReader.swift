@@ -12,7 +12,7 @@ package struct CardinalityReader: Sendable {
     /// Statistics of the series in a range.
     ///
     /// - Parameters:
-    ///   - matchers: A series has to match all of them; none selects every series.
+    ///   - matchers: A series has to match all of them; an empty list selects every series.
     ///   - limit: The maximum number of entries of each ranking.
     /// - Throws: ``QueryError``.
     package func seriesStatistics(

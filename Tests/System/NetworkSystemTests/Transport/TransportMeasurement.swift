@@ -9,7 +9,7 @@ import Testing
 @testable import ClusterTransport
 @testable import NetworkFixtures
 
-/// What calls cost with and without TLS, both ends in this process; for `docs/reference/performance.md`.
+/// Measures what calls cost with and without TLS, with both ends in this process.
 ///
 /// Runs on purpose only, with `ENGRAM_MEASURE_TRANSPORT=1` and a release build.
 @Suite(
