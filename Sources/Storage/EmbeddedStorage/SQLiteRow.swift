@@ -1,5 +1,6 @@
 import CSQLite
 import ClusterInterface
+import Glibc
 import StorageSchema
 
 /// The current result row of a statement.
@@ -34,7 +35,24 @@ struct SQLiteRow: SQLRow {
     }
 
     func texts(_ column: Int) throws -> [String] {
-        try text(column).split(separator: "\n").map(String.init)
+        // Splitting by characters would hold a connection for a long time if the text is large.
+        var text = try text(column)
+        return text.withUTF8 { bytes in
+            var (lines, rest) = ([String](), UnsafeRawBufferPointer(bytes))
+            while let start = rest.baseAddress, !rest.isEmpty {
+                let count =
+                    memchr(start, 0x0A, rest.count).map { UnsafeRawPointer($0) - start }
+                    ?? rest.count
+                lines.append(
+                    String(
+                        decoding: UnsafeRawBufferPointer(start: start, count: count),
+                        as: UTF8.self
+                    )
+                )
+                rest = UnsafeRawBufferPointer(rebasing: rest.dropFirst(count + 1))
+            }
+            return lines
+        }
     }
 
     /// Reads ring tokens; the schema guarantees that the blob's size is a multiple of the token size.
