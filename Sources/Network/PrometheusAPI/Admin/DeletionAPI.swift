@@ -118,8 +118,9 @@ package struct DeletionAPI: Sendable {
         else {
             throw APIError(
                 .badData,
-                "\(texts.count) selectors; at most \(SeriesDeletion.maximumSelectors) of at most "
-                    + "\(SeriesDeletion.maximumSelectorSize) bytes each can be deleted by one request"
+                "a request may have at most \(SeriesDeletion.maximumSelectors) selectors of at most "
+                    + "\(SeriesDeletion.maximumSelectorSize) bytes each; this one has \(texts.count), "
+                    + "and the longest has \(texts.map(\.utf8.count).max() ?? 0) bytes"
             )
         }
         var range = try parameters.range()
