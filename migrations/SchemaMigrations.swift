@@ -38,6 +38,7 @@ public enum SchemaMigrations {
         ("settings", Files._022_settings_postgres_sql, Files._022_settings_sqlite_sql),
         ("timelines", Files._023_timelines_postgres_sql, Files._023_timelines_sqlite_sql),
         ("numbers", Files._024_numbers_postgres_sql, Files._024_numbers_sqlite_sql),
+        ("applied", Files._025_applied_postgres_sql, Files._025_applied_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

@@ -96,7 +96,8 @@ extension Compactor {
             marks: support.store,
             workers: workers,
             settings: settings,
-            lease: lease
+            lease: lease,
+            applied: AppliedRetention(text: policy.text, time: retention.now())
         ) { [retention] in retention.policy(lease.tenant) == policy }
         let done = try await leaseKeeper.keep(lease) { try await pass.run(jobs) }
         metrics.samplesExpired.increment(by: done.samples)

@@ -28,6 +28,8 @@ struct RetentionPass {
     let workers: any WorkerPool
     let settings: CompactionSettings
     let lease: Lease
+    /// The current policy, which is recorded before it removes anything.
+    let applied: AppliedRetention
     /// Whether the tenant's retention policy is still the one that the jobs were planned with.
     let isCurrent: @Sendable () -> Bool
 
@@ -69,6 +71,7 @@ struct RetentionPass {
             do {
                 var left = [block]
                 if try await hasExpiredSeries(block, step) {
+                    try await marks.add(applied, of: lease.tenant)
                     readSize += block.size
                     left = try await rewrite(block, step)
                     report.blocks += 1

@@ -69,6 +69,7 @@ extension SQLStore {
         [
             "blocks", "block_pages", "deletions", "ha_elections", "leases", "retention_policies",
             "recovered_deletions", "rule_groups", "rule_states", "tenant_overrides",
+            "applied_retentions",
         ]
     }
 

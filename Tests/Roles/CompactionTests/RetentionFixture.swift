@@ -154,6 +154,14 @@ final class RetentionFixture: RetentionStore {
         return history
     }
 
+    func add(_ applied: AppliedRetention, of tenant: TenantID) async throws {
+        try await store.retention.add(applied, of: tenant)
+    }
+
+    func appliedRetentions(of tenant: TenantID) async throws -> [AppliedRetention] {
+        try await store.retention.appliedRetentions(of: tenant)
+    }
+
     func blocks(
         of tenant: TenantID,
         endingIn range: TimeRange,

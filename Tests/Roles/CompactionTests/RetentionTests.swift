@@ -53,6 +53,21 @@ import Testing
             try await world.compact()
             #expect(counts(try await world.times(in: querier)) == [20, 20])
             #expect(world.state.withLock { $0.checkedCount } == 0)
+            #expect(try await world.appliedRetentions(of: .anonymous).isEmpty)
+        }
+    }
+
+    @Test func `a policy that has removed series stays recorded after it is replaced`() async throws
+    {
+        try await withWorld { world in
+            world.advance(hours: 25)
+            try await world.compact()
+            let time = world.now
+            world.set(.days(others: 0))
+            world.advance(hours: 48)
+            try await world.compact()
+            let applied = try await world.appliedRetentions(of: .anonymous)
+            #expect(applied.map(\.text) == [Self.short.text] && applied.map(\.time) == [time])
         }
     }
 

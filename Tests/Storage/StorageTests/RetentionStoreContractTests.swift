@@ -39,6 +39,18 @@ import Testing
     }
 
     @Test(arguments: StoreKind.available)
+    func `each applied policy keeps its latest time`(kind: StoreKind) async throws {
+        try await kind.withStore { store in
+            for (text, time) in [("1", 5), ("2", 6), ("1", 9), ("1", 7)] as [(String, Int64)] {
+                try await store.retention.add(AppliedRetention(text: text, time: time), of: red)
+            }
+            let found = try await store.retention.appliedRetentions(of: red)
+            #expect(found.map(\.text) == ["2", "1"] && found.map(\.time) == [6, 9])
+            #expect(try await store.retention.appliedRetentions(of: blue).isEmpty)
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
     func `no policy is lost if compactors record at the same time`(kind: StoreKind) async throws {
         try await kind.withStore { store in
             let (tables, red) = (store.retention, red)

@@ -9,6 +9,11 @@ package protocol RetentionStore: Sendable {
     /// Commits ``RetentionHistory/recording(_:)``; calls for one tenant take effect one after the other.
     func record(_ policy: RetentionPolicy, of tenant: TenantID) async throws -> RetentionHistory
 
+    /// Records that a policy is about to remove series; the latest time of each policy is kept for ever.
+    func add(_ applied: AppliedRetention, of tenant: TenantID) async throws
+
+    func appliedRetentions(of tenant: TenantID) async throws -> [AppliedRetention]
+
     /// The tenant's live blocks whose last sample is in a range, oldest first.
     ///
     /// - Parameters:
@@ -41,6 +46,18 @@ package protocol RetentionStore: Sendable {
         after last: TenantID?,
         limit: Int
     ) async throws -> [StorageUsage]
+}
+
+/// A retention policy that has removed some series from a block.
+package struct AppliedRetention: Sendable {
+    /// See ``RetentionPolicy/text``.
+    package let text: String
+    /// When it last did so, in milliseconds since the Unix epoch.
+    package let time: Int64
+
+    package init(text: String, time: Int64) { (self.text, self.time) = (text, time) }
+
+    package var digest: Int64 { RetentionPolicy.digest(of: text) }
 }
 
 /// The storage that a tenant's blocks use.

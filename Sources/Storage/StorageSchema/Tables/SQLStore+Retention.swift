@@ -44,6 +44,27 @@ private struct RetentionTables<Store: SQLStore>: RetentionStore {
         return RetentionHistory(entries: entries, now: now[0])
     }
 
+    func add(_ applied: AppliedRetention, of tenant: TenantID) async throws {
+        try await store.write(.tenant(tenant)) { connection in
+            _ = try connection.execute(
+                """
+                insert into applied_retentions (tenant_id, digest, policy, applied_at)
+                values (\(tenant), \(applied.digest), \(applied.text), \(applied.time))
+                on conflict (tenant_id, digest) do update set applied_at = excluded.applied_at
+                where applied_retentions.applied_at < excluded.applied_at
+                """
+            )
+        }
+    }
+
+    func appliedRetentions(of tenant: TenantID) async throws -> [AppliedRetention] {
+        try await store.read(.tenant(tenant)) { connection in
+            try connection.query(
+                "select policy, applied_at from applied_retentions where tenant_id = \(tenant) order by applied_at"
+            ) { AppliedRetention(text: try $0.text(0), time: try $0.integer(1)) }
+        }
+    }
+
     func blocks(
         of tenant: TenantID,
         endingIn range: TimeRange,

@@ -17,6 +17,14 @@ struct UncompactedStore: RetentionStore {
         throw Self.refusal
     }
 
+    func add(_ applied: AppliedRetention, of tenant: TenantID) throws {
+        throw Self.refusal
+    }
+
+    func appliedRetentions(of tenant: TenantID) throws -> [AppliedRetention] {
+        []
+    }
+
     func blocks(
         of tenant: TenantID,
         endingIn range: TimeRange,

@@ -20,6 +20,14 @@ struct SimulatedRetentionStore: RetentionStore {
         }
     }
 
+    func add(_ applied: AppliedRetention, of tenant: TenantID) async throws {
+        try await client.perform { $0.appliedRetentions[tenant, default: []].append(applied) }
+    }
+
+    func appliedRetentions(of tenant: TenantID) async throws -> [AppliedRetention] {
+        try await client.perform { $0.appliedRetentions[tenant] ?? [] }
+    }
+
     func blocks(
         of tenant: TenantID,
         endingIn range: TimeRange,
