@@ -61,6 +61,9 @@ public final class Querier: Sendable {
             deletionCopy: deletionCopy,
             retention: settings.retention,
             retentionStore: settings.retentionStore,
+            formerRetentions: settings.retentionStore.map {
+                FormerRetentions($0, clock: clock, in: ledger)
+            },
             clock: clock,
             now: { deletionCopy?.clock.wallClock ?? settings.now() },
             storeRevision: { settings.losses?.revision() ?? 0 },

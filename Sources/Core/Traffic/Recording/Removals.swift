@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The times at which a recording may have events that the stored series no longer have.
 package struct Removals: Sendable {
-    /// The times before which the retention or one of its rules removes samples, in milliseconds since the Unix epoch.
+    /// The times before which a current or former retention removes samples, in milliseconds since the Unix epoch.
     package var cutoffs: [Int64] = []
     /// All earlier samples of the selectors have expired, whatever their other labels are.
     package var keptFrom = Int64.min

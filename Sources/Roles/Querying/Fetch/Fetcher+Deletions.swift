@@ -102,7 +102,7 @@ extension Fetcher {
 
     private func rules(_ deletions: [SeriesDeletion]) throws -> DeletionRules {
         guard !deletions.isEmpty else { return .none }
-        let selectors = deletionSelectors ?? CompiledSelectors(in: lists)
+        let selectors = storedSelectors ?? CompiledSelectors(in: lists)
         return try DeletionRules(deletions, parse: selectors.matchers(of:))
     }
 }

@@ -47,7 +47,7 @@ extension Fetcher {
                 blocks: Self.noBlocks,
                 senders: senders,
                 knownDeletions: known.deletions,
-                deletionSelectors: deletionSelectors,
+                storedSelectors: storedSelectors,
                 retention: retention,
                 lists: lists,
                 clock: clock,

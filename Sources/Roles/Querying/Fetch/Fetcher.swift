@@ -25,14 +25,15 @@ struct Fetcher: Sendable {
     var deletions: (any DeletionStore)?
     /// The deletions to use if `deletions` is nil.
     var knownDeletions: [SeriesDeletion] = []
-    /// The selectors of deletions that the read has compiled; nil outside a read.
-    var deletionSelectors: CompiledSelectors?
+    /// The selectors of deletions and former retentions that the read has compiled; nil outside a read.
+    var storedSelectors: CompiledSelectors?
     /// A copy of the deletions for answers without the store; nil if such answers are not allowed.
     var deletionCopy: DeletionCopy?
     /// The retention whose rules hide samples; the caller omits the times before the longest period.
     var retention = Retention.forever
     /// The store that records which blocks are free of expired series; nil if there is none.
     var retentionStore: (any RetentionStore)?
+    var formerRetentions: FormerRetentions?
     /// Collects notes on answers that were given without the store.
     var notes: AnswerNotes?
     /// Collects what an answer lacks; nil if an incomplete answer is an error.

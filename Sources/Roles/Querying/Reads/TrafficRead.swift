@@ -28,6 +28,7 @@ struct TrafficRead: TrafficStorage {
         removals.cutoffs = cutoffs.flatMap(\.times)
         removals.keptFrom = cutoffs.map(\.ofAll).min() ?? .min
         for selection in selections where tenants.insert(selection.tenant).inserted {
+            removals.cutoffs += try await selection.formerCutoffs(matching: selectors)
             try await selection.forEachPageOfDeletions { page in
                 let effective = page.filter { $0.phase != .done || $0.removedSamples > 0 }
                 guard !effective.isEmpty else { return }

@@ -14,6 +14,23 @@ extension Fetcher {
         )
     }
 
+    /// The times before which rules that are no longer in force may have removed series of some selectors.
+    func formerCutoffs(
+        of tenant: TenantID,
+        matching selectors: [[LabelMatcher]],
+        from start: Int64
+    ) async throws -> [Int64] {
+        let former = try await formerRetentions?.all(of: tenant, besides: retention.policy(tenant))
+        let compiled = storedSelectors ?? CompiledSelectors(in: lists)
+        return try (former ?? []).filter { $0.time > start }.flatMap { applied -> [Int64] in
+            let policy = try RetentionPolicy(text: applied.text) { try compiled.matchers(of: $0) }
+            let then = Retention(policy: { _ in policy }, now: { applied.time })
+            return selectors.flatMap {
+                then.cutoffs(of: tenant, matching: $0, from: start)?.times ?? []
+            }
+        }
+    }
+
     /// The cutoffs that series and label queries apply to blocks, including the cutoff of the longest retention period.
     func listCutoffs(_ request: SelectRequest) -> RetentionCutoffs? {
         let cutoffs = retention.policy(request.tenant)?.cutoffs(at: retention.now()).narrowed(

@@ -42,7 +42,7 @@ final class TenantRead: Sendable {
         self.gate = gate
         var fetcher = fetcher.allowing(partial, notes: AnswerNotes())
         fetcher.lists = memory
-        fetcher.deletionSelectors = CompiledSelectors(in: memory)
+        fetcher.storedSelectors = CompiledSelectors(in: memory)
         self.fetcher = fetcher
     }
 

@@ -133,10 +133,16 @@ struct TenantSelection: Sendable {
         return (ofRules + [oldest ?? .min], max(ofRules.min() ?? .min, oldest ?? .min))
     }
 
+    /// See ``Fetcher/formerCutoffs(of:matching:from:)``.
+    func formerCutoffs(matching selectors: [[LabelMatcher]]) async throws -> [Int64] {
+        try await fetcher.formerCutoffs(of: tenant, matching: selectors, from: request.range.start)
+    }
+
     /// Calls `body` with all deletions of the tenant that overlap the range, whatever their selectors are.
     func forEachPageOfDeletions(_ body: ([SeriesDeletion]) async throws -> Void) async throws {
-        // Check `deletions(_:)` first, because it is cached and finds nothing for most tenants.
-        guard try await !fetcher.deletions(request).isEmpty else { return }
+        // Check `deletions(_:)` first, because it is cached and is complete unless the tenant has processed deletions.
+        let latest = try await fetcher.deletions(request)
+        guard latest.contains(where: { $0.phase == .done }) else { return try await body(latest) }
         try await fetcher.forEachPageOfDeletions(request, body)
     }
 

@@ -26,13 +26,15 @@ struct MeshNode {
     init(
         limits: TenantLimits = TenantLimits(),
         deletions: (any DeletionStore)? = nil,
-        losses: LossCopy? = nil
+        losses: LossCopy? = nil,
+        retentions: (any RetentionStore)? = nil
     ) {
         var limits = limits
         limits.lateWindowMilliseconds = 1000 * Self.hour
         node = TestNode(limits: LimitsTable(defaults: limits))
         parts = node.parts(deletions: deletions) {
             $0.losses = losses
+            if let retentions { $0.retentionStore = retentions }
             $0.retention = Retention(
                 policy: { [limits] _ in limits.retentionPolicy },
                 now: { TestNode.now }

@@ -142,6 +142,25 @@ import Testing
         )
     }
 
+    @Test(arguments: ["istio_requests_total", "other_metric"])
+    func `a rule that is no longer in force still brings its warning`(metric: String) async throws {
+        try await TemporaryStore.with { store in
+            let node = MeshNode(retentions: store.retention)
+            try await node.write([ServiceReportTests.steady(1)])
+            let text = "\(90 * MeshNode.minute) \(metric){response_code=\"503\"}\n0"
+            try await store.retention.add(
+                AppliedRetention(text: text, time: MeshNode.end),
+                of: .anonymous
+            )
+            for hours in [1, 2] {
+                let objective = try MeshNode.objective("\(Self.indicators[1]), period: \(hours)h")
+                let warnings = try await node.budget(of: objective).text(of: "warnings")
+                let isAffected = hours == 2 && metric != "other_metric"
+                #expect(warnings == (isAffected ? TrafficCounts.partlyExpired.string : ""))
+            }
+        }
+    }
+
     @Test func `many requests with regular expressions are all found, and compiled one at a time`()
         async throws
     {
