@@ -12,7 +12,7 @@ package struct TrafficRecorder: Sendable {
 
     private static let seriesPerWrite = 500
     private static let warning =
-        "Series of this or an earlier time were deleted or have expired. The recorded counts are no longer corrected, so they may differ from the remaining samples."
+        "Series of this or an earlier time may be deleted or have expired, so the recorded counts are no longer corrected. If samples arrived late or were imported, the counts may be too high or too low."
 
     private var recording: Recording { reader.recording }
 

@@ -163,7 +163,7 @@ import Testing
         )
         #expect(
             try await onlyRecordings.report().text(of: "warnings").contains(
-                "were deleted or have expired"
+                "may be deleted or have expired"
             )
         )
     }
