@@ -15,13 +15,13 @@ struct BirthCheck {
         _ slots: Slots,
         _ count: (CountingTimes, _ hasLongerLookback: Bool) async throws -> TrafficCounts
     ) async throws -> TrafficCounts {
-        var (times, isLonger, hasAllDeletions) = (CountingTimes(slots), false, true)
-        func readDeletions() async {
+        var (times, isLonger, hasAllRemovals) = (CountingTimes(slots), false, true)
+        func readRemovals() async {
             let removals = try? await storage.removals(of: sources, in: times.samples)
-            times.deletions = removals?.deletions ?? []
-            hasAllDeletions = hasAllDeletions && removals != nil
+            times.removals = removals ?? Removals()
+            hasAllRemovals = hasAllRemovals && removals != nil
         }
-        await readDeletions()
+        await readRemovals()
         var counts = try await count(times, isLonger)
         if let lookbackSources {
             guard let isNeeded = try? await needsLongerLookback(counts) else {
@@ -33,7 +33,7 @@ struct BirthCheck {
                     before: slots.range.lowerBound
                 )
                 (times, isLonger) = (CountingTimes(slots, lookback: lookback), true)
-                await readDeletions()
+                await readRemovals()
                 counts = try await count(times, isLonger)
             }
         }
@@ -54,7 +54,7 @@ struct BirthCheck {
         for series in returns.series.values where !returns.targets.contains(series.gap.upperBound) {
             counts.addDoubt(series.warning, at: series.gap.upperBound)
         }
-        return returns.isComplete && hasAllDeletions ? counts : unchecked(counts)
+        return returns.isComplete && hasAllRemovals ? counts : unchecked(counts)
     }
 
     private func needsLongerLookback(_ counts: TrafficCounts) async throws -> Bool {

@@ -9,8 +9,8 @@ struct CountingTimes: Sendable {
     let samples: TimeRange
     /// The series that are known to continue from before ``samples``.
     var returns: [Labels: NewSeries.Return] = [:]
-    /// The deletions that may have removed samples of the counted series.
-    var deletions: [DeletedSamples] = []
+    /// The deletions and retention cutoffs that may have removed samples of the counted series.
+    var removals = Removals()
     /// The times of successful scrapes, for those targets that were looked up.
     var scrapes: [Labels: [Int64]] = [:]
 
@@ -35,8 +35,10 @@ struct CountingTimes: Sendable {
         )
     }
 
+    var hasRemovals: Bool { removals.concern(samples.start...samples.end) }
+
     var summaryUse: SummaryUse {
-        let lastDeleted = deletions.map(\.range.end).filter(samples.contains).map { $0 - 1 }
+        let lastDeleted = removals.deleted.map(\.end).filter(samples.contains).map { $0 - 1 }
         return Self.summaryUse(edges: Set(slots.edges + cells.edges.dropFirst() + lastDeleted))
     }
 

@@ -25,10 +25,17 @@ struct NewSeries: Sendable {
 
     private var starts: Starts = [:]
 
-    /// Adds the part of an instrument that `life` describes, unless its process has just started.
-    mutating func add(_ life: Lifetime, part: Int, of instrument: Instrument, _ births: Births) {
+    /// Adds the part of an instrument that `life` describes, unless all samples since the start of its process are known.
+    mutating func add(
+        _ life: Lifetime,
+        part: Int,
+        of instrument: Instrument,
+        _ births: Births,
+        _ times: CountingTimes
+    ) {
         let target = instrument.target
-        guard !births.hasJustStarted(target) else { return }
+        let mayBeCut = times.hasRemovals && births.isScraped(target, at: life.start)
+        guard mayBeCut || !births.hasJustStarted(target) else { return }
         for series in instrument.parts[part].replicas {
             starts[instrument.source.labels(at: series)] = (
                 life.start, life.firstValue, !births.isScraped(target, at: life.start),
@@ -82,11 +89,14 @@ struct NewSeries: Sendable {
         for (labels, start) in starts {
             let last = lastSamples[labels]
             guard let end = unreadEnds?[labels], end > last?.time ?? .min else { continue }
-            // If the last sample is known, the samples after it were deleted; see `Growth.afterDeletions`.
+            // The value includes the events of the removed time; see `Growth.afterDeletions`.
+            let continues =
+                last != nil || (1...CounterReading.longestPause).contains(start.time - end)
+            let cause = last == nil ? TrafficCounts.partlyExpired : DeletedSamples.warning
             returns[labels] = Return(
                 gap: min(end, start.time)...start.time,
-                newShare: last == nil ? 1 : 0,
-                warning: last == nil ? UnreadHistory.warning : DeletedSamples.warning,
+                newShare: continues ? 0 : 1,
+                warning: continues ? cause : UnreadHistory.warning,
                 followsUnread: true
             )
         }

@@ -126,7 +126,8 @@ struct SeriesCounting {
                 life,
                 part: entry.instrument.parts.count - 1,
                 of: entry.instrument,
-                births
+                births,
+                times
             )
         }
         guard !growth.isBorn, !selection.measure.hasBuckets else { return }

@@ -55,7 +55,7 @@ struct SeriesSurvey {
         check: () throws -> Void
     ) throws {
         let instruments = try Instrument.all(in: source, memory, check: check)
-        let deleted = try times.deletions.times(of: instruments, memory, check: check)
+        let deleted = try times.removals.deletions.times(of: instruments, memory, check: check)
         for (instrument, deleted) in zip(instruments, deleted) {
             try check()
             try read(instrument)

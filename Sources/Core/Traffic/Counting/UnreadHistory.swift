@@ -62,11 +62,14 @@ struct UnreadHistory {
                 let deleted = deletedTimes.spans.filter { $0.lowerBound < start.time }
                     .map { min($0.upperBound, last) }
                 // A low value that appears long after a cutoff is the usual beginning of a series of failures.
+                // A cutoff moves with the clock, so it may have passed the first sample since that was read.
                 let expired = cutoffs.filter {
-                    lookups[labels] != nil && !start.hasNewTarget && $0 <= start.time
+                    lookups[labels] != nil && !start.hasNewTarget && $0 <= start.time + Slots.minute
                         && (start.isBurst || start.time - $0 <= CounterReading.longestPause)
                 }
-                if let end = (deleted + expired).max() { groups[end, default: []].append(labels) }
+                if let end = (deleted + expired.map { min($0, start.time) - 1 }).max() {
+                    groups[end, default: []].append(labels)
+                }
             }
         }
     }

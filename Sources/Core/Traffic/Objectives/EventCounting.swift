@@ -81,7 +81,7 @@ struct EventCounting {
     ) throws -> [Entry] {
         let bound = selector.bound ?? .infinity
         let all = try Instrument.all(in: source, joining: Self.replicaLabels, memory, check: check)
-        let deleted = try times.deletions.times(of: all, memory, check: check)
+        let deleted = try times.removals.deletions.times(of: all, memory, check: check)
         return try zip(all, deleted).compactMap { instrument, deleted in
             try check()
             let (parts, target) = (instrument.parts, instrument.target)
@@ -223,7 +223,7 @@ struct EventCounting {
         }
         counts.newTargets.add(life, on: entry.target, births)
         guard !growth.isBorn else {
-            return counts.newSeries.add(life, part: entry.part, of: entry.instrument, births)
+            return counts.newSeries.add(life, part: entry.part, of: entry.instrument, births, times)
         }
         counts.hasUnexplainedBirths = true
         let isWatched = births.isWatched(at: life.start)

@@ -145,7 +145,8 @@ import Testing
         #expect(budget.text(of: "warnings") == (pod.isDoubtful ? UnreadHistory.warning.string : ""))
     }
 
-    @Test func `a series that begins where a retention rule cuts it has a warning`() async throws {
+    @Test(arguments: [-9000, -80] as [Int64])
+    func `a series that a retention rule cuts is not new`(podStart: Int64) async throws {
         var limits = TenantLimits()
         limits.retentionRules = [
             RetentionRule(
@@ -156,7 +157,8 @@ import Testing
         ]
         let node = MeshNode(limits: limits)
         _ = try await node.offer([
-            series([:]) { 1e6 + Double($0) }, series(["response_code": "503"]) { _ in 3 },
+            series([:]) { $0 < podStart ? nil : Double($0 - podStart) },
+            series(["response_code": "503"]) { $0 <= podStart ? nil : 3 },
         ])
         _ = await node.node.ingester.flushAll()
         let budget = try await node.budget(
@@ -164,8 +166,8 @@ import Testing
         )
         #expect(
             budget.text(of: "warnings") == TrafficCounts.partlyExpired.string
-                + UnreadHistory.warning.string
         )
+        #expect(budget["bad"]?.number == 0)
     }
 
     /// What a deletion has removed before failures appear; only in the first three cases are the failures old.
