@@ -25,7 +25,7 @@ package struct Recording: Sendable {
     static let prefix = "engram:recorded:"
     /// At the end of each recorded hour, this metric has the number of samples that the sources had in it.
     static let hoursName = prefix + "hours"
-    /// At the end of each recorded hour, this metric has the hash of one series that was counted.
+    /// At the end of each recorded hour, this metric has the ``SeriesSummary`` of the series that were counted.
     static let seriesName = prefix + "series"
     /// This metric has a sample at the start of each round that was completed.
     static let roundsName = prefix + "rounds"

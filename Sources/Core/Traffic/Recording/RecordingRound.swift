@@ -123,9 +123,9 @@ package struct RecordingRound: Sendable {
             return true
         }
         guard hours.contains(where: \.mayHideImport) else { return false }
-        // Pending hours with removed samples are protected, and so are compared when their turn comes.
+        // Pending hours with deleted samples are protected, and so are compared when their turn comes.
         let removals = try await reader.removals(around: span)
-        let removedUntil = (removals.cutoffs + removals.deleted.map(\.end)).max() ?? .min
+        let removedUntil = removals.deleted.map(\.end).max() ?? .min
         let start = max(span.upperBound, min(end, removedUntil)).roundedDown(to: Slots.hour)
         return try await affected.findComparisons(after: span, from: start, within: bounds, reader)
     }
@@ -240,7 +240,8 @@ package struct RecordingRound: Sendable {
         for (previous, var hour) in zip(hours, hours.dropFirst()) where hour.sampleCount > 0 {
             hour.isProtected =
                 hour.mark > 0
-                && (hour.hasLostSamples || previous.hasLostSamples || removals.concern(hour.span))
+                && (hour.hasLostSamples || previous.hasLostSamples
+                    || removals.concern(hour.span, hasAllSeries: hour.series == hour.recordedSeries))
             // Expired samples alone need no warning, because recordings are meant to outlive them.
             let lossStart = (hour.hasLostSamples ? hour : previous).span.lowerBound
             hour.needsWarning =

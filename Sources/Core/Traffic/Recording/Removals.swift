@@ -18,11 +18,15 @@ package struct Removals: Sendable {
     var expiredUntil: Int64 { (cutoffs.max() ?? .min) + lookback }
 
     /// Whether a span may lack samples, or its first samples may repeat the events of removed ones.
-    func concern(_ span: ClosedRange<Int64>) -> Bool {
+    ///
+    /// - Parameter hasAllSeries: Whether no series is missing; a retention then matters only near its cutoff.
+    func concern(_ span: ClosedRange<Int64>, hasAllSeries: Bool = false) -> Bool {
         let range = TimeRange(
             after: span.lowerBound - lookback - CounterReading.longestPause...span.upperBound
         )
-        return cutoffs.contains { $0 > range.start } || deleted.contains(where: range.overlaps)
+        let mayBeExpired =
+            cutoffs.contains { $0 > range.start } && (!hasAllSeries || hasCutoff(near: span))
+        return mayBeExpired || deleted.contains(where: range.overlaps)
     }
 
     /// Whether a retention cutoff lies near an hour, where old series look new because their earlier samples have expired.

@@ -6,11 +6,11 @@ struct SourceHour: Sendable {
     let end: Int64
     /// The recorded number of source samples (``Recording/hoursName``); 0 if the hour is not recorded.
     let mark: Double
-    /// The hash of one series that was counted when the hour was first recorded.
-    let recordedSeries: Double?
+    /// The series that were counted when the hour was first recorded.
+    let recordedSeries: SeriesSummary?
     private(set) var sampleCount = 0.0
-    /// The highest hash of the series with samples.
-    private(set) var series = 0.0
+    /// The series that have samples now.
+    private(set) var series = SeriesSummary()
     private(set) var hasRecordedSeries = false
     /// Whether the recording may be the only copy of some events, so that its counts must not be reduced.
     var isProtected = false
@@ -42,7 +42,11 @@ struct SourceHour: Sendable {
         let marks = try await reader.samples(of: Recording.hoursName, in: span)
         let known = try await reader.samples(of: Recording.seriesName, in: span)
         var hours = Slots(span, length: Slots.hour).edges.dropFirst().map {
-            SourceHour(end: $0, mark: marks[$0] ?? 0, recordedSeries: known[$0])
+            SourceHour(
+                end: $0,
+                mark: marks[$0] ?? 0,
+                recordedSeries: known[$0].map(SeriesSummary.init(value:))
+            )
         }
         let lookback = reader.recording.lookback
         let edges = SummaryUse.Edges(
@@ -108,7 +112,8 @@ struct SourceHour: Sendable {
     }
 
     private mutating func add(_ count: Int, of hash: Double) {
-        (sampleCount, series) = (sampleCount + Double(count), max(series, hash))
-        if hash == recordedSeries { hasRecordedSeries = true }
+        sampleCount += Double(count)
+        series.add(hash)
+        if hash == recordedSeries?.highest { hasRecordedSeries = true }
     }
 }

@@ -81,9 +81,9 @@ package struct TrafficRecorder: Sendable {
         let (name, label) = Recording.doubts
         var batch = series(
             Recording.seriesName,
-            of: hours.filter { $0.recordedSeries == nil },
+            of: hours.filter { $0.recordedSeries != $0.series },
             pass,
-            value: \.series
+            value: { ($0.recordedSeries?.withoutChecksum ?? $0.series).value }
         )
         batch += series(
             name,

@@ -255,6 +255,32 @@ import Testing
         #expect(recorded.flows.map(\.values.sum) == [7200])
     }
 
+    private func node(expiring name: String, _ value: String) -> MeshNode {
+        var limits = TenantLimits()
+        limits.retentionRules = [
+            RetentionRule(
+                selector: "{}",
+                matchers: [LabelMatcher(name: name, equals: value)],
+                period: MeshNode.hour
+            )
+        ]
+        return MeshNode(limits: limits)
+    }
+
+    @Test(arguments: [-3600, -3000] as [Double])
+    func `a filled gap counts once beside a retention rule for other series`(
+        end: Double
+    ) async throws {
+        let (node, recorded) = (node(expiring: "env", "dev"), MeshNode())
+        for isLate in [false, true] {
+            try await node.write([
+                Input.series { (-7199...end).contains($0) == isLate ? 1e6 + $0 : nil }
+            ])
+            try await node.record([Recording.ofMesh[0]], alsoIn: recorded)
+        }
+        #expect(try await recorded.report(hours: 3).row("cart")?.counts == [7200, 0])
+    }
+
     @Test func `other tenants are served while the step of one tenant lasts`() throws {
         let tenants = Set(try ["a", "b"].map { try TenantID($0) })
         var schedule = RecordingSchedule()

@@ -1,0 +1,30 @@
+/// Describes the series of an hour in one number, so that the recorder can tell later whether some are gone.
+struct SeriesSummary: Sendable, Equatable {
+    /// The highest hash of the series, which stands for one of them.
+    private(set) var highest = 0.0
+    /// A checksum of all hashes; ``unknown`` if more series were recorded later.
+    private var checksum = 0.0
+
+    private static let scale = Double(1 << 20)
+    /// The highest checksum, because readers take the highest value of all passes.
+    private static let unknown = scale - 1
+
+    init() {}
+
+    init(value: Double) {
+        highest = value.rounded(.down)
+        checksum = (value - highest) * Self.scale
+    }
+
+    /// The stored form, which has the checksum as its fraction.
+    var value: Double { highest + checksum / Self.scale }
+
+    /// A summary that no set of series has.
+    var withoutChecksum: SeriesSummary { SeriesSummary(value: highest + Self.unknown / Self.scale) }
+
+    /// - Parameter hash: An integer of 32 bits.
+    mutating func add(_ hash: Double) {
+        highest = max(highest, hash)
+        checksum = (checksum + hash).truncatingRemainder(dividingBy: Self.unknown)
+    }
+}
