@@ -156,7 +156,7 @@ struct RecordingReader: Sendable {
                 try memory.charge(48 * columns.count)
                 for (time, value) in zip(columns.timestamps, columns.values)
                 where range.contains(time) {
-                    highest[time] = max(highest[time] ?? 0, value)
+                    highest[time] = max(highest[time] ?? -Double.greatestFiniteMagnitude, value)
                 }
             }
             return highest

@@ -44,7 +44,7 @@ struct SourceHour: Sendable {
         var hours = Slots(span, length: Slots.hour).edges.dropFirst().map {
             SourceHour(
                 end: $0,
-                mark: marks[$0] ?? 0,
+                mark: max(0, marks[$0] ?? 0),
                 recordedSeries: known[$0].map(SeriesSummary.init(value:))
             )
         }

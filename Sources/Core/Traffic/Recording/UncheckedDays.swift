@@ -34,7 +34,7 @@ struct UncheckedDays: Sendable {
         if let first = versions.keys.min() {
             let samples = try await reader.samples(of: Recording.daysName, in: first...1 << 60)
             let checked = Set(samples.values)
-            versions = versions.filter { !checked.contains($0.value) }
+            versions = versions.filter { checked.isDisjoint(with: [$0.value, abs($0.value)]) }
             lastTime = samples.keys.max() ?? .min
         }
         days = Set(inMemory).union(versions.keys).sorted().map { ($0, versions[$0]) }
@@ -70,6 +70,8 @@ struct UncheckedDays: Sendable {
     }
 
     /// The version of each day that has blocks with source samples, by the day's start.
+    ///
+    /// It is negative while a retention may hide samples, so that the day is checked again if they become visible.
     private static func versions(
         in range: TimeRange,
         _ reader: RecordingReader
@@ -91,11 +93,12 @@ struct UncheckedDays: Sendable {
         }
         guard !counts.isEmpty else { return [:] }
         // A deletion changes the version too, so that deleted recordings are written again.
-        let deleted = try await storage.removals(
+        let removals = try await storage.removals(
             of: recording.sources
                 + [Recording.hoursName, recording.metric].map(recording.selector),
             in: range
-        ).deleted
+        )
+        let deleted = removals.deleted
         return counts.reduce(into: [:]) { versions, entry in
             let day = TimeRange(start: entry.key, end: entry.key + Slots.day)
             let numbers =
@@ -103,7 +106,8 @@ struct UncheckedDays: Sendable {
             let hash = numbers.map(\.littleEndian).withUnsafeBytes {
                 Fingerprint(seed: TenantSeed(.anonymous), key: $0)
             }
-            versions[day.start] = Double(hash.low >> 11)
+            versions[day.start] =
+                Double(hash.low >> 11) * (removals.expiredUntil > day.start ? -1 : 1)
         }
     }
 }

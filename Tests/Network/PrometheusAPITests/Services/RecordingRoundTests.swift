@@ -281,6 +281,26 @@ import Testing
         #expect(try await recorded.report(hours: 3).row("cart")?.counts == [7200, 0])
     }
 
+    @Test func `hours are corrected after a retention rule that hid their series is lifted`()
+        async throws
+    {
+        let (hiding, lifted, recorded) = (
+            node(expiring: "response_code", "503"), MeshNode(), MeshNode()
+        )
+        for node in [hiding, lifted] {
+            try await node.write([Input.steady(1), Input.steady(1, failed)])
+            _ = await node.node.ingester.flushAll()
+        }
+        _ = try await hiding.record([Recording.ofMesh[0]]) { series in
+            for target in [hiding, lifted, recorded] { try await target.write(series) }
+            return true
+        }
+        #expect(try await recorded.report().row("cart")?.counts == [3600, 0])
+        try await lifted.record([Recording.ofMesh[0]], alsoIn: recorded)
+        let report = try await recorded.report()
+        #expect(report.row("cart")?.counts == [7200, 3600] && report.text(of: "warnings") == "")
+    }
+
     @Test func `other tenants are served while the step of one tenant lasts`() throws {
         let tenants = Set(try ["a", "b"].map { try TenantID($0) })
         var schedule = RecordingSchedule()
