@@ -472,7 +472,9 @@ def test_one_limit_brings_alerts_and_keeps_the_counts_beyond_the_retention(folde
         assert get("rules").count('"name":"Istio') == 4
         get("admin/tsdb/delete_series", b'match[]={pod!=""}')
         assert "cart" not in get(f"query?query=istio_requests_total&time={end}")
-        page = loaded(open_page(engram.base + "/ui/services", {"start": end - 3 * 3600, "end": end}))
+        page = open_page(engram.base + "/ui/services", {"start": end - 3 * 3600, "end": end})
+        # The selector names no metric, so it may also have removed traffic that has no recording.
+        loaded(page, "A deletion may have removed samples")
         assert table(page, "Workload", ["requests", "success", "p50"])[0] == ("cart", "4/s", "75 %", "7.5 ms")
     finally:
         engram.stop()
