@@ -99,7 +99,9 @@ package struct TrafficMetric: Sendable {
         )
     }
 
-    /// The `le` bounds that all flows share, so that they can be summed: every bucket bound, and any in the selector.
+    /// The union of all flows' bucket bounds and the `le` values in the selector.
+    ///
+    /// Every flow gets the same bounds, so that their series can be summed.
     private func bounds(of counts: TrafficCounts) throws -> [(value: Double, text: String)] {
         guard measure.hasBuckets else { return [(.infinity, "")] }
         let wanted = matchers.filter { $0.name == "le" }

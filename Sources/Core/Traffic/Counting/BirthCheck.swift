@@ -1,14 +1,14 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Repeats a count if further samples show that a series that seemed new has only paused, or the reverse.
+/// Counts events, then checks in earlier samples which series are really new, and counts again if necessary.
 struct BirthCheck {
     let storage: any TrafficStorage
     /// The selectors of the series that are counted.
     let sources: [[LabelMatcher]]
-    /// The selectors whose samples a longer lookback has to reach; nil if such a count would take too long.
+    /// The selectors that size a longer lookback, which extends back to their samples; nil if that would be too slow.
     let lookbackSources: [[LabelMatcher]]?
-    /// The warning for a target that returns.
+    /// The warning for a target that is scraped again after a long gap.
     let unscraped: ByteString
 
     func count(
@@ -63,7 +63,9 @@ struct BirthCheck {
         return try await counts.newTargets.hasRecentSamples(of: sources, before: start, in: storage)
     }
 
-    /// The times at which targets return from before the lookback, and the series that do.
+    /// Finds the targets and series that seemed new but may have samples before the lookback.
+    ///
+    /// - Returns: `targets` holds the times at which those targets reappear.
     private func returns(
         in counts: TrafficCounts
     ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return], isComplete: Bool) {

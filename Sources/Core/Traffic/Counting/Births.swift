@@ -31,7 +31,7 @@ struct Births {
     private static let jobTime = 10 * Slots.minute
 
     private var targets: [Labels: Target] = [:]
-    /// The times at which any target had been scraped before.
+    /// The times at which at least one target was already being scraped.
     private var watched = Coverage()
     /// The time of the first sample of any target.
     private var start = Int64.max
@@ -60,7 +60,7 @@ struct Births {
         targets[target]?.watched.contains(time) == true
     }
 
-    /// Whether a series begins clearly later than the samples of all targets do.
+    /// Whether a series begins more than ``CounterReading/longestPause`` after the earliest sample of any target.
     func beginsLate(_ life: Lifetime) -> Bool { life.start - start > CounterReading.longestPause }
 
     /// The gaps of a series whose events are not counted; see ``longestGap``.
@@ -141,7 +141,7 @@ struct Births {
         return (excess <= burst ? first.map(\.start) : [], excess)
     }
 
-    /// The usual maximum of milliseconds between the start of a process and its first scrape.
+    /// The longest time, in milliseconds, that usually passes between the start of a process and its first scrape.
     private static func startTime(interval: Int64) -> Double { Double(2 * interval + Slots.minute) }
 
     /// Returns the times at which series with new events appear on a target that was already being scraped.

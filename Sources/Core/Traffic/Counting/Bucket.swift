@@ -16,7 +16,7 @@ struct Bucket: Hashable, Comparable, Sendable {
         (left.upper, left.lower) < (right.upper, right.lower)
     }
 
-    /// The share of its observations up to a value, if they are spread evenly.
+    /// The fraction of the bucket's observations that are at most `value`, assuming that they are spread evenly.
     func share(upTo value: Double) -> Double {
         value >= upper ? 1 : value <= lower ? 0 : (value - lower) / (upper - lower)
     }

@@ -115,7 +115,7 @@ struct CounterReading {
         }
     }
 
-    /// The median of the first three distances between neighbouring samples, since a scrape may be missed.
+    /// Estimates the scrape interval as the median of the first three intervals, which tolerates one missed scrape.
     private func usualDistance(from first: Int) -> Int64? {
         var (count, sum, shortest, longest): (Int, Int64, Int64, Int64) = (0, 0, .max, 0)
         for index in (first..<points.count).dropFirst()
@@ -129,7 +129,7 @@ struct CounterReading {
         return count > 0 ? shortest : nil
     }
 
-    /// Marks the points that lie among the omitted samples of another replica, so that they seem to follow no pause.
+    /// Marks the points that lie among another replica's omitted samples, so that the omission is not taken for a gap.
     private mutating func extendOmittedRuns(replicaCount: Int) {
         isInOmittedRun.removeAll(keepingCapacity: true)
         isInOmittedRun.append(contentsOf: repeatElement(false, count: replicaCount))

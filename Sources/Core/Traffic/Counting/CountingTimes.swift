@@ -42,7 +42,7 @@ struct CountingTimes: Sendable {
         return Self.summaryUse(edges: Set(slots.edges + cells.edges.dropFirst() + lastDeleted))
     }
 
-    /// Keeps the samples around some times, and around all resets and pauses.
+    /// Requests block summaries that keep the samples around each of `edges`, and around all resets and pauses.
     static func summaryUse(edges: Set<Int64>) -> SummaryUse {
         SummaryUse(
             edges: edges.sorted().compactMap {

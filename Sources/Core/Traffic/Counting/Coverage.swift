@@ -11,7 +11,9 @@ struct Coverage: Sendable {
         for span in spans.sorted(by: { $0.lowerBound < $1.lowerBound }) { add(span) }
     }
 
-    /// Covers the ``Recording/interval`` before each of the ascending times in a range, and short pauses between them.
+    /// Covers the ``Recording/interval`` before each of the `times` that lie in `range`, and bridges short gaps.
+    ///
+    /// The times must be ascending.
     init(intervalEnds times: [Int64], in range: TimeRange = .all) {
         var run: ClosedRange<Int64>?
         for time in times where range.contains(time) {

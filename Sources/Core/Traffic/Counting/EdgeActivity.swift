@@ -22,7 +22,7 @@ struct EdgeActivity {
 
     /// The events of the samples in a cell.
     private var exact: [Events]
-    /// All events that another reporter, which is scraped at other moments, could have in that cell.
+    /// For each cell, the most events that another reporter with different scrape times could have in it.
     private var possible: [Events]
     /// For each cell, the earliest cell whose events it may contain because scrapes were missed.
     private var origins: [Int]
@@ -55,7 +55,7 @@ struct EdgeActivity {
         }
     }
 
-    /// Adds the part of a later reporter's events that counts.
+    /// Adds a later reporter's events, weighted by the share of each cell; adds all of them if `shares` is nil.
     mutating func add(_ other: EdgeActivity, shares: [Double]?) {
         for cell in exact.indices {
             exact[cell].add(other.exact[cell], times: shares?[cell] ?? 1)
@@ -95,7 +95,7 @@ struct EdgeActivity {
             (cell == 1 || cell == last ? earlier.possible : earlier.exact)[cell].all
                 + (origins[cell] == 0 ? missed(before: cell, of: earlier).all : 0)
         }
-        // Where samples end, one reporter may be a scrape ahead.
+        // Allow for one extra scrape, because one reporter may be a scrape ahead when the samples end.
         let lead = cells.map { earlier.possible[$0].all - earlier.exact[$0].all }.max() ?? 0
         return own > 1.02 * most.sum + lead + 10
     }

@@ -17,7 +17,7 @@ struct Growth {
         var point: Point
     }
 
-    /// A counter can plausibly regain a value up to this one within a scrape after its reset.
+    /// The highest value that a counter can plausibly reach again within one scrape after a reset.
     private static let lowestPeak = 20.0
 
     let form: StoredMetric.Form
@@ -83,7 +83,7 @@ struct Growth {
         }
     }
 
-    /// The times in some slots at which the count depends on a guess about a reset.
+    /// The times within `slots` at which the count depends on a guess about whether the counter was reset.
     func possibleResets(of reading: CounterReading, in slots: Slots) -> [Int64] {
         guard let hiddenResets else { return [] }
         let missing = hiddenResets.missingDecreases(in: reading.points).filter {

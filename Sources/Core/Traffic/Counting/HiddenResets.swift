@@ -16,7 +16,7 @@ struct HiddenResets {
     private let scrapes: [Int64]
     /// The times at which a counter fell while no other counter continued.
     private let restarts: Coverage
-    /// The interruptions that a counter has survived, because it was too busy to expire and is too high to be new.
+    /// The interruptions that are taken for failed scrapes, because a counter evidently kept its value through them.
     private let failedScrapes: Coverage
     /// The ascending times of the decreases that an expiry of the series does not explain.
     private let resetTimes: [Int64]

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Finds signs that the stored series have some requests twice, in ways that the counting cannot undo.
+/// Detects signs that requests are stored twice in a way that the counting cannot deduplicate.
 struct InputCheck {
     private var firstSeen: [Labels: (labels: Labels, life: Lifetime)] = [:]
     /// The edges for which the caller reports successful requests, each with the labels of the called workload.
@@ -50,7 +50,9 @@ struct InputCheck {
         }
     }
 
-    /// Whether two series seem to be the same counter: their last runs overlap, and end within two scrapes' increase.
+    /// Whether two series seem to be the same counter.
+    ///
+    /// Their last runs must overlap, and their last values may differ by at most the increase of two scrapes.
     private static func areTwins(_ one: Lifetime, _ other: Lifetime) -> Bool {
         guard let interval = one.interval, let run = one.runs.last,
             other.runs.last?.overlaps(run) == true

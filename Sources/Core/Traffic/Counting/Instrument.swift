@@ -64,7 +64,7 @@ struct Instrument: Sendable {
         return instruments
     }
 
-    /// Senders write the same bound as `100` or as `100.0`; such series are joined as replicas are.
+    /// Adds a series to the part for its bound; series with `le="100"` and `le="100.0"` are merged like HA replicas.
     private mutating func add(_ series: Int, bound: Double) {
         let place = parts.partitioningIndex(where: { $0.bound >= bound })
         if place < parts.count, parts[place].bound == bound {

@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 extension LabelMatcher {
-    /// A label whose values need a longer pattern than this many bytes does not narrow a selector.
+    /// The maximum size of a regular expression in bytes; a label that needs a longer one is left out of the selector.
     private static let maximumPatternSize = 16 << 10
 
     static func metric(_ name: String) -> LabelMatcher {
@@ -21,7 +21,7 @@ extension LabelMatcher {
     static func selectors(including series: Set<Labels>) throws -> [[LabelMatcher]] {
         let targets = Dictionary(grouping: series) { $0.keeping(Instrument.targetLabels) }
             .sorted { $0.key < $1.key }
-        // The names of more targets may not fit into a selector, which would then match all targets.
+        // Use batches, because a selector omits a label with too many values and could then match all targets.
         let batchSize = 200
         return try stride(from: 0, to: targets.count, by: batchSize).map {
             try selector(including: targets[$0...].prefix(batchSize).flatMap(\.value))

@@ -15,7 +15,7 @@ struct Lifetime {
         let hasMarker: Bool
         /// Whether the start timestamp of the second sample lies between the two.
         let hasNewStart: Bool
-        /// Whether the last sample before it is known to have had new events.
+        /// Whether the counter is known to have increased at the last sample before the interruption.
         let wasGrowing: Bool
 
         var isReset: Bool { after < before }
@@ -34,7 +34,7 @@ struct Lifetime {
     /// The highest mean rate from the first sample to any of the next nine, in events per millisecond.
     let firstRate: Double
 
-    /// The bytes that each element takes, together with what is derived from it for its target.
+    /// The bytes of memory charged for each run and interruption, including the per-target data derived from them.
     private static let size = (run: 64, interruption: 160)
 
     /// - Parameter deleted: The times from which samples of the instrument were deleted.
@@ -109,7 +109,8 @@ struct Lifetime {
     ) throws {
         let points = reading.points
         try memory.charge(Self.size.run * (deleted.spans.count + runs.count))
-        // A series with samples inside a deleted span was written again, so a short gap matters only at the span's end.
+        // Look for a short gap only at the end of a deleted span. Any samples inside the span were written again after
+        // the deletion.
         for end in deleted.spans.lazy.map(\.upperBound) {
             let next = points.partitioningIndex(where: { $0.time > end })
             if next == 0 {

@@ -10,7 +10,9 @@ struct NewSeries: Sendable {
         /// The fraction of its first value that counts as new.
         var newShare: Double
         var warning: ByteString = HiddenResets.warning
-        /// Whether ``gap`` begins after samples that cannot be read, so that only a restart within it makes the series new.
+        /// Whether the samples before ``gap`` cannot be read.
+        ///
+        /// If so, only a restart within the gap proves that the series is new.
         var followsUnread = false
     }
 
@@ -25,7 +27,7 @@ struct NewSeries: Sendable {
 
     private var starts: Starts = [:]
 
-    /// Adds the part of an instrument that `life` describes, unless all samples since the start of its process are known.
+    /// Adds the series of one part of an instrument, unless all samples since the process started have been read.
     mutating func add(
         _ life: Lifetime,
         part: Int,
@@ -48,7 +50,7 @@ struct NewSeries: Sendable {
         }
     }
 
-    /// The series that return from before a time.
+    /// Finds the series that seemed new but have, or may have had, samples before `time`.
     ///
     /// - Parameter withNewTargets: Whether targets that seem to be new may have samples in the longest lookback.
     /// - Returns: `isComplete` is false if only the longest lookback could be searched.
@@ -89,7 +91,8 @@ struct NewSeries: Sendable {
         for (labels, start) in starts {
             let last = lastSamples[labels]
             guard let end = unreadEnds?[labels], end > last?.time ?? .min else { continue }
-            // The value includes the events of the removed time; see `Growth.afterDeletions`.
+            // If the series continues after removed samples, its first value does not count, because it includes the
+            // events of the removed time; see `Growth.afterDeletions`.
             let continues =
                 last != nil || (1...CounterReading.longestPause).contains(start.time - end)
             let cause = last == nil ? TrafficCounts.partlyExpired : DeletedSamples.warning
@@ -126,9 +129,9 @@ struct NewSeries: Sendable {
         }
     }
 
-    /// Maps buckets to their series `_count` if it has samples after a span, but none within it.
+    /// Maps each bucket series to its `_count` series, if that series has samples after `span` but none within it.
     ///
-    /// That series can be looked up in place of the buckets, and its index is much smaller.
+    /// Looking up the `_count` series instead of all buckets reads much less of the index.
     private static func newCountSeries(
         of starts: Starts,
         after span: ClosedRange<Int64>,
@@ -163,7 +166,9 @@ struct NewSeries: Sendable {
         }
     }
 
-    /// Reads the targets' other series, and judges each gap as a count would whose range includes it.
+    /// Updates `returns` with the hidden resets that other series of the same targets reveal.
+    ///
+    /// Each gap is judged as if it lay inside the counted range.
     private static func applyingHiddenResets(
         to returns: [Labels: Return],
         _ storage: any TrafficStorage,
@@ -228,7 +233,7 @@ struct NewSeries: Sendable {
 }
 
 extension [Labels: NewSeries.Return] {
-    /// The return of an instrument's part; among replicas, the one whose first value has the smallest new share.
+    /// The entry for one part of an instrument; if several replicas have one, the entry with the smallest `newShare`.
     func entry(forPart part: Int, of instrument: Instrument) -> NewSeries.Return? {
         guard !isEmpty else { return nil }
         return instrument.parts[part].replicas.compactMap { self[instrument.source.labels(at: $0)] }

@@ -7,7 +7,7 @@ struct NewTargets: Sendable {
     /// The targets whose first values are higher than a process that has just started would have.
     private var doubtful: Set<Labels> = []
 
-    /// Above this number of targets, one lookup of all names comes first, which rules out most targets.
+    /// With more targets than this, most are first ruled out by listing the values of `pod` and `instance`.
     private static let fewTargets = 4
     /// The maximum number of targets that are looked up one by one; with more, all are assumed to have paused.
     private static let maximumLookups = 100
@@ -34,7 +34,9 @@ struct NewTargets: Sendable {
         .isEmpty
     }
 
-    /// The times at which targets return that have samples in the month before a time, and have not just restarted.
+    /// The times at which targets reappear after a gap.
+    ///
+    /// Only targets that have samples in the 32 days before `time` and have not just restarted are included.
     func returns(
         of sources: [[LabelMatcher]],
         before time: Int64,

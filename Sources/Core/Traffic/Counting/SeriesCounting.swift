@@ -96,7 +96,7 @@ struct SeriesCounting {
     private mutating func note(_ entry: Entry, _ growth: Growth, _ survey: SeriesSurvey) {
         let (life, births, range) = (entry.life, survey.births, TimeRange(after: times.slots.range))
         for run in life.runs { counts.sampled.add(run) }
-        // Senders of deltas leave out the intervals without events.
+        // Ignore the sample interval of deltas, because their senders omit the intervals without events.
         if growth.form != .delta { counts.interval = max(counts.interval, life.interval ?? 0) }
         if let doubt = entry.report.doubt { counts.doubts.insert(ByteString(doubt)) }
         func isOnlyReporter(before time: Int64) -> Bool {

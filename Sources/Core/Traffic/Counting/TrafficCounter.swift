@@ -5,7 +5,7 @@ internal import PromQL
 struct TrafficCounter: Sendable {
     let storage: any TrafficStorage
 
-    /// A range up to this length is counted from the raw series if they still exist, because they are more exact.
+    /// Ranges up to this length are counted from the raw series if possible, which are more exact than recordings.
     static let shortRange = 6 * Slots.hour
     /// If counting the window of an alert fails, it is counted again with this short lookback.
     ///
@@ -80,8 +80,8 @@ struct TrafficCounter: Sendable {
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
         let matchers = try selection.storedMatchers()
-        // The evidence that a pod was scraped before may be in its calls to other workloads, or precede an outage, so
-        // the second count has more series and a longer lookback. For buckets, that would take too long.
+        // The evidence that a pod was scraped before may be in its calls to other workloads, or precede an outage. So a
+        // recount reads more series with a longer lookback, except for buckets, where that would be too slow.
         let all = TrafficSelection(kind: selection.kind, measure: selection.measure)
         let check = BirthCheck(
             storage: storage,

@@ -25,7 +25,7 @@ extension TrafficCounts {
             let memory = storage.memory.part()
             let part = try await count(slots.cut(to: start...end), memory)
             try add(part)
-            // An empty part says nothing about the size of the next one.
+            // Do not grow after an empty part, because it says nothing about the size of the next one.
             days =
                 memory.peak < Self.smallPartSize && !part.flows.isEmpty
                 ? min(2 * days, 16) : max(1, days / 2)

@@ -36,7 +36,9 @@ struct TrafficCounts: Sendable {
 
     /// Counts below this value are floating-point residue from fractions and corrections that cancel out.
     static let roundingError = 1e-9
-    /// The warning for a failed read of the past; it is no error, so that alerts work while the store is unavailable.
+    /// The warning that earlier samples could not be read.
+    ///
+    /// The count does not fail in that case, so that alerts keep working while the store is unavailable.
     static let unreadPast: ByteString =
         "Earlier samples could not be read when this time was counted, so the counts may be too high or too low."
 

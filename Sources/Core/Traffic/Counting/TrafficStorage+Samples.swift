@@ -25,7 +25,9 @@ extension TrafficStorage {
         return found
     }
 
-    /// Returns a time by which each series of `span` has a sample in `later`, ignoring the series that have none.
+    /// Returns a time by which all series with samples in `span` have reappeared in `later`.
+    ///
+    /// Series that never reappear are ignored.
     func latestReturn(
         of selectors: [[LabelMatcher]],
         from span: ClosedRange<Int64>,

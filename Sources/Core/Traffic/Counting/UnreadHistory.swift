@@ -14,7 +14,7 @@ struct UnreadHistory {
     static let warning: ByteString =
         "Some counters were counted as new, but may have had earlier samples that were removed or are more than 32 days older. The counts may be too high."
 
-    /// For each series that may have had such samples, the latest time at which they can end.
+    /// For each series that may have had unreadable samples, returns the latest possible time of those samples.
     ///
     /// - Parameter lookups: For each series without samples in the lookback, the series to search for in older blocks.
     func ends(
@@ -27,7 +27,7 @@ struct UnreadHistory {
         )
         var ends = lookups.compactMapValues { older.contains($0) ? lookbackStart : nil }
         for (end, series) in try await seriesByLastRemoval(starts, lookups: lookups) {
-            // The removal may have taken all earlier samples of a target, which then appears right after it.
+            // Search until an hour after the removal, because it may have taken all earlier samples of the target.
             let targets = try await targets(of: series, in: Self.history(until: end + Slots.hour))
             for labels in series where targets.contains(labels.keeping(Instrument.targetLabels)) {
                 ends[labels] = max(end, lookbackStart)
@@ -46,7 +46,7 @@ struct UnreadHistory {
             of: [LabelMatcher.selector(including: Array(starts.keys))],
             in: Self.history(until: last)
         )
-        // Losses within the lookback have a warning of their own.
+        // Check only for losses before the lookback, because losses within it have their own warning.
         let hasLoss = await storage.lossWarning(in: Self.history(until: lookbackStart)) != nil
         let cutoffs = removals.cutoffs.filter { $0 > 0 } + (hasLoss ? [lookbackStart] : [])
         guard !cutoffs.isEmpty || !removals.deletions.isEmpty else { return [:] }
@@ -61,8 +61,9 @@ struct UnreadHistory {
                 let ((labels, start), deletedTimes) = entry
                 let deleted = deletedTimes.spans.filter { $0.lowerBound < start.time }
                     .map { min($0.upperBound, last) }
-                // A low value that appears long after a cutoff is the usual beginning of a series of failures.
-                // A cutoff moves with the clock, so it may have passed the first sample since that was read.
+                // Ignore a cutoff if the series appears long after it with a low value, as new failures usually do.
+                // Allow an extra minute, because a cutoff moves with the clock and may have passed the first sample
+                // since that sample was read.
                 let expired = cutoffs.filter {
                     lookups[labels] != nil && !start.hasNewTarget && $0 <= start.time + Slots.minute
                         && (start.isBurst || start.time - $0 <= CounterReading.longestPause)

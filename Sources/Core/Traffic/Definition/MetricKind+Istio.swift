@@ -4,7 +4,9 @@ extension MetricKind {
     /// Envoy's names for all hosts that the mesh does not know.
     static let unlistedHosts = ["PassthroughCluster", "BlackHoleCluster"]
 
-    /// The source comes first: it sees requests that never arrive, and only the last result of a retried one.
+    /// The reporters in order of preference.
+    ///
+    /// The source comes first, because it sees requests that never arrive, and only the last result of a retried one.
     private static let reporters = ["source", "waypoint", "destination"]
 
     func istioMetrics(of measure: Measure) -> [StoredMetric] {

@@ -14,7 +14,7 @@ package enum MetricKind: Sendable, Equatable {
     case httpServers
     case serviceGraph
 
-    /// The label of a selector that names the kind.
+    /// The label with which a selector chooses the kind.
     static let label = "kind"
 
     package init?(id: String) {
@@ -82,7 +82,7 @@ package enum MetricKind: Sendable, Equatable {
 
     /// Translates matchers on flow labels into selectors that together match each underlying stored series once.
     func storedMatchers(for matchers: [LabelMatcher]) throws -> [[LabelMatcher]] {
-        // A flow has an empty value where the series has `unknown`.
+        // Skip matchers that accept an empty value or an unlisted host, because the stored label may be `unknown`.
         let usable = matchers.filter {
             !$0.matchesEmpty && !Self.unlistedHosts.contains(where: $0.matches)
         }

@@ -13,13 +13,15 @@ struct ResponseCode: Sendable {
             .joined(separator: " ")
     }
 
-    /// Code 0 means that there was no response; the failing statuses of gRPC are the server errors of OpenTelemetry.
+    /// Classifies the response as a success, a client error or a failure.
+    ///
+    /// Failures are code 0 (no response), 5xx, and the gRPC statuses that OpenTelemetry defines as server errors.
     var outcome: Flow.Outcome {
         if let status {
             return status == 0
                 ? .success : [2, 4, 12, 13, 14, 15].contains(status) ? .failure : .clientError
         }
-        // People relabel codes to their classes, such as 5xx.
+        // Accept classes such as 5xx too, because some users relabel codes that way.
         guard let code = parts.first.flatMap({ Int($0.lowercased().replacing("xx", with: "00")) })
         else { return .success }
         return code == 0 || code / 100 == 5 ? .failure : code / 100 == 4 ? .clientError : .success

@@ -38,7 +38,7 @@ struct SeriesReport: Sendable {
     var edge: Labels
     /// The lowest rank of an edge counts in full; higher ranks add only the events it lacks (see ``EdgeActivity``).
     var rank = 0
-    /// The edges under which later ranks report these requests, if they lack the workload or the caller's cluster.
+    /// Other edges under which higher ranks may report the same requests, without the workload or the caller's cluster.
     var aliases: [Labels] = []
     /// Why its requests may be counted wrongly.
     var doubt: String?

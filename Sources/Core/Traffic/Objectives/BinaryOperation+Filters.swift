@@ -27,7 +27,7 @@ extension BinaryOperation {
     /// The operand whose series a filter or an exclusion keeps.
     var filtered: Expression { isMirrored ? right : left }
 
-    /// The operator with the other operand; it is `> 0` for both `a > 0` and `0 < a`.
+    /// The operator and the operand that ``filtered`` is tested against, such as `> 0` for both `a > 0` and `0 < a`.
     var condition: ByteString {
         guard isMirrored else { return ByteString("\(operation.rawValue) \(right)") }
         let mirrored: [BinaryOperator: BinaryOperator] = [

@@ -12,7 +12,7 @@ struct BudgetHistory {
     private static let earlierCount = 6
     private static let maximumIncidents = 20
 
-    /// Blocks have summaries for whole hours, so longer spans are not divided more finely.
+    /// Divides a span into slots; beyond three days they are aligned to hours, so that block summaries can be used.
     static func slots(of span: ClosedRange<Int64>) -> Slots {
         Slots(
             span,

@@ -6,7 +6,7 @@ struct BudgetWarnings {
     private let counts: EventCounts
     /// The warnings that concern all budgets.
     private var common: [String]
-    /// The indicator if it consists of queries, whose coverage also lacks the times without a result.
+    /// The indicator if it consists of queries; times without a query result then count as not covered.
     private var queries: QueryIndicator?
 
     private static let maximumCheckedSelectors = 32
@@ -67,7 +67,7 @@ struct BudgetWarnings {
                 "This budget may consist only of a default value, which lacks the labels of the other results. Aggregate the results into one series before adding the default."
             )
         }
-        // Counters that are scraped at different times differ a little at the ends of the period.
+        // Tolerate 0.1 %, because counters that are scraped at different times differ at the ends of the period.
         if events.bad > 1.001 * events.all || events.bad < -0.001 * events.all {
             texts.append(
                 "There are more \(events.bad > 0 ? "bad" : "good") events than events in total, so the two do not fit together."
@@ -80,9 +80,9 @@ struct BudgetWarnings {
         return texts + common
     }
 
-    /// The sum by which good events exceed the total in single slots; nil if they never clearly do.
+    /// The excess of good events over total events, summed over the slots that clearly have one; nil if none does.
     ///
-    /// The excess is not removed, because it is right if the total of these events was scraped in another slot.
+    /// The counts are not corrected, because the total for these events may simply have been scraped in another slot.
     private func excessOfGoodEvents(in budget: Labels) -> Double? {
         let excess = (0..<counts.slots.count).reduce(0.0) { sum, slot in
             let events = counts.events(of: budget, in: counts.slots[slot])

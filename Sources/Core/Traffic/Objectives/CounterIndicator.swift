@@ -68,7 +68,7 @@ struct CounterIndicator: Sendable {
             )
         }
         let all = try await series(total) { $0 > 0 }
-        // A histogram without a bucket at the bound needs its other buckets.
+        // If some histograms have no bucket exactly at the bound, read all buckets to find the nearest ones.
         let some = partFilter == nil ? try await series(part) { $0 == all.count } : SeriesList([])
         guard all.count + some.count > 0 else { return TrafficCounts(times.slots, in: memory) }
         return try await storage.compute { check in
@@ -99,7 +99,7 @@ extension CounterIndicator {
         }
     }
 
-    /// Recognises queries that only add up counters, also if the bad events are all events minus the good ones.
+    /// Recognises queries that are plain sums of counters; `part` may also be the total minus such a sum.
     init?(total: Expression, part: Expression, isGood: Bool) throws {
         guard let all = try Sum(total) else { return nil }
         var (part, isGood) = (part, isGood)

@@ -16,7 +16,7 @@ struct DefaultLabelling {
     /// - Throws: ``TrafficError`` if the query would grow too much.
     static func apply(to query: Expression) throws -> Expression {
         var labelling = DefaultLabelling(allowance: maximumGrowth * query.description.utf8.count)
-        // The parser checks the depth of the new tree.
+        // Parse the result again, so that the parser's depth limit applies to it.
         return try Parser.parse(try labelling.rewrite(query).description, features: .all)
     }
 
@@ -25,7 +25,7 @@ struct DefaultLabelling {
             return try expression.mapOperands { try rewrite($0) }
         }
         var (node, right) = (original, original.right)
-        // In a copy of the divisor, `> 0` would look like a filter of the dividend.
+        // Strip `> 0` before copying the divisor into the dividend, where it would be mistaken for a filter.
         if node.operation == .divide, case .binary(let filter) = right.withoutParentheses,
             filter.dropsZeros
         {

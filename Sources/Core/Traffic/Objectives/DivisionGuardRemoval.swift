@@ -6,11 +6,11 @@ internal import PromQL
 /// With the guard, an idle service has 0 % good events, which counts as an outage. A default for missing series stays in
 /// force, because it says that a missing target is down.
 struct DivisionGuardRemoval {
-    /// Whether a higher value at this place lowers the error ratio.
+    /// Whether a higher value of the current subexpression lowers the error ratio.
     private var isGood = false
-    /// Whether an idle series must have no result at this place, because NaN would spoil an aggregation or comparison.
+    /// Whether the current subexpression must drop idle series, because NaN would spoil an aggregation or comparison.
     ///
-    /// Elsewhere it gets NaN, which does not count either, and which keeps an enclosing default from applying.
+    /// Otherwise an idle series gives NaN. NaN is not counted either, and it keeps an enclosing default from applying.
     private var dropsIdleSeries = false
 
     func apply(to expression: Expression) throws -> Expression {
@@ -44,7 +44,7 @@ struct DivisionGuardRemoval {
     }
 
     private func divisor(of share: BinaryOperation) throws -> Expression {
-        // If the good events have a guard too, idle times are good.
+        // Keep the guard if the good events have one too, because the query then counts idle times as good.
         guard isGood, share.right.calls(QueryIndicator.counterFunctions),
             Self.hasGuard(share.right),
             !Self.hasGuard(share.left), !share.left.hasNonzeroDefault

@@ -64,7 +64,7 @@ struct EventCounts: Sendable {
         /// The cumulative event counts at each edge of the slots.
         var sums: [Events]
         var coverage = Coverage()
-        /// Whether some of its events lie in times without samples.
+        /// Whether some of the budget's events come from intervals without samples; see ``SampleGaps``.
         var countsGaps = false
     }
 
@@ -75,7 +75,7 @@ struct EventCounts: Sendable {
     private(set) var budgets: [Labels: Budget] = [:]
     /// The memory size of the counts in bytes.
     private(set) var size = 0
-    /// nil if the counts outlive their request.
+    /// The account that is charged for the counts; nil if they are cached beyond their request.
     var memory: MemoryAccount?
 
     init(_ counts: TrafficCounts, in memory: MemoryAccount) throws {

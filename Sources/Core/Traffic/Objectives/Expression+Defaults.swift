@@ -19,12 +19,12 @@ extension Expression {
             }
     }
 
-    /// Whether the expression contains a subquery whose range may have no step.
+    /// Whether the expression contains a subquery whose step is longer than its range.
     var hasSparseSubquery: Bool {
         contains { if case .subquery(let node) = $0 { node.step > node.range } else { false } }
     }
 
-    /// Whether the expression uses `absent` for more than a final exclusion of times.
+    /// Whether the expression uses `absent` or `absent_over_time`, except on the right of an outer `and` or `unless`.
     var countsAbsence: Bool {
         if case .binary(let filter) = bare, filter.isExclusion { return filter.left.countsAbsence }
         return calls([.absent, .absentOverTime])

@@ -1,14 +1,15 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Intervals without a result do not count, so the share of bad events needs a result in good and bad times alike.
+/// Ensures that an error ratio has a result in good and bad times alike, because intervals without one do not count.
 extension Expression {
-    /// Makes a ratio that would be empty while all is well give 0, so that good times count too.
+    /// Rewrites a ratio that is empty while nothing fails so that it returns 0, which makes good times count too.
     ///
     /// - Throws: ``TrafficError`` if it is not clear what an empty result means.
     func asErrorRatio() throws -> Expression {
         let matched = try DefaultLabelling.apply(to: try DivisionGuardRemoval().apply(to: self))
-        // A default for the absences in a union must not pass as one for its other sides.
+        // Search for filters before the `absent` operands of an `or` get their defaults. Otherwise those defaults would
+        // be mistaken for defaults of the other operands.
         if let filter = RatioFilterSearch().filters(in: try matched.completed(inUnions: false))
             .first
         {
@@ -21,7 +22,7 @@ extension Expression {
         return try Parser.parse(try matched.completed(inUnions: true).description, features: .all)
     }
 
-    /// - Parameter inUnions: Whether an absence beside other results gets a default too.
+    /// - Parameter inUnions: Whether `absent` also gets a default of 0 if it is only one operand of an `or`.
     private func completed(inUnions: Bool) throws -> Expression {
         if let outage = try bare.duringOutage() {
             return try bare.withZeros(labelledLike: [outage])
@@ -34,7 +35,7 @@ extension Expression {
             filter.left = try filter.left.completed(inUnions: inUnions)
             return .binary(filter)
         case .binary(let union) where union.operation == .or && inUnions && mayHaveLabels:
-            // The labels of an absence may differ from those of the other results, so it may be a budget of its own.
+            // Give each `absent` its own default, because its labels may make it a separate budget.
             return try withZeros(
                 labelledLike: try alternatives.compactMap { try $0.duringOutage() }
             )
@@ -42,7 +43,7 @@ extension Expression {
         }
     }
 
-    /// The sides of a chain of `or`.
+    /// The operands of a chain of `or`.
     private var alternatives: [Expression] {
         guard case .binary(let union) = withoutParentheses, union.operation == .or else {
             return [self]
@@ -56,7 +57,7 @@ extension Expression {
         return try Parser.parse("((\(self))\(defaults))", features: .all)
     }
 
-    /// An expression with the labels that this one has while all of its series are absent.
+    /// Returns an expression that always has the labels that this one returns while its series are absent.
     ///
     /// - Returns: nil unless this expression has a result only while series are absent.
     private func duringOutage() throws -> Expression? {

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// `vector(0)` has no labels, so it is a default only for results without labels.
+/// Finds out whether a result has labels, because `vector(0)` works as a default only for results without any.
 extension Expression {
     /// False if the syntax shows that no series of the result has labels.
     var mayHaveLabels: Bool {

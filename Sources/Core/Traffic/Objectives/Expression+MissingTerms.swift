@@ -27,7 +27,9 @@ extension Expression {
         }
     }
 
-    /// The expression with 0 for each missing term of a sum or difference of events, which PromQL would drop as a whole.
+    /// The expression, rewritten so that a missing term in a sum or difference of events counts as 0.
+    ///
+    /// In plain PromQL, one missing term leaves the whole sum or difference without a result.
     var withZeroTerms: Expression {
         switch self {
         case .parenthesized: break
@@ -42,7 +44,7 @@ extension Expression {
             return .binary(node)
         case .binary(let node) where node.dropsZeros: break
         case .binary(var node) where node.operation == .add || node.operation == .subtract:
-            // With 0 for a missing term, `a - a offset 5m` would count the whole counter after a gap.
+            // Skip differences with an offset, because `a - a offset 5m` would count the whole counter after a gap.
             guard var matching = node.matching, matching.cardinality == .oneToOne,
                 !matching.hasFill,
                 node.operation == .add || !hasOffset
@@ -88,7 +90,7 @@ extension Expression {
 
     /// Whether the expression counts events or series, so that a missing result means 0.
     ///
-    /// A missing level, such as a temperature or a threshold, is unknown instead.
+    /// In contrast, the value of a missing gauge, such as a temperature or a threshold, is unknown.
     private var isCount: Bool {
         switch self {
         case .parenthesized(let inner): return inner.expression.isCount

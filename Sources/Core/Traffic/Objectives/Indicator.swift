@@ -20,7 +20,7 @@ package struct Indicator: Sendable {
     package static let window = "{{.window}}"
     /// How far back a new indicator is recorded, in milliseconds; older events are counted from the raw series.
     static let reach = 400 * Slots.day
-    /// The maximum size of a query in bytes, because checking it may print an operand at each level of nesting.
+    /// The maximum size of a query in bytes; it bounds the checks, which may format operands at every nesting level.
     private static let maximumQuerySize = 16 << 10
     private static let metric = Recording.prefix + "events"
 
@@ -65,7 +65,7 @@ package struct Indicator: Sendable {
         )
     }
 
-    /// The observations of a classic or native histogram, of which those above a bound are bad.
+    /// Counts the observations of a classic or native histogram; those above `bound` are bad.
     package init(histogram text: String, atMost bound: Double, by grouping: [String]) throws {
         guard case .vectorSelector(let selector) = try Parser.parse(text, features: .standard),
             selector.isPlain,
@@ -85,7 +85,7 @@ package struct Indicator: Sendable {
         )
     }
 
-    /// All events, and the good or bad part of them; each is an expression of ``query(_:by:over:features:)``.
+    /// Counts with a query for all events and one for the good or bad ones, both from ``query(_:by:over:features:)``.
     ///
     /// - Parameter total: nil if `part` is the share of bad events.
     package init(total: Expression?, part: Expression, isGood: Bool) throws {
@@ -101,7 +101,7 @@ package struct Indicator: Sendable {
         } else {
             var isGood = isGood
             if let all = total {
-                // Count `total - good` as its good events, because differing scrape times can make it negative.
+                // For `total - good`, count `good` itself, because scrape timing can make the difference negative.
                 if case .binary(let difference) = part.bare, difference.operation == .subtract,
                     let matching = difference.matching, !matching.isOn, matching.labels.isEmpty,
                     difference.left.bare.description.hasSameBytes(as: all.bare.description)
@@ -214,7 +214,7 @@ package struct Indicator: Sendable {
 
     /// Counts a short, recent range from the raw series; uses the recording if raw samples may have been removed.
     ///
-    /// - Parameter isSliding: Whether the intervals of queries end with the range, instead of on the clock.
+    /// - Parameter isSliding: Whether query intervals are aligned to the end of the range instead of the clock.
     func countRecent(
         in slots: Slots,
         isSliding: Bool = false,
@@ -244,7 +244,7 @@ package struct Indicator: Sendable {
 
     /// Counts the last hour in intervals that end at `time`, so that short windows show the newest samples in full.
     ///
-    /// - Returns: nil if the usual counts do that too.
+    /// - Returns: nil if this is unnecessary, because the indicator has no queries or an interval ends at `time`.
     func countSliding(
         windows: Set<Int64>,
         at time: Int64,
@@ -259,7 +259,7 @@ package struct Indicator: Sendable {
         )
     }
 
-    /// Each flow has the labels of its budget, and its ``EventKind``.
+    /// Counts the events of `source` as flows, each labelled with its budget and its ``EventKind``.
     private static func count(
         _ source: Source,
         id: String,

@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// Cached counts of older events, which the evaluations of an objective reuse for up to an hour.
 ///
-/// It has only the few slots through which the window starts will move, so its size does not depend on the period.
+/// Counts are kept in fine slots only around the times at which a window can start during that hour. So the size of the
+/// cache does not depend on the period.
 package final class ObjectivePast: Sendable, Equatable {
     /// Everything that decides which counts are needed.
     struct Plan: Equatable {

@@ -92,7 +92,7 @@ package struct ObjectiveReport: Sendable {
         guard whole.lowerBound < time else { throw TrafficError("the month has not begun") }
         let span = whole.lowerBound...min(whole.upperBound, time)
         let lastHour = (span.upperBound - Slots.hour...span.upperBound).clamped(to: span)
-        // An excess of good events shows only in short slots.
+        // Use short slots for the history, and to detect an excess of good events, which one long slot would hide.
         let edges =
             detailed == nil && !objective.indicator.hasSeparateGoodEvents
             ? [span.lowerBound, span.upperBound] : BudgetHistory.slots(of: span).edges

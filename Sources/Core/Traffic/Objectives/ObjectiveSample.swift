@@ -52,7 +52,7 @@ package struct ObjectiveSample: Sendable {
             )
         }
         let doubts = recent.doubts.union(past.counts.doubts).sorted().map(\.string)
-        // A workload can have a warning for each of its callers, and a rule keeps its warning in memory.
+        // Keep only five doubts, because a workload can have one per caller, and the rule holds them in memory.
         let warnings =
             [short.warning].compactMap(\.self) + doubts.prefix(5)
             + (doubts.count > 5 ? ["The report has more warnings."] : [])
@@ -117,7 +117,7 @@ package struct ObjectiveSample: Sendable {
     }
 }
 
-/// Lets rules count from the series of their tenant.
+/// Gives rule evaluations access to the ``TrafficStorage`` of their tenant.
 package protocol TrafficReader: Sendable {
     /// - Parameter purpose: The text that lists and logs show in place of a query.
     func readTraffic<Value: Sendable>(

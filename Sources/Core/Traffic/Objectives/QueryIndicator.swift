@@ -7,7 +7,7 @@ struct QueryIndicator: Sendable {
     let total: Expression?
     let part: Expression
     let partKind: EventKind
-    /// A time at which an interval ends, in milliseconds; 0 gives the intervals of recordings.
+    /// The time to which the intervals are aligned, in milliseconds; with 0 they match the intervals of recordings.
     ///
     /// Results such as those of `absent` or `min_over_time` depend on where the intervals end.
     var origin: Int64 = 0
@@ -33,7 +33,7 @@ struct QueryIndicator: Sendable {
 
     private var queries: [Expression] { [total, part].compactMap(\.self) }
 
-    /// - Parameter recorded: The selector of the recorded counts, which show that expired samples have existed.
+    /// - Parameter recorded: Selects the recorded counts, which prove that samples existed even after they expire.
     func count(
         in slots: Slots,
         from storage: any TrafficStorage,
@@ -64,7 +64,9 @@ struct QueryIndicator: Sendable {
         return counts
     }
 
-    /// Looks at recent times first, because they usually have samples and are cheap to read.
+    /// Whether the indicator has samples or recorded counts at or before `time`.
+    ///
+    /// Recent times are searched first, because they usually have samples and are cheap to read.
     private func hasSamples(
         upTo time: Int64,
         recordedAs recorded: [LabelMatcher],
@@ -197,7 +199,8 @@ struct QueryIndicator: Sendable {
 
     /// Returns a result for each interval that overlaps the slots, with the end of the interval as its time.
     ///
-    /// If the slots end within an interval, its result is that of their last five minutes, in series of their own.
+    /// If the slots end inside an interval, the query is evaluated at the end of the slots for that interval. These
+    /// results are appended as separate series.
     private func evaluate(
         _ query: Expression,
         in slots: Slots,

@@ -4,18 +4,18 @@ internal import PromQL
 /// The stored samples that one selector of an indicator's query reads.
 struct QueryInput: Sendable {
     let sources: [[LabelMatcher]]
-    /// The milliseconds from the newest sample that it can read to the evaluation time.
+    /// How many milliseconds before the evaluation time the selector's range ends.
     private(set) var offset: Int64 = 0
-    /// The milliseconds from the oldest sample that it can read to the evaluation time.
+    /// How many milliseconds before the evaluation time the selector's range begins.
     private(set) var reach: Int64 = 0
     /// Whether it is on the right of `and` or `unless`, and so only decides when the other selectors count.
     private(set) var isFilter = false
 
     private static let maximumReach = 32 * Slots.day
 
-    /// - Throws: ``TrafficError`` if the result for an interval depends on samples that a recording cannot follow.
+    /// - Throws: ``TrafficError`` if the query uses `@` or a negative offset, or looks back more than 32 days.
     static func all(of query: Expression) throws -> [QueryInput] {
-        // The plan resolves duration expressions.
+        // Plan the query first, because that resolves its duration expressions.
         let steps = QueryParameters(start: 0, end: Recording.interval, step: Recording.interval)
         return try all(in: try QueryPlan(expression: query, parameters: steps).expression)
     }

@@ -5,11 +5,11 @@ internal import PromQL
 ///
 /// Divisors and the right sides of `and` and `unless` are not searched, because they exclude times on purpose.
 struct RatioFilterSearch {
-    /// Whether the values at this place are shares, as opposed to amounts from which a share is computed.
+    /// Whether the current subexpression gives shares, as opposed to amounts from which a share is computed.
     private var isShare = true
-    /// Whether the series at this place are added up or counted, so that their absence should mean 0.
+    /// Whether the series of the current subexpression are summed or counted, so that their absence should mean 0.
     private var isSummed = false
-    /// Whether an enclosing aggregation removes the labels of the series at this place before they are matched.
+    /// Whether an enclosing aggregation removes the labels of the current subexpression before vector matching.
     private var ignoresLabels = false
     /// The ``BinaryOperation/condition`` of each filter that the enclosing divisors apply too.
     private var commonConditions: Set<ByteString> = []
@@ -22,7 +22,7 @@ struct RatioFilterSearch {
         .labelReplace,
     ]
 
-    /// The filters that no default makes up for.
+    /// Returns the filters that can empty the result and are not covered by a default.
     func filters(in expression: Expression) -> [Expression] {
         switch expression {
         case .number, .string, .vectorSelector, .matrixSelector: return []
@@ -47,7 +47,7 @@ struct RatioFilterSearch {
 
     private func dropsTimes(_ node: BinaryOperation) -> Bool {
         if node.isExclusion, node.left.selectors.isEmpty, node.left.description != "vector(0)" {
-            // A constant that exists only at some times says that these times are bad.
+            // A filtered constant, as in `vector(1) and on() x`, marks bad times and has no result in good times.
             return true
         }
         if node.isExclusion || node.isJoinWithFilter {
@@ -88,10 +88,10 @@ struct RatioFilterSearch {
         return inner
     }
 
-    /// The filters of one side of an `or` for which the other side is no default.
+    /// Returns the filters on one side of an `or` for which the other side provides no default.
     ///
-    /// A default is a constant with fitting labels, a multiple of 0, or the series that the filter reads. Any result can
-    /// stand beside `absent`, which only adds the times of an outage to it.
+    /// A default is a constant with matching labels, a product with 0, or the series that the filter reads. For
+    /// `absent`, any other side is enough, because `absent` only adds results during an outage.
     private func uncovered(
         _ filters: [Expression],
         of side: Expression,

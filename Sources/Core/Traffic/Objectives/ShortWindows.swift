@@ -8,7 +8,7 @@ struct ShortWindows {
     /// Names the longest window that was left out.
     private(set) var warning: String?
 
-    /// `rate` needs two samples, and the newest one may not have arrived yet.
+    /// The fewest scrapes that a window must span: `rate` needs two samples, and the newest may not have arrived yet.
     private static let minimumScrapes: Int64 = 3
 
     init(of objective: Objective, at time: Int64, from storage: any TrafficStorage) async throws {

@@ -70,9 +70,9 @@ struct WorkloadIndicator: Sendable {
         return events
     }
 
-    /// Selects the requests that found no pod behind some hosts, or behind the service with the name of the workload.
+    /// Selects the requests without a destination workload that went to `hosts` or to the service named like `party`.
     ///
-    /// Istio reports these without a workload, so a total outage would otherwise cost no budget.
+    /// Istio reports requests that find no pod in this way. Without them, a total outage would cost no budget.
     private func unrouted(to hosts: [String]) throws -> TrafficSelection? {
         guard kind.isOfIstio, latency == nil, !isCaller else { return nil }
         let literal = LabelMatcher.literalPattern

@@ -17,7 +17,7 @@ extension Incident {
         }
     }
 
-    /// What has happened to some requests, as the beginning of a sentence.
+    /// Describes what happened to the requests that `subject` names, as the beginning of a sentence.
     func statement(about subject: Sentence, of row: TrafficRow) -> Sentence {
         let share = TrafficText.share(share)
         switch kind {

@@ -86,7 +86,7 @@ struct Incident: Sendable {
         }
     }
 
-    /// Joins bad slots that follow each other closely, or without requests between them.
+    /// Finds incidents by merging bad slots that are close together, or that have no requests between them.
     private static func find(
         _ kind: Kind,
         _ bad: [Double],
@@ -113,7 +113,7 @@ struct Incident: Sendable {
             }
         }
         runs.removeAll { $0.bad < fewestEvents }
-        // Where requests are rare, the bad ones may be far apart and still too many.
+        // With little traffic, bad requests can be too many but too scattered for runs. Then report the whole range.
         if case let total = bad.sum, total >= share * all.sum, 2 * runs.map(\.bad).sum < total {
             runs = [(bad.indices, total, all.sum)]
         }

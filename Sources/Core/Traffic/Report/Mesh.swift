@@ -121,9 +121,10 @@ struct Mesh: Sendable {
         return CountedFlow(flow, measure, counts, from: from, to: resolved(Party(calleeOf: flow)))
     }
 
-    /// The flows to the same host or workload whose destination workload and cluster are known.
+    /// For a host, or a workload in an unknown cluster, returns its flows whose workload and cluster are known.
     ///
-    /// Only failed requests lack their workload or cluster, so without the peers even a few would show as 100 % failed.
+    /// Only failed requests lack their workload or cluster, so without these peers the party would show as 100 %
+    /// failed.
     func peers(of party: Party) -> [CountedFlow] {
         if party.kind == .service { return served[ByteString(party.name)] ?? [] }
         guard party.cluster == Party.unknownCluster else { return [] }

@@ -55,20 +55,20 @@ struct PodReport {
         return ""
     }
 
-    /// The failed attempts that no caller has seen.
+    /// The number of failed attempts that no caller saw, which are assumed to have been retried.
     func retriedCount(besides incoming: [CountedFlow]) -> Double {
         let own = Tally(attempts, timeline)
         let seen = Tally(
             incoming.filter { $0.measure == .requests && !$0.flow.response.neverArrived },
             timeline
         ).failures
-        // Recordings may go back further than the series of pods.
+        // Compare only the slots in which the pods have samples, because recordings may go back further.
         let count =
             attempts.failures
             - seen.indices.filter { own.coverage.length(within: timeline.slots[$0]) > 0 }.map {
                 seen[$0]
             }.sum
-        // The two sides are scraped at different moments, so they differ by the failures of a scrape at each end.
+        // Tolerate one scrape's failures at each end, because callers and pods are scraped at different times.
         let range = timeline.slots.range
         let reach = max(1, min(timeline.interval, range.length))
         let unsettled = [
@@ -96,7 +96,7 @@ struct PodReport {
     /// When the first pod of a new ReplicaSet or version has appeared.
     var rollouts: [JSON] {
         let sets = attempts.grouped { flow in
-            // The name of a Deployment's pod is that of its ReplicaSet and a suffix.
+            // A Deployment's pod is named after its ReplicaSet plus a suffix, so drop the suffix.
             [flow.version, flow.pod.split(separator: "-").dropLast().joined(separator: "-")]
                 .joinedAsNote
         }

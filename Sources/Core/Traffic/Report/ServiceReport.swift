@@ -151,7 +151,9 @@ package struct ServiceReport: Sendable {
         }
     }
 
-    /// Counts the durations; for a single workload only the flows that are shown, because most series are buckets.
+    /// Counts the durations of requests.
+    ///
+    /// The report of a single workload counts only the flows that it shows, because buckets make up most of the series.
     private func durations(
         in mesh: Mesh,
         _ cells: Slots,

@@ -20,7 +20,7 @@ struct TraceLeads {
         in cells: Slots,
         from storage: any TrafficStorage
     ) async throws -> JSON {
-        // A host has no spans, and requests that never arrived appear only in the caller's spans.
+        // Find the main caller, because only its spans show requests to a host and requests that never arrived.
         let main = node.incoming.filter { $0.measure == .requests }.max {
             ($0.isFailure ? $0.total : 0, $0.total) < ($1.isFailure ? $1.total : 0, $1.total)
         }

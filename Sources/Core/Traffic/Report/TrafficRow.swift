@@ -30,7 +30,7 @@ struct TrafficRow {
     /// Whether the row's samples have a gap.
     let hasPause: Bool
     private let note: String
-    /// The members of its JSON that need the whole tally.
+    /// The JSON members that are computed from the tally, which the row does not keep.
     private let numbers: JSON
 
     /// - Parameter labels: The labels that select the row's flows in the `engram:…` metrics.
@@ -131,7 +131,7 @@ struct TrafficRow {
         let (timeline, cells) = (tally.timeline, tally.timeline.cells)
         let rates = timeline.byCell(tally.requests).enumerated().map { cell, count in
             let length = cells[cell].length
-            // A cell that is short, or has samples for only a part of its time, would draw a step that is not there.
+            // Omit the rate of a short or partly sampled cell, because it would draw a false step in the sparkline.
             let isWhole =
                 length >= 9 * timeline.interval / 10
                 && tally.coverage.length(within: cells[cell]) == length

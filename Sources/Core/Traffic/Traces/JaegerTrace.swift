@@ -76,7 +76,9 @@ struct JaegerTrace {
         return summary
     }
 
-    /// Follows the failed call that has ended last, since earlier ones may have been retried.
+    /// Finds the span that caused an error by following the failed calls down from `top`.
+    ///
+    /// At each level it takes the call that ended last, because earlier ones may have been retried.
     private func origin(ofErrorIn top: Int) -> Int {
         var (current, seen) = (top, Set([top]))
         while true {
