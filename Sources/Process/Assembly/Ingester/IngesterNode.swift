@@ -252,7 +252,7 @@ struct IngesterNode: Sendable {
         ingestion.pause = { try? await clock.sleep($0) }
         ingestion.flushSpread = min(
             ingestion.flushSpread,
-            ingestion.blockDuration / IngesterSettings.flushesPerBlockDuration
+            ingestion.blockDuration / IngesterSettings.flushSpreadDivisor
         )
         ingestion.readConcurrency = settings.resources.cores
         if settings.ingester.maxMemory > 0 { ingestion.maximumMemory = settings.ingester.maxMemory }

@@ -25,5 +25,5 @@ package struct IngesterSettings: Sendable {
     package var keeping = FlushKeeper.Settings()
 
     /// Tenants' flushes are spread over the block duration divided by this value, or over 5 min if that is shorter.
-    package static let flushesPerBlockDuration: Int64 = 24
+    package static let flushSpreadDivisor: Int64 = 24
 }
