@@ -95,6 +95,30 @@ enum TemporaryStore {
         }
     }
 
+    @Test func `the backlog takes exactly its limit, including a request that is not stored yet`()
+        async throws
+    {
+        try await TemporaryStore.with { store in
+            let backlog = DeletionBacklog(store, try #require(TestNode().parts().query).querier)
+            let empty = SeriesDeletion(tenant: .anonymous, number: 0, selectors: [""], range: .all)
+            func send(_ size: Int, meanwhile: () async throws -> Void = {}) async throws {
+                let selectors = [String(repeating: "x", count: size - empty.size)]
+                _ = try await backlog.admit(selectors, of: .anonymous) {
+                    try await meanwhile()
+                    return try await store.order(selectors, of: .anonymous, in: .all)
+                }
+            }
+            try await send(DeletionBacklog.maximumSize - 1000) {
+                await #expect(throws: APIError.self) { try await send(1001) }
+                try await send(400)
+            }
+            await #expect(throws: APIError.self) { try await send(601) }
+            try await send(600)
+            let pending = try await store.deletionsInForce(of: .anonymous, overlapping: .all)
+            #expect(pending.map(\.size).reduce(0, +) == DeletionBacklog.maximumSize)
+        }
+    }
+
     @Test func `a tenant is deleted under both names, and what is left is counted`() async throws {
         try await serve { client async throws in
             for prefix in ["/purger", "/compactor"] {
