@@ -33,17 +33,21 @@ struct RecordingChange {
         }
     }
 
-    /// Whether a flow that still has samples in an hour has other counts than those recorded.
+    /// Whether a flow that still has samples in an hour has other counts than those recorded, in any bucket.
     func differs(in hour: SourceHour) -> Bool {
         let slots = counts.slots.indices(in: hour.span)
-        func total(_ flow: FlowCounts?) -> Double {
-            flow?.rows.values.reduce(0) { $0 + $1[slots].sum } ?? 0
+        func distance(_ flow: FlowCounts) -> Double {
+            let recorded = known[flow.labels]?.rows ?? [:]
+            return Set(flow.rows.keys).union(recorded.keys).reduce(0) { sum, bucket in
+                let (new, old) = (flow.rows[bucket]?[slots].sum, recorded[bucket]?[slots].sum)
+                return sum + abs((new ?? 0) - (old ?? 0))
+            }
         }
         return counts.flows.contains {
             // Flows of good and bad events have no coverage of their own.
             ($0.coverage.length(within: hour.span) > 0
                 || [.good, .bad].contains(EventKind(of: $0)))
-                && abs(total($0) - total(known[$0.labels])) > 0.5
+                && distance($0) > 0.5
         }
     }
 
