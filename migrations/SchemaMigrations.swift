@@ -39,6 +39,7 @@ public enum SchemaMigrations {
         ("timelines", Files._023_timelines_postgres_sql, Files._023_timelines_sqlite_sql),
         ("numbers", Files._024_numbers_postgres_sql, Files._024_numbers_sqlite_sql),
         ("applied", Files._025_applied_postgres_sql, Files._025_applied_sqlite_sql),
+        ("removals", Files._026_removals_postgres_sql, Files._026_removals_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

@@ -97,7 +97,11 @@ extension Compactor {
             workers: workers,
             settings: settings,
             lease: lease,
-            applied: AppliedRetention(text: policy.text, time: retention.now())
+            applied: AppliedRetention(
+                tenant: lease.tenant,
+                text: policy.text,
+                time: retention.now()
+            )
         ) { [retention] in retention.policy(lease.tenant) == policy }
         let done = try await leaseKeeper.keep(lease) { try await pass.run(jobs) }
         metrics.samplesExpired.increment(by: done.samples)

@@ -71,7 +71,7 @@ struct RetentionPass {
             do {
                 var left = [block]
                 if try await hasExpiredSeries(block, step) {
-                    try await marks.add(applied, of: lease.tenant)
+                    try await marks.add(applied)
                     readSize += block.size
                     left = try await rewrite(block, step)
                     report.blocks += 1

@@ -154,8 +154,19 @@ final class RetentionFixture: RetentionStore {
         return history
     }
 
-    func add(_ applied: AppliedRetention, of tenant: TenantID) async throws {
-        try await store.retention.add(applied, of: tenant)
+    func add(_ applied: AppliedRetention) async throws {
+        try await store.retention.add(applied)
+    }
+
+    func lastRecovery() async throws -> Int64 { 0 }
+
+    func recoveredDeletions(
+        of tenant: TenantID,
+        overlapping range: TimeRange,
+        after name: String,
+        limit: Int
+    ) async throws -> [SeriesDeletion] {
+        []
     }
 
     func appliedRetentions(of tenant: TenantID) async throws -> [AppliedRetention] {

@@ -1,6 +1,5 @@
 import ClusterInterface
 import MetricsModel
-import SchemaMigrations
 import StorageSchema
 import Testing
 
@@ -294,8 +293,11 @@ import Testing
         try await store.transaction(.allTenants, readOnly: false) { _ = try $0.execute(statement) }
     }
 
-    private static func publishInSchema15(_ block: NewBlock, _ store: some SQLStore) async throws {
-        try await EarlierStore(current: store).migrate()
+    private static func publishInSchema15<Store: SQLStore>(
+        _ block: NewBlock,
+        _ store: Store
+    ) async throws {
+        try await EarlierStore<15, Store>(current: store).migrate()
         let (tenant, id) = (block.record.tenant, block.record.id)
         try await run(
             """
@@ -313,26 +315,4 @@ import Testing
             store
         )
     }
-}
-
-/// A store that knows only the migrations from before the bucket.
-private struct EarlierStore<Current: SQLStore>: SQLStore {
-    static var migrations: [Migration] { Array(Current.migrations.prefix(15)) }
-
-    let current: Current
-    let memory = StoreMemory()
-
-    var bodies: any BlockBodies<Current.Connection> { current.bodies }
-
-    func transaction<Value: Sendable>(
-        _ scope: RowScope,
-        readOnly: Bool,
-        _ work: @escaping @Sendable (Current.Connection) throws -> Value
-    ) async throws -> Value {
-        try await current.transaction(scope, readOnly: readOnly, work)
-    }
-
-    func maintain() async throws { try await current.maintain() }
-
-    func close() async { await current.close() }
 }

@@ -42,11 +42,73 @@ import Testing
     func `each applied policy keeps its latest time`(kind: StoreKind) async throws {
         try await kind.withStore { store in
             for (text, time) in [("1", 5), ("2", 6), ("1", 9), ("1", 7)] as [(String, Int64)] {
-                try await store.retention.add(AppliedRetention(text: text, time: time), of: red)
+                try await store.retention.add(AppliedRetention(tenant: red, text: text, time: time))
             }
             let found = try await store.retention.appliedRetentions(of: red)
             #expect(found.map(\.text) == ["2", "1"] && found.map(\.time) == [6, 9])
             #expect(try await store.retention.appliedRetentions(of: blue).isEmpty)
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `a migration takes the rules of schema 17 as applied, and the bucket gets each once`(
+        kind: StoreKind
+    ) async throws {
+        func createSchema<Store: SQLStore>(in store: Store) async throws {
+            try await EarlierStore<17, Store>(current: store).migrate()
+            try await store.transaction(.allTenants, readOnly: false) {
+                _ = try $0.execute(
+                    """
+                    insert into retention_policies values
+                        ('red', 0, '9', 4), ('red', 1, \("7 a\n0"), 5), ('red', 2, \("7 b\n0"), null)
+                    """
+                )
+            }
+        }
+        try await kind.withPlace { place in
+            let store = try place.open()
+            try await createSchema(in: store)
+            try await store.migrate()
+            let catalog = store.objectCatalog
+            let found = try await catalog.appliedRetentions(onlyUndescribed: true)
+            #expect(found.map(\.text) == ["7 a\n0", "7 b\n0"])
+            #expect(found.map { min($0.time, 1 << 40) } == [5, 1 << 40])
+            let later = AppliedRetention(tenant: red, text: "7 a\n0", time: 6)
+            try await store.retention.add(later)
+            for applied in found { try await catalog.noteDescribed(applied) }
+            #expect(try await catalog.appliedRetentions(onlyUndescribed: true) == [later])
+            #expect(try await catalog.appliedRetentions(onlyUndescribed: false).count == 2)
+            await store.close()
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `the deletions of a recovery are read in pages`(kind: StoreKind) async throws {
+        try await kind.withStore { store in
+            let all = (Int64(0)..<5).map {
+                SeriesDeletion(
+                    tenant: red,
+                    number: 0,
+                    selectors: ["up"],
+                    range: TimeRange(start: $0, end: $0 + 1),
+                    phase: .done
+                )
+            }
+            for deletion in all { try await store.objectCatalog.noteRecovered(deletion) }
+            let sorted = all[1...].sorted { $0.name < $1.name }
+            for tenant in [red, blue] {
+                let page = try await store.retention.recoveredDeletions(
+                    of: tenant,
+                    overlapping: TimeRange(start: 1, end: 9),
+                    after: sorted[0].name,
+                    limit: 2
+                )
+                #expect(page == (tenant == red ? Array(sorted[1...2]) : []))
+            }
+            #expect(try await store.retention.lastRecovery() == 0)
+            let start = try await store.wallClock()
+            try await store.objectCatalog.finishRecovery(leaving: UnknownObjects())
+            #expect(try await store.retention.lastRecovery() >= start)
         }
     }
 

@@ -82,6 +82,14 @@ package protocol ObjectCatalog: Sendable {
 
     func noteDescribed(_ deletion: SeriesDeletion) async throws
 
+    /// The policies that have removed series, of all tenants.
+    ///
+    /// - Parameter onlyUndescribed: Whether to omit those that the bucket already has with their latest time.
+    func appliedRetentions(onlyUndescribed: Bool) async throws -> [AppliedRetention]
+
+    /// Records that the bucket has an applied retention, and adds it if the database lacks it.
+    func noteDescribed(_ applied: AppliedRetention) async throws
+
     /// The live blocks in the bucket whose description is missing, or predates a deletion that was applied to them.
     func undescribedBlocks(limit: Int) async throws -> [BlockRecord]
 
@@ -158,8 +166,8 @@ package protocol ObjectCatalog: Sendable {
     /// Releases the object of a block that is not in the catalog, and makes the staged `children` live instead.
     func release(_ block: BlockRecord, for children: [BlockRecord]) async throws
 
-    /// Records the unknown objects that remain after a recovery; if there are none, queries stop warning.
-    func noteUnknown(_ unknown: UnknownObjects) async throws
+    /// Records the end of a recovery and the unknown objects that remain; if there are none, queries stop warning.
+    func finishRecovery(leaving unknown: UnknownObjects) async throws
 }
 
 /// The result of looking up objects in the catalog.

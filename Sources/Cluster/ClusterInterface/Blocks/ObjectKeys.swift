@@ -17,6 +17,8 @@ package struct ObjectKeys: Sendable, Equatable {
         case deletion(String)
         /// A deletion request from a database that did not own the bucket, by the name of the deletion.
         case unconfirmed(String)
+        /// An ``AppliedRetention``.
+        case retention
         /// Says that there are objects with this prefix; see ``ObjectKeys/pointer(to:)``.
         case pointer(String)
         case probe
@@ -45,6 +47,8 @@ package struct ObjectKeys: Sendable, Equatable {
     }
 
     package func deletion(named name: String) -> String { "\(store)/deletions/\(name).json" }
+
+    package func retention(named name: String) -> String { "\(store)/retentions/\(name).json" }
 
     package var unconfirmedPrefix: String { store + "/unconfirmed/" }
 
@@ -108,6 +112,7 @@ package struct ObjectKeys: Sendable, Equatable {
             return (store, .deletion(String(decoding: name, as: UTF8.self)))
         case ("unconfirmed", [32], ".json"):
             return (store, .unconfirmed(String(decoding: name, as: UTF8.self)))
+        case ("retentions", [32], ".json"): return (store, .retention)
         case ("unlisted", _, ".day"):
             return (store, .pointer("\(store)/sweep/\(String(decoding: name, as: UTF8.self))/"))
         case ("probes", [16], ""): return (store, .probe)

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Store operations for the retention and the storage usage of tenants.
+/// Store operations for the retention, the past removals and the storage usage of tenants.
 ///
 /// Every call throws ``StoreError``.
 package protocol RetentionStore: Sendable {
@@ -10,9 +10,22 @@ package protocol RetentionStore: Sendable {
     func record(_ policy: RetentionPolicy, of tenant: TenantID) async throws -> RetentionHistory
 
     /// Records that a policy is about to remove series; the latest time of each policy is kept for ever.
-    func add(_ applied: AppliedRetention, of tenant: TenantID) async throws
+    func add(_ applied: AppliedRetention) async throws
 
     func appliedRetentions(of tenant: TenantID) async throws -> [AppliedRetention]
+
+    /// When the last recovery from the bucket ended, in milliseconds since the Unix epoch; 0 if there was none.
+    func lastRecovery() async throws -> Int64
+
+    /// One page of the deletion requests that a recovery has found in the bucket, by ``SeriesDeletion/name``.
+    ///
+    /// They are no longer applied, and ``DeletionStore`` does not list them.
+    func recoveredDeletions(
+        of tenant: TenantID,
+        overlapping range: TimeRange,
+        after name: String,
+        limit: Int
+    ) async throws -> [SeriesDeletion]
 
     /// The tenant's live blocks whose last sample is in a range, oldest first.
     ///
@@ -49,13 +62,19 @@ package protocol RetentionStore: Sendable {
 }
 
 /// A retention policy that has removed some series from a block.
-package struct AppliedRetention: Sendable {
+package struct AppliedRetention: Sendable, Equatable {
+    package let tenant: TenantID
     /// See ``RetentionPolicy/text``.
     package let text: String
     /// When it last did so, in milliseconds since the Unix epoch.
     package let time: Int64
 
-    package init(text: String, time: Int64) { (self.text, self.time) = (text, time) }
+    package init(tenant: TenantID, text: String, time: Int64) {
+        (self.tenant, self.text, self.time) = (tenant, text, time)
+    }
+
+    /// Its name in the bucket, which does not depend on the time.
+    package var name: String { BlockID(of: Array(text.utf8), tenant: tenant).description }
 
     package var digest: Int64 { RetentionPolicy.digest(of: text) }
 }

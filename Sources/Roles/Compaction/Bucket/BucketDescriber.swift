@@ -3,7 +3,8 @@ internal import MetricsModel
 
 /// Writes into the bucket what a recovery needs besides the bytes of blocks.
 ///
-/// That is the deletion requests, a description of each object, and a mark for each object that was replaced.
+/// That is the deletion requests, the retention policies that have removed series, a description of each object, and a
+/// mark for each object that was replaced.
 package struct BucketDescriber: Sendable {
     private let bucket: ManagedBucket
 
@@ -33,11 +34,12 @@ package struct BucketDescriber: Sendable {
         }
     }
 
-    /// Writes the missing deletion requests, descriptions and retirement marks, unless another process is doing so.
+    /// Writes all documents that the bucket lacks, unless another process is doing so.
     ///
     /// - Throws: As ``describeDeletions()``.
     package func describeAll() async throws {
         try await describeDeletions()
+        try await describeRetentions()
         let catalog = bucket.catalog
         // Check before acquiring the lease: most rounds find nothing, and in SQLite the lease waits for other writes.
         var isDue = try await !catalog.undescribedBlocks(limit: 1).isEmpty
@@ -63,6 +65,27 @@ package struct BucketDescriber: Sendable {
 
     func describe(_ deletion: SeriesDeletion, in keys: ObjectKeys) async throws {
         try await bucket.objects.put(deletion.bytes, as: keys.deletion(named: deletion.name))
+    }
+
+    func describe(_ applied: AppliedRetention, in keys: ObjectKeys) async throws {
+        let key = keys.retention(named: applied.name)
+        do {
+            // A restored database may have an earlier time than the bucket.
+            let stored = try await bucket.objects.document(AppliedRetention.self, at: key)
+            if let stored, stored.time >= applied.time { return }
+        } catch is DamagedDocument {}
+        try await bucket.objects.put(applied.bytes, as: key)
+    }
+
+    private func describeRetentions() async throws {
+        let retentions = try await bucket.catalog.appliedRetentions(onlyUndescribed: true)
+        guard !retentions.isEmpty else { return }
+        try await BucketOwner(bucket).require()
+        let keys = try await bucket.catalog.state().keys
+        _ = try await retentions.mapTogether { applied in
+            try await describe(applied, in: keys)
+            try await bucket.catalog.noteDescribed(applied)
+        }
     }
 
     func describeAsUnconfirmed(_ deletions: [SeriesDeletion], areUndone: Bool) async throws {
@@ -96,6 +119,8 @@ package struct BucketDescriber: Sendable {
         let retired = try await bucket.catalog.unmarkedObjects(limit: limit)
         guard !retired.isEmpty else { return false }
         try await BucketOwner(bucket).require()
+        // A recovery skips marked objects, so the bucket first needs the policies that have replaced them.
+        try await describeRetentions()
         _ = try await retired.mapTogether { object in
             let mark = RetirementMark(successors: object.successors)
             try await bucket.objects.put(mark.bytes, as: ObjectKeys.retirement(of: object.key))

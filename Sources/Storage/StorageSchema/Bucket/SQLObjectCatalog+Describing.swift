@@ -10,21 +10,10 @@ extension SQLObjectCatalog {
             let owner: SQLStatement = tenant.map { "and tenant_id = \($0)" } ?? ""
             let condition: SQLStatement =
                 "end_time > \(range.start) and start_time < \(range.end) \(owner)"
-            let recovered = try connection.query(
-                """
-                select tenant_id, selectors, start_time, end_time, requested_at, is_undone from recovered_deletions
-                where \(condition) order by requested_at, name
-                """
-            ) { row in
-                SeriesDeletion(
-                    tenant: try row.tenant(0),
-                    number: 0,
-                    selectors: try row.texts(1),
-                    range: try row.range(2, 3),
-                    phase: try row.integer(5) == 1 ? .ordered : .done,
-                    requestedAt: try row.integer(4)
-                )
-            }
+            let recovered = try Store.recoveredDeletions(
+                "\(condition) order by requested_at, name",
+                connection
+            )
             return try recovered + Self.deletions("\(condition) order by number", connection)
         }
     }
@@ -41,6 +30,32 @@ extension SQLObjectCatalog {
                 """
                 update deletions set is_described = 1
                 where tenant_id = \(deletion.tenant) and number = \(deletion.number)
+                """
+            )
+        }
+    }
+
+    func appliedRetentions(onlyUndescribed: Bool) async throws -> [AppliedRetention] {
+        try await store.read(.allTenants) { connection in
+            // A policy can have a second row, which migration 26 has added.
+            try connection.query(
+                """
+                select tenant_id, policy, max(applied_at) from applied_retentions
+                where is_described <= \(onlyUndescribed ? 0 : 1) group by 1, 2 order by 1, 3
+                """
+            ) {
+                try AppliedRetention(tenant: $0.tenant(0), text: $0.text(1), time: $0.integer(2))
+            }
+        }
+    }
+
+    func noteDescribed(_ applied: AppliedRetention) async throws {
+        try await store.retention.add(applied)
+        try await store.write(.tenant(applied.tenant)) { connection in
+            _ = try connection.execute(
+                """
+                update applied_retentions set is_described = 1
+                where tenant_id = \(applied.tenant) and policy = \(applied.text) and applied_at <= \(applied.time)
                 """
             )
         }

@@ -92,8 +92,11 @@ extension SQLObjectCatalog {
         }
     }
 
-    func noteUnknown(_ unknown: UnknownObjects) async throws {
-        try await store.write(.cluster) { try Self.note(unknown, $0) }
+    func finishRecovery(leaving unknown: UnknownObjects) async throws {
+        try await store.write(.cluster) { connection in
+            try connection.execute("update bucket set recovered_at = \(.nowMilliseconds)")
+            try Self.note(unknown, connection)
+        }
     }
 
     static func note(_ unknown: UnknownObjects, _ connection: Store.Connection) throws {

@@ -103,6 +103,28 @@ extension SQLStore {
         ) { try SeriesDeletion($0, of: try $0.tenant(8)) }
     }
 
+    /// - Parameter condition: The SQL that follows `where`.
+    static func recoveredDeletions(
+        _ condition: SQLStatement,
+        _ connection: Connection
+    ) throws -> [SeriesDeletion] {
+        try connection.query(
+            """
+            select tenant_id, selectors, start_time, end_time, requested_at, is_undone from recovered_deletions
+            where \(condition)
+            """
+        ) { row in
+            SeriesDeletion(
+                tenant: try row.tenant(0),
+                number: 0,
+                selectors: try row.texts(1),
+                range: try row.range(2, 3),
+                phase: try row.integer(5) == 1 ? .ordered : .done,
+                requestedAt: try row.integer(4)
+            )
+        }
+    }
+
     package func tenantsWithDeletions() async throws -> [TenantID] {
         try await read(.allTenants) { connection in
             try connection.query(

@@ -44,13 +44,13 @@ private struct RetentionTables<Store: SQLStore>: RetentionStore {
         return RetentionHistory(entries: entries, now: now[0])
     }
 
-    func add(_ applied: AppliedRetention, of tenant: TenantID) async throws {
-        try await store.write(.tenant(tenant)) { connection in
+    func add(_ applied: AppliedRetention) async throws {
+        try await store.write(.tenant(applied.tenant)) { connection in
             _ = try connection.execute(
                 """
                 insert into applied_retentions (tenant_id, digest, policy, applied_at)
-                values (\(tenant), \(applied.digest), \(applied.text), \(applied.time))
-                on conflict (tenant_id, digest) do update set applied_at = excluded.applied_at
+                values (\(applied.tenant), \(applied.digest), \(applied.text), \(applied.time))
+                on conflict (tenant_id, digest) do update set applied_at = excluded.applied_at, is_described = 0
                 where applied_retentions.applied_at < excluded.applied_at
                 """
             )
@@ -61,7 +61,30 @@ private struct RetentionTables<Store: SQLStore>: RetentionStore {
         try await store.read(.tenant(tenant)) { connection in
             try connection.query(
                 "select policy, applied_at from applied_retentions where tenant_id = \(tenant) order by applied_at"
-            ) { AppliedRetention(text: try $0.text(0), time: try $0.integer(1)) }
+            ) { AppliedRetention(tenant: tenant, text: try $0.text(0), time: try $0.integer(1)) }
+        }
+    }
+
+    func lastRecovery() async throws -> Int64 {
+        try await store.read(.cluster) { connection in
+            try connection.query("select recovered_at from bucket") { try $0.integer(0) }.first ?? 0
+        }
+    }
+
+    func recoveredDeletions(
+        of tenant: TenantID,
+        overlapping range: TimeRange,
+        after name: String,
+        limit: Int
+    ) async throws -> [SeriesDeletion] {
+        try await store.read(.tenant(tenant)) {
+            try Store.recoveredDeletions(
+                """
+                tenant_id = \(tenant) and end_time > \(range.start) and start_time < \(range.end)
+                    and name > \(name) order by name limit \(limit)
+                """,
+                $0
+            )
         }
     }
 

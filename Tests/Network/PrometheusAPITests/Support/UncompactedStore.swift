@@ -17,11 +17,22 @@ struct UncompactedStore: RetentionStore {
         throw Self.refusal
     }
 
-    func add(_ applied: AppliedRetention, of tenant: TenantID) throws {
+    func add(_ applied: AppliedRetention) throws {
         throw Self.refusal
     }
 
     func appliedRetentions(of tenant: TenantID) throws -> [AppliedRetention] {
+        []
+    }
+
+    func lastRecovery() async throws -> Int64 { 0 }
+
+    func recoveredDeletions(
+        of tenant: TenantID,
+        overlapping range: TimeRange,
+        after name: String,
+        limit: Int
+    ) async throws -> [SeriesDeletion] {
         []
     }
 

@@ -62,4 +62,12 @@ import Testing
             request.isUndone && request.ownerTerm == "t" && request.deletion.selectors == ["up"]
         )
     }
+
+    @Test func `an applied retention keeps its bytes and its name`() throws {
+        let applied: AppliedRetention = try read(
+            #"{"version":1,"tenant":"a","policy":"7 up\n0","appliedAt":3,"checksum":"9e9c501ee3c9a797b6b3659500d32ca1"}"#
+        )
+        #expect(applied == AppliedRetention(tenant: try TenantID("a"), text: "7 up\n0", time: 3))
+        #expect(applied.name == "f48c4e6c3b044bb6acb5d9601661442f")
+    }
 }

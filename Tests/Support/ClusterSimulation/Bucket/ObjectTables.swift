@@ -28,6 +28,8 @@ struct ObjectTables {
     var seen: [String: String] = [:]
     var released: [String: Released] = [:]
     var describedDeletions: Set<Int64> = []
+    var recoveredAt: Int64 = 0
+    var describedRetentions: [AppliedRetention] = []
     var recoveredDeletions: [SeriesDeletion] = []
 }
 

@@ -81,7 +81,7 @@ extension SimulatedBucket {
             case .block: !database.isNamed(key)
             case .description(let block): !database.isNamed(block)
             case .retirement, .probe: true
-            case .deletion, .unconfirmed, .pointer, nil: false
+            case .deletion, .unconfirmed, .retention, .pointer, nil: false
             }
         }
         return unneeded.sorted()

@@ -30,6 +30,20 @@ extension SimulatedObjectCatalog {
         try await client.perform { _ = $0.objects.describedDeletions.insert(deletion.number) }
     }
 
+    func appliedRetentions(onlyUndescribed: Bool) async throws -> [AppliedRetention] {
+        try await client.perform { database in
+            let omitted = onlyUndescribed ? database.objects.describedRetentions : []
+            return database.appliedRetentions.filter { !omitted.contains($0) }
+        }
+    }
+
+    func noteDescribed(_ applied: AppliedRetention) async throws {
+        try await client.perform { database in
+            database.add(applied)
+            database.objects.describedRetentions.append(applied)
+        }
+    }
+
     func undescribedBlocks(limit: Int) async throws -> [BlockRecord] {
         try await client.perform {
             Array(
@@ -126,7 +140,10 @@ extension SimulatedObjectCatalog {
         }
     }
 
-    func noteUnknown(_ unknown: UnknownObjects) async throws {
-        try await client.perform { $0.note(unknown) }
+    func finishRecovery(leaving unknown: UnknownObjects) async throws {
+        try await client.perform { database in
+            database.objects.recoveredAt = database.now
+            database.note(unknown)
+        }
     }
 }

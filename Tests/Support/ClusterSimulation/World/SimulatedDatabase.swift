@@ -61,7 +61,7 @@ final class SimulatedDatabase: @unchecked Sendable {
     /// The time of the last heartbeat of each distributor.
     var distributors: [String: Int64] = [:]
     var elections = ElectionTable()
-    var appliedRetentions: [TenantID: [AppliedRetention]] = [:]
+    var appliedRetentions: [AppliedRetention] = []
     var retentionPolicies: [TenantID: [RetentionHistory.Entry]] = [:]
     var leases: [String: LeaseRow] = [:]
     var leaseEpoch: Int64 = 0

@@ -20,12 +20,30 @@ struct SimulatedRetentionStore: RetentionStore {
         }
     }
 
-    func add(_ applied: AppliedRetention, of tenant: TenantID) async throws {
-        try await client.perform { $0.appliedRetentions[tenant, default: []].append(applied) }
+    func add(_ applied: AppliedRetention) async throws {
+        try await client.perform { $0.add(applied) }
     }
 
     func appliedRetentions(of tenant: TenantID) async throws -> [AppliedRetention] {
-        try await client.perform { $0.appliedRetentions[tenant] ?? [] }
+        try await client.perform { $0.appliedRetentions.filter { $0.tenant == tenant } }
+    }
+
+    func lastRecovery() async throws -> Int64 {
+        try await client.perform { $0.objects.recoveredAt }
+    }
+
+    func recoveredDeletions(
+        of tenant: TenantID,
+        overlapping range: TimeRange,
+        after name: String,
+        limit: Int
+    ) async throws -> [SeriesDeletion] {
+        try await client.perform { database in
+            let found = database.objects.recoveredDeletions.filter {
+                $0.tenant == tenant && $0.range.overlaps(range) && $0.name > name
+            }
+            return Array(found.sorted { $0.name < $1.name }.prefix(limit))
+        }
     }
 
     func blocks(
@@ -90,5 +108,13 @@ struct SimulatedRetentionStore: RetentionStore {
 
     private static func digest(of block: BlockRecord, in database: SimulatedDatabase) -> Int64 {
         database.rows[Key(block)]?.retentionDigest ?? 0
+    }
+}
+
+extension SimulatedDatabase {
+    func add(_ applied: AppliedRetention) {
+        appliedRetentions.removeAll { $0.name == applied.name && $0.time < applied.time }
+        guard !appliedRetentions.contains(where: { $0.name == applied.name }) else { return }
+        appliedRetentions.append(applied)
     }
 }

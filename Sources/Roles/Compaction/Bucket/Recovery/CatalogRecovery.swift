@@ -78,6 +78,7 @@ package struct CatalogRecovery: Sendable {
             options,
             in: bucket
         )
+        try await recoverRetentions(survey, of: keys, &report)
         var run = RecoveryRun(self, keys: keys, deletions: deletions, report: report)
         if !options.isDryRun, keys == state.keys { try await reclaim(state) }
         try await run.repeatDeletions(onProgress)
@@ -86,7 +87,9 @@ package struct CatalogRecovery: Sendable {
         try await run.enterObjects(of: survey.blockCount, onProgress)
         report = run.report
         guard !options.isDryRun else { return report }
-        try await bucket.catalog.noteUnknown(BucketSurvey.unknownObjects(in: bucket, pages: .max))
+        try await bucket.catalog.finishRecovery(
+            leaving: BucketSurvey.unknownObjects(in: bucket, pages: .max)
+        )
         guard !bucket.settings.isReadOnly else { return report }
         // The recovered blocks stay usable if the owner mark cannot be written; servers try again.
         report.right = try? await BucketOwner(bucket).claim()
@@ -96,6 +99,27 @@ package struct CatalogRecovery: Sendable {
             try await BucketDescriber(bucket).describeAsUnconfirmed(undone, areUndone: true)
         }
         return report
+    }
+
+    /// Adds the policies that have removed series, so that answers from the remaining series keep their warning.
+    private func recoverRetentions(
+        _ survey: BucketSurvey,
+        of keys: ObjectKeys,
+        _ report: inout RecoveryReport
+    ) async throws {
+        for (store, key) in survey.retentions where keys.owns(store: store) {
+            do {
+                let applied = try await bucket.objects.document(AppliedRetention.self, at: key)
+                if let applied, !options.isDryRun {
+                    try await bucket.catalog.noteDescribed(applied)
+                }
+            } catch let error as DamagedDocument {
+                guard options.undescribed != .discard else { continue }
+                report.fail(
+                    "\(error); without it, error budgets do not warn about series that a retention rule has removed"
+                )
+            }
+        }
     }
 
     /// The keys that the store has after the recovery.

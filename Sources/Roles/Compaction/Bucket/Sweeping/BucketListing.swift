@@ -26,6 +26,7 @@ struct BucketListing {
         var blocks: [Block] = []
         var deletions: [(store: String, name: String, key: String)] = []
         var unconfirmed: [(store: String, name: String, key: String)] = []
+        var retentions: [(store: String, key: String)] = []
         var probes: [(store: String, key: String)] = []
     }
 
@@ -65,6 +66,7 @@ struct BucketListing {
             case .retirement(let key): change(key) { $0.isRetired = true }
             case .deletion(let name): page.deletions.append((store, name, object.key))
             case .unconfirmed(let name): page.unconfirmed.append((store, name, object.key))
+            case .retention: page.retentions.append((store, object.key))
             case .pointer(let folder):
                 if !needlessPointers.contains(ByteString(object.key)) { prefixes.append(folder) }
             case .probe: page.probes.append((store, object.key))

@@ -25,6 +25,7 @@ package struct BucketSurvey {
     /// The deletion requests of all stores.
     private(set) var deletions: [(store: String, name: String, key: String)] = []
     private(set) var unconfirmed: [(store: String, name: String, key: String)] = []
+    private(set) var retentions: [(store: String, key: String)] = []
     private(set) var blockCount = 0
 
     /// The maximum number of unknown objects that are compared with the blocks of the catalog.
@@ -75,6 +76,7 @@ package struct BucketSurvey {
     mutating func add(_ page: BucketListing.Page) async throws -> SortedPage {
         deletions += page.deletions
         unconfirmed += page.unconfirmed
+        retentions += page.retentions
         blockCount += page.blocks.count
         for block in page.blocks where block.size != nil && !state.keys.owns(store: block.store) {
             if !others.contains(where: { $0.name == block.store }) {

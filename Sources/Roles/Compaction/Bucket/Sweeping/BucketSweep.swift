@@ -200,6 +200,13 @@ package struct BucketSweep: Sendable {
                 return
             }
         }
+        let present = Set(survey.retentions.map { ByteString($0.key) })
+        for applied in try await catalog.appliedRetentions(onlyUndescribed: false)
+        where !present.contains(ByteString(keys.retention(named: applied.name))) {
+            guard (try? await BucketDescriber(bucket).describe(applied, in: keys)) != nil else {
+                return
+            }
+        }
     }
 }
 
