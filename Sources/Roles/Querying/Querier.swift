@@ -61,8 +61,8 @@ public final class Querier: Sendable {
             deletionCopy: deletionCopy,
             retention: settings.retention,
             retentionStore: settings.retentionStore,
-            formerRetentions: settings.retentionStore.map {
-                FormerRetentions($0, clock: clock, in: ledger)
+            removalHistories: settings.retentionStore.map {
+                RemovalHistoryCache($0, clock: clock, in: ledger)
             },
             clock: clock,
             now: { deletionCopy?.clock.wallClock ?? settings.now() },

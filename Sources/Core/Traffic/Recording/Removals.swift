@@ -6,6 +6,8 @@ package struct Removals: Sendable {
     package var cutoffs: [Int64] = []
     /// All earlier samples of the selectors have expired, whatever their other labels are.
     package var keptFrom = Int64.min
+    /// Changes whenever the retention policy does.
+    package var retentionDigest: Int64 = 0
     package var deletions: [DeletedSamples] = []
     /// A removed sample also affects the counts of this many milliseconds after it; see ``Recording/lookback``.
     var lookback: Int64 = 0

@@ -64,23 +64,50 @@ extension Fetcher {
         _ body: ([SeriesDeletion]) async throws -> Void
     ) async throws {
         guard let deletions else { return try await body(knownDeletions) }
-        var next: Int64? = number
-        while let number = next {
+        try await forEachPage(body) { last in
+            try await deletions.deletions(
+                of: request.tenant,
+                overlapping: request.range,
+                after: last?.number ?? number,
+                limit: Self.deletionsPerPage
+            )
+        }
+    }
+
+    /// Calls `body` with the deletions of a request's range that a recovery has found in the bucket.
+    ///
+    /// Undone deletions are included, because the bucket may no longer have had their samples.
+    func forEachPageOfRecoveredDeletions(
+        _ request: SelectRequest,
+        _ body: ([SeriesDeletion]) async throws -> Void
+    ) async throws {
+        guard let retentionStore,
+            try await removalHistory(of: request.tenant)?.hasRecoveredDeletions == true
+        else { return }
+        try await forEachPage(body) { last in
+            try await retentionStore.recoveredDeletions(
+                of: request.tenant,
+                overlapping: request.range,
+                after: last?.name ?? "",
+                limit: Self.deletionsPerPage
+            )
+        }
+    }
+
+    private func forEachPage(
+        _ body: ([SeriesDeletion]) async throws -> Void,
+        read: (_ last: SeriesDeletion?) async throws -> [SeriesDeletion]
+    ) async throws {
+        var last: SeriesDeletion?
+        repeat {
             try Task.checkCancellation()
-            let page = try await QueryError.translating {
-                try await deletions.deletions(
-                    of: request.tenant,
-                    overlapping: request.range,
-                    after: number,
-                    limit: Self.deletionsPerPage
-                )
-            }
+            let page = try await QueryError.translating { [last] in try await read(last) }
             let memory = lists.part()
             defer { extendLifetime(memory) }
             try memory.charge(page.reduce(0) { $0 + $1.size })
             try await body(page)
-            next = page.count < Self.deletionsPerPage ? nil : page.last?.number
-        }
+            last = page.count < Self.deletionsPerPage ? nil : page.last
+        } while last != nil
     }
 
     /// Decides which samples of ingesters are deleted or expired.

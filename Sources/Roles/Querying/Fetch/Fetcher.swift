@@ -33,7 +33,7 @@ struct Fetcher: Sendable {
     var retention = Retention.forever
     /// The store that records which blocks are free of expired series; nil if there is none.
     var retentionStore: (any RetentionStore)?
-    var formerRetentions: FormerRetentions?
+    var removalHistories: RemovalHistoryCache?
     /// Collects notes on answers that were given without the store.
     var notes: AnswerNotes?
     /// Collects what an answer lacks; nil if an incomplete answer is an error.

@@ -28,12 +28,12 @@ struct TrafficRead: TrafficStorage {
         removals.cutoffs = cutoffs.flatMap(\.times)
         removals.keptFrom = cutoffs.map(\.ofAll).min() ?? .min
         for selection in selections where tenants.insert(selection.tenant).inserted {
+            removals.retentionDigest &+= selection.retentionDigest
             removals.cutoffs += try await selection.formerCutoffs(matching: selectors)
             try await selection.forEachPageOfDeletions { page in
-                let effective = page.filter { $0.phase != .done || $0.removedSamples > 0 }
-                guard !effective.isEmpty else { return }
+                guard !page.isEmpty else { return }
                 removals.deletions += try await compute { check in
-                    try effective.map { deletion in
+                    try page.map { deletion in
                         var range = deletion.range
                         range.end = max(range.start, min(range.end, deletion.finishedAt ?? .max))
                         return try DeletedSamples(deletion.selectors, in: range, memory)

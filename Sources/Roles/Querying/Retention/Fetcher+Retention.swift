@@ -14,13 +14,17 @@ extension Fetcher {
         )
     }
 
+    func removalHistory(of tenant: TenantID) async throws -> RemovalHistoryCache.History? {
+        try await removalHistories?.history(of: tenant, under: retention.policy(tenant))
+    }
+
     /// The times before which rules that are no longer in force may have removed series of some selectors.
     func formerCutoffs(
         of tenant: TenantID,
         matching selectors: [[LabelMatcher]],
         from start: Int64
     ) async throws -> [Int64] {
-        let former = try await formerRetentions?.all(of: tenant, besides: retention.policy(tenant))
+        let former = try await removalHistory(of: tenant)?.formerRetentions
         let compiled = storedSelectors ?? CompiledSelectors(in: lists)
         return try (former ?? []).filter { $0.time > start }.flatMap { applied -> [Int64] in
             let policy = try RetentionPolicy(text: applied.text) { try compiled.matchers(of: $0) }

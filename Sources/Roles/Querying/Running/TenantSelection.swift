@@ -138,12 +138,24 @@ struct TenantSelection: Sendable {
         try await fetcher.formerCutoffs(of: tenant, matching: selectors, from: request.range.start)
     }
 
-    /// Calls `body` with all deletions of the tenant that overlap the range, whatever their selectors are.
+    /// The digest of the tenant's retention policy; 0 if it has none.
+    var retentionDigest: Int64 { fetcher.retention.policy(tenant)?.digest ?? 0 }
+
+    /// Calls `body` with the tenant's deletions that may have removed samples of the range, whatever they select.
     func forEachPageOfDeletions(_ body: ([SeriesDeletion]) async throws -> Void) async throws {
+        try await fetcher.forEachPageOfRecoveredDeletions(request, body)
         // Check `deletions(_:)` first, because it is cached and is complete unless the tenant has processed deletions.
         let latest = try await fetcher.deletions(request)
         guard latest.contains(where: { $0.phase == .done }) else { return try await body(latest) }
-        try await fetcher.forEachPageOfDeletions(request, body)
+        // A restored database does not know what its pending deletions removed after the backup.
+        let recoveredAt = try await fetcher.removalHistory(of: tenant)?.recoveredAt ?? 0
+        try await fetcher.forEachPageOfDeletions(request) { page in
+            try await body(
+                page.filter {
+                    $0.phase != .done || $0.removedSamples > 0 || $0.requestedAt < recoveredAt
+                }
+            )
+        }
     }
 
     func estimate(maximumLabelSize: Int) async throws -> FetchEstimate {

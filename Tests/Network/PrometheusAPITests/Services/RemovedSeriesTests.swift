@@ -149,8 +149,7 @@ import Testing
             try await node.write([ServiceReportTests.steady(1)])
             let text = "\(90 * MeshNode.minute) \(metric){response_code=\"503\"}\n0"
             try await store.retention.add(
-                AppliedRetention(text: text, time: MeshNode.end),
-                of: .anonymous
+                AppliedRetention(tenant: .anonymous, text: text, time: MeshNode.end)
             )
             for hours in [1, 2] {
                 let objective = try MeshNode.objective("\(Self.indicators[1]), period: \(hours)h")
@@ -158,6 +157,34 @@ import Testing
                 let isAffected = hours == 2 && metric != "other_metric"
                 #expect(warnings == (isAffected ? TrafficCounts.partlyExpired.string : ""))
             }
+        }
+    }
+
+    @Test func `deletions keep their warning after a recovery from the bucket`() async throws {
+        try await TemporaryStore.with { store in
+            func warned() async throws -> Int {
+                let node = MeshNode(deletions: store, retentions: store.retention)
+                try await node.write([ServiceReportTests.steady(1)])
+                let count = try await node.read {
+                    try await $0.removals(of: [[.metric("istio_requests_total")]], in: .all)
+                        .deletions.count
+                }
+                let objective = try MeshNode.objective("\(Self.indicators[1]), period: 1h")
+                let warnings = try await node.budget(of: objective).text(of: "warnings")
+                #expect(warnings == (count > 0 ? DeletedSamples.warning.string : ""))
+                return count
+            }
+            // This request finds nothing, like one whose blocks were already rewritten when they were recovered.
+            var deletion = try await store.order([Self.selectors[0]], of: .anonymous, in: .all)
+            try await store.advance(deletion, to: .done)
+            #expect(try await warned() == 0)
+            for time in Int64(0)..<70 {
+                (deletion.requestedAt, deletion.phase) = (time, .done)
+                try await store.objectCatalog.noteRecovered(deletion)
+            }
+            #expect(try await warned() == 70)
+            try await store.objectCatalog.finishRecovery(leaving: UnknownObjects())
+            #expect(try await warned() == 71)
         }
     }
 

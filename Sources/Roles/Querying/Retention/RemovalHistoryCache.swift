@@ -1,0 +1,62 @@
+internal import ClusterInterface
+internal import MetricsModel
+internal import Scheduling
+
+/// Caches what the store knows about past removals of a tenant's series, apart from its own deletion requests.
+final class RemovalHistoryCache: Sendable {
+    struct History: Equatable {
+        /// The policies that have removed series, and that are no longer in force.
+        let formerRetentions: [AppliedRetention]
+        let hasRecoveredDeletions: Bool
+        /// See ``RetentionStore/lastRecovery()``.
+        let recoveredAt: Int64
+    }
+
+    private struct Entry {
+        let readAt: Duration
+        /// The digest of the policy that was in force at the read; a change invalidates the entry.
+        let current: Int64?
+        let history: History
+    }
+
+    static let lifetime = Duration.seconds(10)
+
+    private let store: any RetentionStore
+    private let elapsed: @Sendable () -> Duration
+    private let entries: ShardedCache<TenantID, Entry>
+
+    init(_ store: any RetentionStore, clock: any Clock<Duration>, in ledger: MemoryLedger) {
+        self.store = store
+        elapsed = Fetcher.stopwatch(clock)
+        entries = ShardedCache(limit: 4 << 20, in: ledger)
+    }
+
+    func history(of tenant: TenantID, under policy: RetentionPolicy?) async throws -> History {
+        let (now, current) = (elapsed(), policy?.digest)
+        if let entry = entries[tenant], entry.current == current, now - entry.readAt < Self.lifetime
+        {
+            return entry.history
+        }
+        let history = try await QueryError.translating {
+            let applied = try await store.appliedRetentions(of: tenant)
+            let recovered = try await store.recoveredDeletions(
+                of: tenant,
+                overlapping: .all,
+                after: "",
+                limit: 1
+            )
+            return History(
+                formerRetentions: applied.filter { $0.digest != current },
+                hasRecoveredDeletions: !recovered.isEmpty,
+                recoveredAt: try await store.lastRecovery()
+            )
+        }
+        entries.insert(
+            Entry(readAt: now, current: current, history: history),
+            size: history.formerRetentions.reduce(256) { $0 + 64 + $1.text.utf8.count },
+            for: tenant,
+            of: tenant
+        )
+        return history
+    }
+}
