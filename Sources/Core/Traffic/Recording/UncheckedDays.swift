@@ -34,10 +34,10 @@ struct UncheckedDays: Sendable {
         if let first = versions.keys.min() {
             let samples = try await reader.samples(of: Recording.daysName, in: first...1 << 60)
             let checked = Set(samples.values)
-            versions = versions.filter { checked.isDisjoint(with: [$0.value, abs($0.value)]) }
+            versions = versions.filter { checked.isDisjoint(with: $0.value) }
             lastTime = samples.keys.max() ?? .min
         }
-        days = Set(inMemory).union(versions.keys).sorted().map { ($0, versions[$0]) }
+        days = Set(inMemory).union(versions.keys).sorted().map { ($0, versions[$0]?.last) }
     }
 
     /// The whole hours with the samples of each day; a sample at midnight belongs to the hour before.
@@ -69,13 +69,14 @@ struct UncheckedDays: Sendable {
         return earlier + (try await daysInMemory(TimeRange(start: middle, end: range.end), reader))
     }
 
-    /// The version of each day that has blocks with source samples, by the day's start.
+    /// For each day that has blocks with source samples, the versions that show it as checked; the last is the current.
     ///
-    /// It is negative while a retention may hide samples, so that the day is checked again if they become visible.
+    /// While a retention may hide samples of a day, its version includes the policy, so that the day is checked again
+    /// after a change. A check from before the samples were hidden stays valid.
     private static func versions(
         in range: TimeRange,
         _ reader: RecordingReader
-    ) async throws -> [Int64: Double] {
+    ) async throws -> [Int64: [Double]] {
         let (storage, recording) = (reader.storage, reader.recording)
         var counts: [Int64: [Int]] = [:]
         for block in try await storage.blocks(with: recording.sources, in: range) {
@@ -103,11 +104,16 @@ struct UncheckedDays: Sendable {
             let day = TimeRange(start: entry.key, end: entry.key + Slots.day)
             let numbers =
                 [Int(day.start), deleted.count(where: day.overlaps)] + entry.value.sorted()
-            let hash = numbers.map(\.littleEndian).withUnsafeBytes {
-                Fingerprint(seed: TenantSeed(.anonymous), key: $0)
+            versions[day.start] = [hash(numbers)]
+            if removals.expiredUntil > day.start {
+                versions[day.start]?.append(hash(numbers + [Int(removals.retentionDigest)]))
             }
-            versions[day.start] =
-                Double(hash.low >> 11) * (removals.expiredUntil > day.start ? -1 : 1)
+        }
+    }
+
+    private static func hash(_ numbers: [Int]) -> Double {
+        numbers.map(\.littleEndian).withUnsafeBytes {
+            Double(Fingerprint(seed: TenantSeed(.anonymous), key: $0).low >> 11)
         }
     }
 }

@@ -259,7 +259,7 @@ import Testing
         var limits = TenantLimits()
         limits.retentionRules = [
             RetentionRule(
-                selector: "{}",
+                selector: #"{\#(name)="\#(value)"}"#,
                 matchers: [LabelMatcher(name: name, equals: value)],
                 period: MeshNode.hour
             )
@@ -299,6 +299,80 @@ import Testing
         try await lifted.record([Recording.ofMesh[0]], alsoIn: recorded)
         let report = try await recorded.report()
         #expect(report.row("cart")?.counts == [7200, 3600] && report.text(of: "warnings") == "")
+    }
+
+    @Test func `a workload that a rule has hidden is recorded when another rule replaces it`()
+        async throws
+    {
+        let (hiding, changed, recorded) = (
+            node(expiring: "pod", "short"), node(expiring: "env", "dev"), MeshNode()
+        )
+        for node in [hiding, changed] {
+            try await node.write([
+                Input.steady(1), Input.steady(1, ["pod": "short", "destination_workload": "mail"]),
+            ])
+            _ = await node.node.ingester.flushAll()
+        }
+        _ = try await hiding.record([Recording.ofMesh[0]]) { series in
+            for target in [hiding, changed, recorded] { try await target.write(series) }
+            return true
+        }
+        #expect(try await recorded.report().row("mail") == nil)
+        try await changed.record([Recording.ofMesh[0]], alsoIn: recorded)
+        #expect(try await recorded.report().row("mail")?.counts == [3600, 0])
+    }
+
+    /// The true totals are 7200 and 10,830, so no correction can be right for both histories.
+    @Test func `a filled gap and a burst of a removed pod look the same, so both warn`()
+        async throws
+    {
+        var results: [[[Double]]] = []
+        for hasBurst in [false, true] {
+            let (before, after) = (MeshNode(), node(expiring: "pod", "short"))
+            try await before.write([
+                Input.series { $0 > -3600 || $0 == -7200 && !hasBurst ? 1e6 + $0 : nil },
+                Input.series(["pod": "short"]) {
+                    $0 > -3600 ? (hasBurst && $0 > -3500 ? 3630 : 0) : nil
+                },
+            ])
+            try await before.record([Recording.ofMesh[0]], alsoIn: after)
+            let recorded = try await after.read {
+                try await RecordingReader(recording: Recording.ofMesh[0], storage: $0).count(
+                    Slots(
+                        MeshNode.end - 2 * MeshNode.hour...MeshNode.end,
+                        length: Recording.interval
+                    ),
+                    $0.memory
+                )
+            }
+            results.append(recorded.flows.map(\.values))
+            try await after.write([Input.series { 1e6 + $0 }])
+            try await after.record([Recording.ofMesh[0]], alsoIn: MeshNode())
+            #expect(
+                try await after.report(hours: 3).text(of: "warnings").contains(
+                    "too high or too low"
+                )
+            )
+        }
+        #expect(results[0] == results[1] && results[0].map(\.sum) == [7200])
+    }
+
+    @Test func `events that move between buckets are a difference`() async throws {
+        let span = MeshNode.end - MeshNode.hour...MeshNode.end
+        let found = try await MeshNode().read { storage in
+            let reader = RecordingReader(recording: Recording.ofMesh[4], storage: storage)
+            let hour = try await SourceHour.all(in: span, reader)[0]
+            var coverage = Coverage()
+            coverage.add(span)
+            let counts = try [1.0, 2].map { upper in
+                var counts = TrafficCounts(Slots(span, length: Slots.hour), in: storage.memory)
+                let flow = try counts.flow(["workload": "cart"], covering: coverage)
+                try counts.add([5], to: flow, Bucket(lower: upper - 1, upper: upper))
+                return counts
+            }
+            return counts.map { RecordingChange(from: counts[0], to: $0).differs(in: hour) }
+        }
+        #expect(found == [false, true])
     }
 
     @Test func `other tenants are served while the step of one tenant lasts`() throws {
