@@ -144,6 +144,8 @@ package protocol ObjectCatalog: Sendable {
     // MARK: Recovering
 
     /// Adopts other object keys for this store, together with their ownership record.
+    ///
+    /// Adopting the keys of another database records a loss, because the bucket lacks the blocks that were still in it.
     func setKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws
 
     /// Records a possible loss if a deletion request that is about to be repeated overlaps blocks stored after it.

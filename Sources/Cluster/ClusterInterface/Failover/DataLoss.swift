@@ -73,6 +73,11 @@ public struct DataLoss: Sendable, Hashable {
         self.init(arrivedIn: gap.times(at: wallClock, margin: 0), cause: .ingestersRemoved)
     }
 
+    /// Creates the loss for a database whose missing blocks nobody knows; late samples and imports can have any age.
+    package init(ofUnknownBlocksBefore now: Int64) {
+        self.init(tenant: nil, range: TimeRange(start: 0, end: now), cause: .databaseWentBack)
+    }
+
     /// Creates the loss that repeating a deletion in a time range may cause.
     package init(repeatingDeletionOf tenant: TenantID, in times: TimeRange) {
         let range = TimeRange(start: max(0, times.start), end: max(0, times.end))

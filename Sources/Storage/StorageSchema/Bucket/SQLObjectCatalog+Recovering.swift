@@ -4,6 +4,12 @@ internal import MetricsModel
 extension SQLObjectCatalog {
     func setKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws {
         try await store.write(.cluster) { connection in
+            let adoptedAt = try connection.query(
+                "select \(.nowMilliseconds) from bucket where store_id <> \(keys.store)"
+            ) { try $0.integer(0) }
+            if let now = adoptedAt.first {
+                try Store.record(DataLoss(ofUnknownBlocksBefore: now), isNew: true, connection)
+            }
             _ = try connection.execute(
                 """
                 update bucket set store_id = \(keys.store), former_stores = \(.texts(keys.formerStores)),

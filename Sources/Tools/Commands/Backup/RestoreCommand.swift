@@ -134,6 +134,12 @@ struct RestoreCommand: AsyncParsableCommand {
         // Accept the restore first, because ingesters that have seen a later state send no heartbeats until then.
         try await RingCommand.acceptAsRestored(access)
         let members = try await settledMembers(access)
+        if members.isEmpty, !isNew {
+            // No ingester can tell which blocks were stored after the backup.
+            let loss = DataLoss(ofUnknownBlocksBefore: SystemClock.now())
+            try await access.database.record(loss)
+            print("\(loss.sentence); see engram losses")
+        }
         let dead = members.filter { $0.heartbeatAge > heartbeat.timeout }
         try await RingCommand.remove(dead, among: members, access, heartbeat, replication.copies)
         try await access.database.checkCatalog(onlyIfDue: false)

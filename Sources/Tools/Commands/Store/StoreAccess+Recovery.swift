@@ -98,6 +98,10 @@ extension RecoveryReport {
                 "\(releasedCount.of("object")) \(would)released, to be removed after objects.removeAfter"
             ),
             (
+                adoptedStore != nil,
+                "the bucket lacks the blocks that were still in the other database, so a loss \(would.isEmpty ? "is " : would)recorded; see engram losses"
+            ),
+            (
                 entered.count > 0,
                 "limits are not recovered: check each tenant's retention within limits.retentionChangeDelay, or these samples may expire"
             ),

@@ -68,6 +68,8 @@ import Testing
                 )
                 #expect(try await second.recover().failures == [])
                 #expect(try await second.faults == [])
+                let losses = try await second.place.store.unacknowledgedLosses()
+                #expect(losses.count { $0.cause == .databaseWentBack } == (backup == nil ? 1 : 0))
                 #expect(try await second.recover().entered.count == 0)
                 #expect(try await BucketOwner(second.managed).takeOver() == nil)
                 try await second.settle()

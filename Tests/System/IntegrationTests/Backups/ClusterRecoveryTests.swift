@@ -65,7 +65,7 @@ extension IntegrationTests.ClusterRecoveryTests {
         }
         #expect(try CommandRun.doctor(scene.flags(url)).text.contains("Run engram blocks recover"))
         #expect(try scene.run(["blocks", "recover"], on: url).contains("each tenant's retention"))
-        // The ingester cannot know that the blocks from before its time are back.
+        // Neither the ingester nor the command can know that all blocks are back.
         for number in try postgres.query(
             "select number from data_losses where cause <> '\(DataLoss.Cause.objectsUnknown.rawValue)'",
             url: url
@@ -120,6 +120,9 @@ extension IntegrationTests.ClusterRecoveryTests {
         let restored = ThrowawayPostgres.url(url, on: [server])
         let text = try scene.run(["restore"] + (undoes ? ["--undo-deletions"] : []), on: restored)
         #expect(text.contains("1 deletion request"), "\(text)")
+        #expect(text.contains("may be missing"), "\(text)")
+        let loss = try server.query("select number from data_losses", url: restored)
+        try scene.run(["losses", "acknowledge", loss], on: restored)
         let again = try single(scene, restored)
         #expect(try BackupScene.answer(of: again) == expected)
         #expect(try again.stop() == 0)
