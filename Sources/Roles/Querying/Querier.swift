@@ -62,7 +62,7 @@ public final class Querier: Sendable {
             retention: settings.retention,
             retentionStore: settings.retentionStore,
             removalHistories: settings.retentionStore.map {
-                RemovalHistoryCache($0, clock: clock, in: ledger)
+                RemovalHistoryCache($0, losses: settings.losses, clock: clock, in: ledger)
             },
             clock: clock,
             now: { deletionCopy?.clock.wallClock ?? settings.now() },

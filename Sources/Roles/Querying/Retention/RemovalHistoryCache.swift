@@ -13,7 +13,7 @@ final class RemovalHistoryCache: Sendable {
     }
 
     private struct Entry {
-        let readAt: Duration
+        let expiry: Duration
         /// The digest of the policy that was in force at the read; a change invalidates the entry.
         let current: Int64?
         let history: History
@@ -22,18 +22,27 @@ final class RemovalHistoryCache: Sendable {
     static let lifetime = Duration.seconds(10)
 
     private let store: any RetentionStore
+    private let losses: LossCopy?
     private let elapsed: @Sendable () -> Duration
     private let entries: ShardedCache<TenantID, Entry>
 
-    init(_ store: any RetentionStore, clock: any Clock<Duration>, in ledger: MemoryLedger) {
-        self.store = store
+    init(
+        _ store: any RetentionStore,
+        losses: LossCopy?,
+        clock: any Clock<Duration>,
+        in ledger: MemoryLedger
+    ) {
+        (self.store, self.losses) = (store, losses)
         elapsed = Fetcher.stopwatch(clock)
         entries = ShardedCache(limit: 4 << 20, in: ledger)
     }
 
     func history(of tenant: TenantID, under policy: RetentionPolicy?) async throws -> History {
         let (now, current) = (elapsed(), policy?.digest)
-        if let entry = entries[tenant], entry.current == current, now - entry.readAt < Self.lifetime
+        // A recovery adds to the history, and its loss warning may end sooner than an entry would expire.
+        let awaitsRecovery = losses?.losses.contains { $0.cause == .objectsUnknown } ?? false
+        if let entry = entries[tenant], entry.current == current, now < entry.expiry,
+            !awaitsRecovery
         {
             return entry.history
         }
@@ -52,7 +61,11 @@ final class RemovalHistoryCache: Sendable {
             )
         }
         entries.insert(
-            Entry(readAt: now, current: current, history: history),
+            Entry(
+                expiry: awaitsRecovery ? now : now + Self.lifetime,
+                current: current,
+                history: history
+            ),
             size: history.formerRetentions.reduce(256) { $0 + 64 + $1.text.utf8.count },
             for: tenant,
             of: tenant

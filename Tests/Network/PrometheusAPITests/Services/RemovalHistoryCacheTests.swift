@@ -16,8 +16,14 @@ import Testing
         var random = SeededGenerator(seed: seed)
         let (clock, tenants) = (ManualClock(), try ["a", "b"].map { try TenantID($0) })
         try await TemporaryStore.with { store in
+            let losses = LossCopy(store: store, maximumAge: 0, revision: { 0 }, uptime: { 0 })
             func makeCache() -> RemovalHistoryCache {
-                RemovalHistoryCache(store.retention, clock: clock, in: MemoryLedger())
+                RemovalHistoryCache(
+                    store.retention,
+                    losses: losses,
+                    clock: clock,
+                    in: MemoryLedger()
+                )
             }
             let cache = makeCache()
             var policies = tenants.map { _ in RetentionPolicy.forever }
@@ -31,12 +37,26 @@ import Testing
                         AppliedRetention(tenant: tenant, text: policies[index].text, time: time)
                     )
                 default:
-                    // Only the lifetime of an entry reveals a recovery.
+                    let isNoticed = Bool.random(using: &random)
+                    if isNoticed {
+                        try await store.record(
+                            DataLoss(
+                                tenant: nil,
+                                range: TimeRange(start: 0, end: 1),
+                                cause: .objectsUnknown
+                            )
+                        )
+                        try await losses.refresh()
+                        for (tenant, policy) in zip(tenants, policies) {
+                            _ = try await cache.history(of: tenant, under: policy)
+                        }
+                    }
                     try await store.objectCatalog.noteRecovered(
                         SeriesDeletion(tenant: tenant, number: 0, selectors: [], range: .all)
                     )
                     try await store.objectCatalog.finishRecovery(leaving: UnknownObjects())
-                    clock.advance(by: RemovalHistoryCache.lifetime)
+                    try await losses.refresh()
+                    if !isNoticed { clock.advance(by: RemovalHistoryCache.lifetime) }
                 }
                 for (tenant, policy) in zip(tenants, policies) {
                     let expected = try await makeCache().history(of: tenant, under: policy)
