@@ -22,6 +22,9 @@ extension Compactor {
         guard let lease else { return }
         do {
             if retires {
+                try await retentionSupport?.store.add(
+                    AppliedRetention(tenant: tenant, text: policy.text, time: retention.now())
+                )
                 let count = try await store.retireBlocks(
                     endingBy: plan.retiredEnd,
                     under: lease,

@@ -71,6 +71,17 @@ import Testing
         }
     }
 
+    @Test func `a policy that only removes whole blocks is recorded too`() async throws {
+        try await withWorld { world in
+            let plain = RetentionPolicy.days(others: 4)
+            world.set(plain)
+            try await world.compact()
+            world.advance(hours: 25)
+            try await world.compact()
+            #expect(try await world.appliedRetentions(of: .anonymous).map(\.text) == [plain.text])
+        }
+    }
+
     @Test func `nothing is removed or recorded while the policy is not known`() async throws {
         try await withWorld { world in
             let entries = world.state.withLock { $0.entries }

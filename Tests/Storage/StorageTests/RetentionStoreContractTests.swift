@@ -60,7 +60,7 @@ import Testing
                 _ = try $0.execute(
                     """
                     insert into retention_policies values
-                        ('red', 0, '9', 4), ('red', 1, \("7 a\n0"), 5), ('red', 2, \("7 b\n0"), null)
+                        ('red', 0, '0', 4), ('red', 1, \("7 a\n0"), 5), ('red', 2, \("7 b\n0"), null)
                     """
                 )
             }

@@ -61,7 +61,7 @@ package protocol RetentionStore: Sendable {
     ) async throws -> [StorageUsage]
 }
 
-/// A retention policy that has removed some series from a block.
+/// A retention policy that has removed blocks, or some of their series.
 package struct AppliedRetention: Sendable, Equatable {
     package let tenant: TenantID
     /// See ``RetentionPolicy/text``.

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 extension TrafficCounts {
     static let partlyExpired: ByteString =
-        "A retention rule may have removed some of the series of this time. Their events count only if they had already been recorded."
+        "Retention may have removed some of the series of this time. Their events count only if they had already been recorded."
 
     /// Adds warnings for the times in which some series may be missing, so that the others give a wrong ratio.
     ///
@@ -24,7 +24,8 @@ extension TrafficCounts {
                 addDoubt(DeletedSamples.warning, in: (start...end).clamped(to: span))
             }
             // If all series expire together, no samples precede the cutoff, and the coverage shows what is missing.
-            guard let cutoff = removals.cutoffs.max(), cutoff > read.lowerBound + 1 else { return }
+            let cutoff = removals.cutoffs.reduce(removals.formerlyKeptFrom, max)
+            guard cutoff > read.lowerBound + 1 else { return }
             let expired = read.lowerBound...min(cutoff - 1, read.upperBound)
             guard try await storage.hasSamples(sources, in: expired) else { return }
             let affected = expired.lowerBound...expired.upperBound + effect

@@ -6,6 +6,10 @@ package struct Removals: Sendable {
     package var cutoffs: [Int64] = []
     /// All earlier samples of the selectors have expired, whatever their other labels are.
     package var keptFrom = Int64.min
+    /// A former retention has removed whole blocks before this time.
+    ///
+    /// It only causes a warning, so that recordings still follow an import of that time step by step.
+    package var formerlyKeptFrom = Int64.min
     /// Changes whenever the retention policy does.
     package var retentionDigest: Int64 = 0
     package var deletions: [DeletedSamples] = []

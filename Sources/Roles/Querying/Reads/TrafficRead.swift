@@ -29,7 +29,9 @@ struct TrafficRead: TrafficStorage {
         removals.keptFrom = cutoffs.map(\.ofAll).min() ?? .min
         for selection in selections where tenants.insert(selection.tenant).inserted {
             removals.retentionDigest &+= selection.retentionDigest
-            removals.cutoffs += try await selection.formerCutoffs(matching: selectors)
+            let former = try await selection.formerCutoffs(matching: selectors)
+            removals.cutoffs += former.ofRules
+            removals.formerlyKeptFrom = max(removals.formerlyKeptFrom, former.ofBlocks)
             try await selection.forEachPageOfDeletions { page in
                 guard !page.isEmpty else { return }
                 removals.deletions += try await compute { check in

@@ -18,21 +18,24 @@ extension Fetcher {
         try await removalHistories?.history(of: tenant, under: retention.policy(tenant))
     }
 
-    /// The times before which rules that are no longer in force may have removed series of some selectors.
+    /// The times before which former policies may have removed some series of the selectors, and whole blocks.
     func formerCutoffs(
         of tenant: TenantID,
         matching selectors: [[LabelMatcher]],
         from start: Int64
-    ) async throws -> [Int64] {
-        let former = try await removalHistory(of: tenant)?.formerRetentions
+    ) async throws -> (ofRules: [Int64], ofBlocks: Int64) {
+        let former = try await removalHistory(of: tenant)?.formerRetentions ?? []
         let compiled = storedSelectors ?? CompiledSelectors(in: lists)
-        return try (former ?? []).filter { $0.time > start }.flatMap { applied -> [Int64] in
+        var (ofRules, ofBlocks) = ([Int64](), Int64.min)
+        for applied in former where applied.time > start {
             let policy = try RetentionPolicy(text: applied.text) { try compiled.matchers(of: $0) }
             let then = Retention(policy: { _ in policy }, now: { applied.time })
-            return selectors.flatMap {
+            ofRules += selectors.flatMap {
                 then.cutoffs(of: tenant, matching: $0, from: start)?.times ?? []
             }
+            ofBlocks = max(ofBlocks, then.oldestTime(of: tenant) ?? .min)
         }
+        return (ofRules, ofBlocks)
     }
 
     /// The cutoffs that series and label queries apply to blocks, including the cutoff of the longest retention period.

@@ -134,7 +134,9 @@ struct TenantSelection: Sendable {
     }
 
     /// See ``Fetcher/formerCutoffs(of:matching:from:)``.
-    func formerCutoffs(matching selectors: [[LabelMatcher]]) async throws -> [Int64] {
+    func formerCutoffs(
+        matching selectors: [[LabelMatcher]]
+    ) async throws -> (ofRules: [Int64], ofBlocks: Int64) {
         try await fetcher.formerCutoffs(of: tenant, matching: selectors, from: request.range.start)
     }
 

@@ -142,12 +142,15 @@ import Testing
         )
     }
 
-    @Test(arguments: ["istio_requests_total", "other_metric"])
-    func `a rule that is no longer in force still brings its warning`(metric: String) async throws {
+    @Test(arguments: ["istio_requests_total", "other_metric", nil])
+    func `a retention that is no longer in force still brings its warning`(
+        metric: String?
+    ) async throws {
         try await TemporaryStore.with { store in
             let node = MeshNode(retentions: store.retention)
             try await node.write([ServiceReportTests.steady(1)])
-            let text = "\(90 * MeshNode.minute) \(metric){response_code=\"503\"}\n0"
+            let rule = metric.map { " \($0){response_code=\"503\"}\n0" }
+            let text = "\(90 * MeshNode.minute)\(rule ?? "")"
             try await store.retention.add(
                 AppliedRetention(tenant: .anonymous, text: text, time: MeshNode.end)
             )
