@@ -19,6 +19,8 @@ package struct ShapeJourney {
         self.shapes = shapes
         engram = try EngramProcess.measured([
             "--auth-mode", "header", "--limits-late-window", "96h", "--compactor-interval", "24h",
+            // Federation reads at the current time, and a large shape can take more than five minutes.
+            "--querier-lookback-delta", "1h",
         ])
         idleSize = try engram.peakSize() - engram.fileSize()
 
