@@ -126,6 +126,15 @@ extension EnduranceTests.ChaosTests {
         }
         report.note("all windows are stored \(Int(report.seconds - back)) s after its return")
         try cluster.awaitReady()
+        // A querier stays ready during an outage, and may take a second to reconnect.
+        for querier in cluster.queriers {
+            try eventually(within: 20, "the store in \(querier.log)", every: 0.1) {
+                var read = ChaosReader.Outcome()
+                load.reader.ask("count_over_time", of: books[0], old, port: querier.port, &read)
+                #expect(read.faults.isEmpty)
+                return read.failedCount == 0
+            }
+        }
         try load.checkEverything(report, "after the outage")
         for ingester in cluster.ingesters { #expect(try ingester.stop(within: 120) == 0) }
         for ingester in cluster.ingesters { try ingester.launch() }
