@@ -423,8 +423,9 @@ let process = layer("Process") {
     tests(
         "AssemblyTests",
         [
-            "Assembly", "ClusterInterface", "HashRing", "Ingestion", "LocalFiles", "MetricsModel",
-            "PostgresStorage", "StorageSchema", "Telemetry",
+            "Assembly", "ClusterInterface", "EmbeddedStorage", "HashRing", "Ingestion",
+            "LocalFiles", "MetricsModel",
+            "PostgresStorage", "Querying", "StorageSchema", "Telemetry", logging,
         ]
     )
     tests("EngramTests", ["Engram"])

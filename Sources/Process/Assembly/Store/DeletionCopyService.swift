@@ -14,15 +14,20 @@ struct DeletionCopyService: Service {
 
     /// The time between refreshes, and so the maximum age of the copy when the store becomes unavailable.
     private static let interval = Duration.seconds(10)
+    /// The time between attempts until the store has answered once, for example while its schema is being created.
+    private static let firstInterval = Duration.seconds(1)
 
     func run() async throws {
-        let job = PeriodicJob(every: Self.interval, jitter: 0.8...1, startsAtOnce: true, on: clock)
+        var pause = Self.firstInterval
+        let job = PeriodicJob(every: pause, jitter: 0.8...1, startsAtOnce: true, on: clock)
         await job.run {
             do {
                 try await copy.refresh(from: store)
+                pause = Self.interval
                 copies?.save(copy.saved, as: .deletions)
             } catch {
                 if error is DeletionCopy.TooLarge {
+                    pause = Self.interval
                     copies?.save(copy.saved, as: .deletions)
                 } else if copy.age == nil,
                     let saved = copies?.load(DeletionCopy.Saved.self, from: .deletions)
