@@ -83,6 +83,42 @@ import Testing
     }
 
     @Test(arguments: StoreKind.available)
+    func `a migration assumes that any series may be missing up to the last marked block`(
+        kind: StoreKind
+    ) async throws {
+        func fill<Store: SQLStore>(_ store: Store) async throws {
+            try await EarlierStore<17, Store>(current: store).migrate()
+            let blocks: [(TenantID, end: Int64, mark: Int64)] = [
+                (red, 100, 7), (red, 200, -9), (red, 300, 0), (blue, 400, 0),
+            ]
+            for (tenant, end, mark) in blocks {
+                let id = BlockID(high: 0, low: UInt64(end))
+                try await store.transaction(.allTenants, readOnly: false) {
+                    _ = try $0.execute(
+                        """
+                        insert into blocks (tenant_id, block_id, start_time, end_time, level, series_count, sample_count,
+                            size, directory_offset, directory_length, metrics, created_at, retention_digest)
+                        values (\(tenant), \(id), 0, \(end), 2, 3, 12, 8, 4, 4, '{}', \(.now), \(mark))
+                        """
+                    )
+                }
+            }
+        }
+        try await kind.withPlace { place in
+            let store = try place.open()
+            try await fill(store)
+            try await store.migrate()
+            let found = try await store.objectCatalog.appliedRetentions(onlyUndescribed: true)
+            #expect(found.map(\.tenant) == [red])
+            let cutoffs = try found.map {
+                try RetentionPolicy(text: $0.text) { _ in [] }.cutoffs(at: $0.time).times
+            }
+            #expect(cutoffs == [[200]])
+            await store.close()
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
     func `the deletions of a recovery are read in pages`(kind: StoreKind) async throws {
         try await kind.withStore { store in
             let all = (Int64(0)..<5).map {
