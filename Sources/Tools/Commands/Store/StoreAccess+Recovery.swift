@@ -106,7 +106,7 @@ extension RecoveryReport {
                 "limits are not recovered: check each tenant's retention within limits.retentionChangeDelay, or these samples may expire"
             ),
         ]
-        return lines.filter(\.isShown).map(\.text)
+        return lines.filter(\.isShown).map(\.text) + skippedRetentions
     }
 
     fileprivate func problems(_ options: RecoveryOptions) -> [String] {

@@ -67,7 +67,11 @@ import Testing
                         == [true]
                 )
                 #expect(try await second.faults == [])
-                #expect(try await second.recover { $0.undescribed = .discard }.failures == [])
+                let report = try await second.recover { $0.undescribed = .discard }
+                #expect(report.failures == [])
+                #expect(
+                    report.skippedRetentions.map { $0.hasPrefix("the object \(key)") } == [true]
+                )
             }
         }
     }

@@ -114,10 +114,13 @@ package struct CatalogRecovery: Sendable {
                     try await bucket.catalog.noteDescribed(applied)
                 }
             } catch let error as DamagedDocument {
-                guard options.undescribed != .discard else { continue }
-                report.fail(
+                let effect =
                     "\(error); without it, error budgets do not warn about series that a retention rule has removed"
-                )
+                if options.undescribed == .discard {
+                    report.skippedRetentions.append(effect)
+                } else {
+                    report.fail(effect)
+                }
             }
         }
     }

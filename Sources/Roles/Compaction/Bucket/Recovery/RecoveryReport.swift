@@ -54,6 +54,8 @@ package struct RecoveryReport: Sendable, Equatable {
     /// Objects that are not needed, and are removed after the keeping time.
     package var releasedCount = 0
     package var undescribedCount = 0
+    /// One line for each damaged record of a retention that the operator has chosen to discard.
+    package var skippedRetentions: [String] = []
     /// One line for each object that could not be added to the catalog, up to a hundred.
     package var failures: [String] = []
     package var failedCount = 0
