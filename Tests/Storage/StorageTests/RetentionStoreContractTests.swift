@@ -75,7 +75,7 @@ import Testing
             #expect(found.map { min($0.time, 1 << 40) } == [5, 1 << 40])
             let later = AppliedRetention(tenant: red, text: "7 a\n0", time: 6)
             try await store.retention.add(later)
-            for applied in found { try await catalog.noteDescribed(applied) }
+            for applied in found { try await catalog.addDescribed(applied) }
             #expect(try await catalog.appliedRetentions(onlyUndescribed: true) == [later])
             #expect(try await catalog.appliedRetentions(onlyUndescribed: false).count == 2)
             await store.close()

@@ -87,8 +87,8 @@ package protocol ObjectCatalog: Sendable {
     /// - Parameter onlyUndescribed: Whether to omit those that the bucket already has with their latest time.
     func appliedRetentions(onlyUndescribed: Bool) async throws -> [AppliedRetention]
 
-    /// Records that the bucket has an applied retention, and adds it if the database lacks it.
-    func noteDescribed(_ applied: AppliedRetention) async throws
+    /// Adds an applied retention if the database lacks it, and records that the bucket has it.
+    func addDescribed(_ applied: AppliedRetention) async throws
 
     /// The live blocks in the bucket whose description is missing, or predates a deletion that was applied to them.
     func undescribedBlocks(limit: Int) async throws -> [BlockRecord]
@@ -146,7 +146,7 @@ package protocol ObjectCatalog: Sendable {
     /// Adopts other object keys for this store, together with their ownership record.
     ///
     /// Adopting the keys of another database records a loss, because the bucket lacks the blocks that were still in it.
-    func setKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws
+    func adoptKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws
 
     /// Records a possible loss if a deletion request that is about to be repeated overlaps blocks stored after it.
     func noteRepeating(_ deletion: SeriesDeletion) async throws

@@ -84,7 +84,7 @@ package struct BucketDescriber: Sendable {
         let keys = try await bucket.catalog.state().keys
         _ = try await retentions.mapTogether { applied in
             try await describe(applied, in: keys)
-            try await bucket.catalog.noteDescribed(applied)
+            try await bucket.catalog.addDescribed(applied)
         }
     }
 

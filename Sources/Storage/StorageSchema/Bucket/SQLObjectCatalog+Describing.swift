@@ -49,7 +49,7 @@ extension SQLObjectCatalog {
         }
     }
 
-    func noteDescribed(_ applied: AppliedRetention) async throws {
+    func addDescribed(_ applied: AppliedRetention) async throws {
         try await store.retention.add(applied)
         try await store.write(.tenant(applied.tenant)) { connection in
             _ = try connection.execute(

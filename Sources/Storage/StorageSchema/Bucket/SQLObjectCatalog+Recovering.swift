@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 
 extension SQLObjectCatalog {
-    func setKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws {
+    func adoptKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws {
         try await store.write(.cluster) { connection in
             let adoptedAt = try connection.query(
                 "select \(.nowMilliseconds) from bucket where store_id <> \(keys.store)"

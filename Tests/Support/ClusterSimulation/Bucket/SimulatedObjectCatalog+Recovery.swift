@@ -37,7 +37,7 @@ extension SimulatedObjectCatalog {
         }
     }
 
-    func noteDescribed(_ applied: AppliedRetention) async throws {
+    func addDescribed(_ applied: AppliedRetention) async throws {
         try await client.perform { database in
             database.add(applied)
             database.objects.describedRetentions.append(applied)
@@ -85,7 +85,7 @@ extension SimulatedObjectCatalog {
         }
     }
 
-    func setKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws {
+    func adoptKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws {
         try await client.perform {
             ($0.objects.keys, $0.objects.location, $0.objects.ownership) = (
                 keys, location, ownership

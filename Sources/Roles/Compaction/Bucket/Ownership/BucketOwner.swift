@@ -79,7 +79,7 @@ package struct BucketOwner: Sendable {
         var ownership = Ownership(keys.store == state.keys.store ? state.ownership : "")
         state.keys = keys
         ownership.succeed(try await intactMark(of: keys), as: fresh(state))
-        try await bucket.catalog.setKeys(
+        try await bucket.catalog.adoptKeys(
             keys,
             location: bucket.objects.location,
             ownership: ownership.text

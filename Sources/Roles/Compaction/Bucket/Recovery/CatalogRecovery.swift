@@ -111,7 +111,7 @@ package struct CatalogRecovery: Sendable {
             do {
                 let applied = try await bucket.objects.document(AppliedRetention.self, at: key)
                 if let applied, !options.isDryRun {
-                    try await bucket.catalog.noteDescribed(applied)
+                    try await bucket.catalog.addDescribed(applied)
                 }
             } catch let error as DamagedDocument {
                 let effect =
@@ -183,6 +183,6 @@ package struct CatalogRecovery: Sendable {
         guard bucket.settings.isReadOnly else {
             return try await BucketOwner(bucket).succeed(to: keys)
         }
-        try await bucket.catalog.setKeys(keys, location: bucket.objects.location, ownership: "")
+        try await bucket.catalog.adoptKeys(keys, location: bucket.objects.location, ownership: "")
     }
 }
