@@ -41,6 +41,7 @@ public enum SchemaMigrations {
         ("applied", Files._025_applied_postgres_sql, Files._025_applied_sqlite_sql),
         ("removals", Files._026_removals_postgres_sql, Files._026_removals_sqlite_sql),
         ("marks", Files._027_marks_postgres_sql, Files._027_marks_sqlite_sql),
+        ("imports", Files._028_imports_postgres_sql, Files._028_imports_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

@@ -14,6 +14,7 @@ package protocol RoleStore: BlockMaintenance, RingStore, DistributorStore, Lease
     func totalToMove(endingBy time: Int64, storedFor age: Duration) async throws -> BlockTotal
     @discardableResult
     func checkCatalog(onlyIfDue: Bool) async throws -> [DataLoss]
+    func checkImports(known: Int64) async throws -> Int64
     func clusterID() async throws -> String
     func wallClock() async throws -> Int64
     func departedMembers() async throws -> [RingMember]

@@ -27,6 +27,7 @@ import Testing
         try Data(released.utf8).write(to: URL(filePath: directory + "/losses"))
         #expect(file.read() == contents)
 
+        contents.latestImport = 12
         contents.losses[0].number = 3
         contents.losses[1].number = 1_800_000_000_000
         try file.write(contents)

@@ -36,7 +36,7 @@ struct SchemaTests {
                     and c.relname not in ('access_tokens', 'distributors', 'ring_members',
                         'ring_epochs', 'schema_migrations', 'cluster', 'data_losses', 'store_terms',
                         'unchecked_ingesters', 'bucket', 'bucket_objects', 'access_token_changes',
-                        'catalog_totals', 'released_objects')
+                        'catalog_totals', 'released_objects', 'imports')
                 order by 1
                 """
             ).split(separator: "\n")
@@ -54,7 +54,7 @@ struct SchemaTests {
             #expect(
                 clusterTables
                     == "access_token_changes access_tokens bucket bucket_objects catalog_totals cluster data_losses "
-                    + "distributors released_objects ring_epochs ring_members schema_migrations store_terms unchecked_ingesters"
+                    + "distributors imports released_objects ring_epochs ring_members schema_migrations store_terms unchecked_ingesters"
             )
         }
     }

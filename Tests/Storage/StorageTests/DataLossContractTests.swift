@@ -34,6 +34,34 @@ import Testing
     }
 
     @Test(arguments: StoreKind.available)
+    func `a lost import is reported once, even after a later import`(kind: StoreKind) async throws {
+        try await kind.withStore { store in
+            var times: [Int64] = []
+            for level in 0...2 {
+                try await store.publish(
+                    SampleBlocks.block(tenant: .anonymous, number: UInt64(level), level: level)
+                )
+                times.append(try await store.checkImports(known: times.last ?? 0))
+            }
+            #expect(times[0] == 0 && times[1] > 0 && times[2] > times[1])
+            #expect(try await store.allLosses().isEmpty)
+
+            // This import was in a former term, whose commits are lost.
+            let lost = times[1] - 1000
+            #expect(try await store.checkImports(known: lost) == times[2])
+            let loss = try #require(try await store.unacknowledgedLosses().first)
+            #expect(
+                loss.cause == .importLost
+                    && loss.affects(.anonymous, in: TimeRange(start: 0, end: 1))
+            )
+            #expect(try await store.acknowledge(loss: loss.number))
+            // Another ingester returns after the acknowledgement.
+            #expect(try await store.checkImports(known: lost) == times[2])
+            #expect(try await store.unacknowledgedLosses().isEmpty)
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
     func `an acknowledgement does not apply to a new loss`(kind: StoreKind) async throws {
         try await kind.withStore { store in
             try await store.recordNew(loss(10, 30))

@@ -9,6 +9,7 @@ enum SampleBlocks {
         tenant: TenantID,
         number: UInt64 = 1,
         range: TimeRange = TimeRange(start: 0, end: 1000),
+        level: Int = 0,
         body: [UInt8] = Array("the body".utf8),
         metrics: [MetricSummary] = []
     ) -> NewBlock {
@@ -16,7 +17,7 @@ enum SampleBlocks {
             tenant: tenant,
             id: BlockID(high: 0xFEDC_BA98_7654_3210, low: number),
             range: range,
-            level: 0,
+            level: level,
             seriesCount: 3,
             sampleCount: 12,
             size: body.count,

@@ -24,6 +24,8 @@ public struct DataLoss: Sendable, Hashable {
         package static let objectsUnknown = Cause(rawValue: "objects_unknown")
         /// A deletion ran again after the database went back, so it also removed samples written since its first run.
         package static let deletionRepeated = Cause(rawValue: "deletion_repeated")
+        /// The database lost blocks of an import or backfill.
+        package static let importLost = Cause(rawValue: "import_lost")
 
         /// The cause as a clause for use in messages.
         public var text: String {
@@ -37,6 +39,8 @@ public struct DataLoss: Sendable, Hashable {
                 "the catalog lacks blocks or deletions that are in the bucket; run engram blocks recover"
             case .deletionRepeated:
                 "a deletion was repeated, which also removes matching samples that were written after it"
+            case .importLost:
+                "the database went back to a state before an import or backfill, which may have to be repeated"
             default: rawValue
             }
         }

@@ -3,8 +3,9 @@ internal import MetricsModel
 
 /// The file in which an ingester saves data losses, so that they survive a rollback or replacement of the database.
 ///
-/// The first line has the cluster ID and ``Contents/earlierBlocksEnd``; each further line has the start, end, cause,
-/// tenant and number of a loss. Files of earlier versions have no numbers.
+/// The first line has the cluster ID and ``Contents/earlierBlocksEnd``. Each loss has a line with its start, end, cause,
+/// tenant and number, and the last line has the word `import` and ``Contents/latestImport``. Files of earlier versions
+/// have no numbers and no such last line.
 struct LossFile: Sendable {
     struct Contents: Sendable, Equatable {
         /// The random name of the database's cluster.
@@ -13,6 +14,8 @@ struct LossFile: Sendable {
         ///
         /// The disk knows nothing of those blocks, except that a new database lacks them.
         var earlierBlocksEnd: Int64
+        /// When an import last stored a block in the database, as of the last poll; 0 if none has.
+        var latestImport: Int64 = 0
         /// The losses that no operator has acknowledged.
         var losses: [DataLoss] = []
     }
@@ -27,11 +30,17 @@ struct LossFile: Sendable {
     func read() -> Contents? {
         let text = disk.text(of: Self.name) ?? ""
         let lines = text.split(separator: "\n").map { $0.split(separator: " ") }
-        guard let first = lines.first, first.count == 2, let end = Int64(first[1]) else {
+        guard let first = lines.first, first.count == 2, let end = Int64(first[1])
+        else {
             return nil
         }
-        let losses = lines.dropFirst().compactMap(Self.loss)
-        return Contents(cluster: String(first[0]), earlierBlocksEnd: end, losses: losses)
+        return Contents(
+            cluster: String(first[0]),
+            earlierBlocksEnd: end,
+            latestImport: lines.last { $0.count == 2 && $0[0] == "import" }.flatMap { Int64($0[1]) }
+                ?? 0,
+            losses: lines.dropFirst().compactMap(Self.loss)
+        )
     }
 
     func write(_ contents: Contents) throws {
@@ -39,7 +48,8 @@ struct LossFile: Sendable {
             "\($0.range.start) \($0.range.end) \($0.cause.rawValue) \($0.tenant?.name ?? Self.anyTenant) \($0.number)\n"
         }
         let first = "\(contents.cluster) \(contents.earlierBlocksEnd)\n"
-        try disk.setText(first + losses.joined(), of: Self.name)
+        let last = "import \(contents.latestImport)\n"
+        try disk.setText(first + losses.joined() + last, of: Self.name)
     }
 
     private static func loss(_ words: [Substring]) -> DataLoss? {

@@ -30,7 +30,13 @@ package struct LossWatch: Service {
         var reminder = Reminder(every: Self.reminderInterval, on: clock)
         await PeriodicJob(every: interval, startsAtOnce: true, on: clock).run {
             do {
-                if file != nil { known = try await restore(known) }
+                if file != nil {
+                    let imported = try await store.checkImports(
+                        known: known?.latestImport ?? 0
+                    )
+                    known = try await restore(known)
+                    known?.latestImport = imported
+                }
                 try await copy.refresh()
             } catch {
                 // Ignore the error, because `StoreWatch` reports an unavailable store.

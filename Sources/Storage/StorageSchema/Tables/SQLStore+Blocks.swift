@@ -7,11 +7,18 @@ extension SQLStore {
     package func publish(_ block: NewBlock) async throws -> Bool {
         try block.requireSoundness()
         return try await putBody(of: block) { insertBody in
-            try await write(.tenant(block.record.tenant)) { connection in
-                guard let seen = block.deletionsSeen else {
-                    return try Self.publish(block, connection, insertBody)
+            try await write(.tenant(block.record.tenant)) { [self] connection in
+                let isNew =
+                    if let seen = block.deletionsSeen {
+                        try Self.publish(block, seen: seen, connection, insertBody)
+                    } else {
+                        try Self.publish(block, connection, insertBody)
+                    }
+                // Only imports publish blocks above level 0. A block in the bucket outlasts the database.
+                if isNew, block.record.level > 0, block.record.objectKey == nil {
+                    try noteImport(connection)
                 }
-                return try Self.publish(block, seen: seen, connection, insertBody)
+                return isNew
             }
         }
     }

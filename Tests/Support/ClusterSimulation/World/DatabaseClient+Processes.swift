@@ -21,6 +21,9 @@ extension DatabaseClient: RoleStore {
     /// A simulated copy has all rows or none, and no totals.
     func checkCatalog(onlyIfDue: Bool) async throws -> [DataLoss] { [] }
 
+    /// The simulation imports nothing.
+    func checkImports(known: Int64) async throws -> Int64 { 0 }
+
     func clusterID() async throws -> String { try await perform { _ in "simulated" } }
 
     func wallClock() async throws -> Int64 { try await perform { $0.now } }

@@ -58,6 +58,39 @@ extension IntegrationTests.RestoredDumpTests {
         #expect(try ingester.stop() == 0)
     }
 
+    @Test func `an import that the dump lacks is reported as lost`() throws {
+        let postgres = try ThrowawayPostgres.shared.get()
+        let (old, new) = (try postgres.freshDatabase(), try postgres.freshDatabase())
+        let folder = try ScratchFolder("dump")
+        func server(on url: String) throws -> EngramProcess {
+            try EngramProcess.single(["--store-url", url], dataDirectory: folder.file("data"))
+        }
+        let before = try server(on: old)
+        try Command.run(["pg_dump", "-Fc", "-f", folder.file("dump"), BackupScene.superuser(old)])
+        try folder.write(
+            #"{"metric":{"__name__":"old"},"values":[1],"timestamps":[1620000000000]}"#,
+            to: "day.json"
+        )
+        let imported = try CommandRun(["import", folder.file("day.json"), "--store-url", old])
+        try #require(imported.status == 0, "\(imported.text)")
+        try eventually(within: 60, "the saved import: \(before.log)", every: 0.2) {
+            (try? String(contentsOfFile: folder.file("data/losses"), encoding: .utf8))?
+                .contains(/import [1-9]/) == true
+        }
+        #expect(try before.stop() == 0)
+
+        try Command.run([
+            "pg_restore", "--no-owner", "--role", ThrowawayPostgres.role, "--dbname",
+            BackupScene.superuser(new), folder.file("dump"),
+        ])
+        let after = try server(on: new)
+        try eventually(within: 60, "a warning: \(after.log)", every: 0.2) {
+            try after.queries().get("/api/v1/query", [("query", "old"), ("time", "1620000000")])
+                .text.contains("before an import or backfill")
+        }
+        #expect(try after.stop() == 0)
+    }
+
     /// Stores a sample in a block, and leaves an ingester on the ring.
     private func fill(_ database: String, at time: Int64) throws {
         let ingester = try Self.process(.ingester, database, ["--ring-instance-id", "old"])
