@@ -7,6 +7,8 @@ struct SeriesCounting {
 
     private static let missingCallers: ByteString =
         "The samples of some proxies are missing or late, so the reports of other proxies replace them. The counts are approximate, and failures that were retried may count too."
+    private static let missingBuckets: ByteString =
+        "At times a histogram lacks the bucket +Inf or has no other bucket, so some requests are missing from the durations or sizes."
 
     private let selection: TrafficSelection
     private let times: CountingTimes
@@ -87,6 +89,7 @@ struct SeriesCounting {
         }
         try fillRow(entry.instrument.parts[0], of: entry, growth)
         if selection.measure.hasBuckets {
+            if reading.histograms.isEmpty { noteMissingBuckets(of: entry) }
             try countNativeBuckets(entry, growth, flow)
         } else {
             try counts.add(row, to: flow)
@@ -195,6 +198,7 @@ struct SeriesCounting {
         var (growth, rows) = (growth, [(Bucket, [Double])]())
         growth.end = entry.life.runs[entry.life.runs.count - 1].upperBound
         let (newest, held) = (growth.end, memory.part())
+        if entry.instrument.parts.last?.bound != .infinity { noteMissingBuckets(of: entry) }
         for _ in 0..<2 {
             var (lower, complete) = (0.0, growth.end)
             rows = []
@@ -202,11 +206,14 @@ struct SeriesCounting {
             for part in entry.instrument.parts {
                 try check()
                 try fillRow(part, of: entry, growth)
-                // Skip a bucket that was dropped long ago or added later: it would shift requests to the next bucket.
-                guard let last = reading.points.last?.time,
-                    newest - last <= CounterReading.longestPause,
-                    reading.points[0].time - entry.life.start <= CounterReading.longestPause
+                guard let first = reading.points.first?.time, let last = reading.points.last?.time
                 else { continue }
+                let (delays, pause) = (
+                    [first - entry.life.start, newest - last], CounterReading.longestPause
+                )
+                if delays.contains(where: { $0 < -pause }) { noteMissingBuckets(of: entry) }
+                // Skip a bucket that was dropped long ago or added later: it would shift requests to the next bucket.
+                guard delays.allSatisfy({ $0 <= pause }) else { continue }
                 complete = min(complete, last)
                 if row != rowBelow {
                     try held.charge(8 * row.count)
@@ -223,6 +230,11 @@ struct SeriesCounting {
             if exchange(&growth.end, with: complete) == complete { break }
         }
         for (bucket, values) in rows { try counts.add(values, to: flow, bucket) }
+    }
+
+    private mutating func noteMissingBuckets(of entry: Entry) {
+        // The series of a first scrape may still be in transit.
+        if entry.life.interval != nil { counts.doubts.insert(Self.missingBuckets) }
     }
 
     private mutating func countNativeBuckets(_ entry: Entry, _ growth: Growth, _ flow: Int) throws {

@@ -11,6 +11,8 @@ struct EventCounting {
         let bound: Double
         /// The first bucket that has all observations up to the bound.
         let part: Int
+        /// The times at which the other side of its histogram has samples; nil if all of its events count.
+        var measured: Coverage?
     }
 
     private let indicator: CounterIndicator
@@ -21,8 +23,6 @@ struct EventCounting {
     private var reading: CounterReading
     private var births = Births()
     private var row: [Double]
-    /// The times at which the histogram buckets have samples; nil unless good events are counted from buckets.
-    private var measured: Coverage?
 
     static let unscraped: ByteString =
         "Some targets were not scraped from their start, across a restart, or for more than a day. The events of their next sample may be old, so the counts may be wrong."
@@ -42,27 +42,22 @@ struct EventCounting {
         check: () throws -> Void
     ) throws -> TrafficCounts {
         let isGood = indicator.partKind == .good
-        let all = try survey(total, indicator.total, as: isGood ? .tested : .all, check: check)
+        var all = try survey(total, indicator.total, as: isGood ? .tested : .all, check: check)
         var parts =
             try indicator.partFilter.map { filter in
                 all.filter { filter.allMatch($0.instrument.labels) }
             }
             ?? survey(part, indicator.part, as: indicator.partKind, check: check)
         for index in parts.indices { parts[index].kind = indicator.partKind }
-        let entries = all + parts
         births.finish(scrapes: times.scrapes)
         if isGood, indicator.part.bound != nil {
-            measured = parts.reduce(into: Coverage()) { times, entry in
-                let margin = (entry.life.interval ?? Slots.minute) / 2
-                for run in entry.life.runs {
-                    times.add(run.lowerBound - margin...run.upperBound + margin)
-                }
-            }
+            try pair(totals: &all, buckets: &parts, check: check)
         } else if isGood, parts.isEmpty, !all.isEmpty {
             counts.doubts.insert(
                 "At times no series of good events exists, so all events count as bad."
             )
         }
+        let entries = all + parts
         let ends =
             isGood ? Dictionary(grouping: entries, by: \.target).mapValues(lastWholeScrape) : [:]
         for entry in entries {
@@ -89,6 +84,11 @@ struct EventCounting {
             try reading.read(parts[part].replicas, of: source, within: times.samples)
             guard let life = try Lifetime(reading, deleted: deleted, in: memory) else { return nil }
             births.add(life, of: target)
+            if bound == .infinity, selector.bound != nil, parts[part].bound < bound {
+                // The series of a first scrape may still be in transit.
+                if life.interval != nil { counts.doubts.insert(SampledHistograms.missingTotal) }
+                return nil
+            }
             return Entry(
                 instrument: instrument,
                 target: target,
@@ -97,6 +97,34 @@ struct EventCounting {
                 bound: bound,
                 part: part
             )
+        }
+    }
+
+    /// Limits the total and the good bucket of each histogram to the times at which both have samples.
+    private func pair(
+        totals: inout [Entry],
+        buckets: inout [Entry],
+        check: () throws -> Void
+    ) throws {
+        func sampled(_ entries: [Entry], _ selector: CounterSelector) throws -> SampledHistograms {
+            try entries.reduce(into: SampledHistograms(of: selector)) { sampled, entry in
+                try check()
+                try memory.charge(
+                    128 + entry.instrument.labels.key.count + 32 * entry.life.runs.count
+                )
+                sampled.add(entry.life, of: entry.instrument)
+            }
+        }
+        let ofTotals = try sampled(totals, indicator.total)
+        let ofBuckets = try sampled(buckets, indicator.part)
+        for index in totals.indices {
+            try check()
+            totals[index].measured =
+                ofBuckets.times(beside: totals[index].instrument) ?? ofBuckets.ofAny
+        }
+        for index in buckets.indices {
+            try check()
+            buckets[index].measured = ofTotals.times(beside: buckets[index].instrument)
         }
     }
 
@@ -138,6 +166,9 @@ struct EventCounting {
             covering: entry.kind == .bad || entry.kind == .good ? Coverage() : coverage
         )
         try noteBirth(of: entry, growth, budget)
+        if parts[entry.part].bound < bound, life.interval != nil {
+            counts.noteBound(bound, in: Bucket(lower: parts[entry.part].bound, upper: .infinity))
+        }
         guard parts[entry.part].bound > bound else { return }
         var between = Bucket(
             lower: entry.part > 0 ? parts[entry.part - 1].bound : 0,
@@ -175,14 +206,15 @@ struct EventCounting {
         )
         var (row, growth) = (exchange(&self.row, with: []), growth)
         for slot in row.indices { row[slot] = 0 }
-        if entry.kind == .tested, let measured,
+        if let measured = entry.measured,
             entry.life.runs.lazy.map({ [end = growth.end] in $0.clamped(to: .min...end) }).contains(
                 where: { measured.length(within: $0) < $0.length })
         {
             let edges = [.min] + measured.spans.flatMap { [$0.lowerBound, $0.upperBound] } + [.max]
             growth.shares = (Slots(edges: edges), edges.indices.map { Double($0 % 2) })
             counts.doubts.insert(
-                "At times the buckets have no samples, and the events of these times are left out."
+                entry.kind == .tested
+                    ? SampledHistograms.missingBuckets : SampledHistograms.missingTotal
             )
         }
         let histograms = reading.histograms

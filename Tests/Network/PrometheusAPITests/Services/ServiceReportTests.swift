@@ -69,6 +69,28 @@ import Traffic
         )
     }
 
+    /// The bucket +Inf is kept for the given seconds of two hours.
+    @Test(
+        arguments: [["10", "+Inf"], ["5", "10", "+Inf"], ["+Inf"]],
+        [nil, 0...5400, 5400...7200, 0...7200] as [ClosedRange<Double>?]
+    )
+    func `a histogram without its total or its bounds has a warning`(
+        bounds: [String],
+        kept: ClosedRange<Double>?
+    ) async throws {
+        let node = MeshNode()
+        let buckets = Self.buckets(bounds) { le, time in
+            le != "+Inf" ? time : kept?.contains(time) == true ? 2 * time : nil
+        }
+        try await node.write([Self.steady(2)] + buckets.filter { !$0.samples.isEmpty })
+        let objective = try MeshNode.objective("workload: shop/cart, latency: 10ms, period: 1h")
+        let warnings = try await node.budget(of: objective).text(of: "warnings")
+        #expect(
+            warnings.contains("lacks the bucket")
+                == (bounds.count > 1 ? kept != 0...7200 : kept != nil)
+        )
+    }
+
     @Test func `denied connections fail`() async throws {
         let report = try await report([
             Self.steady(
