@@ -89,15 +89,26 @@ struct QueryIndicator: Sendable {
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
         var (counts, gaps) = (TrafficCounts(slots, in: memory), gaps)
+        let exact = try await exactResults(ofOpenIntervalIn: slots, storage, memory)
+        var estimated = Events()
         func add(_ events: SampleColumns, as kind: EventKind, of budget: Labels) throws {
+            if exact == nil, events.timestamps.last ?? .min > slots.range.upperBound {
+                estimated = estimated.adding(kind.weights, times: events.values.last ?? 0)
+            }
             let events = try gaps?.take(from: events, as: kind, of: budget) ?? events
             guard gaps == nil || !events.isEmpty else { return }
             try counts.add(intervals: events, as: kind, of: budget)
         }
         let scale = total?.calls([.rate, .irate]) == true ? Double(Recording.interval / 1000) : 1
         let totalKind: EventKind = partKind == .good ? .tested : .all
-        for (query, kind) in zip(queries, [totalKind, partKind].suffix(queries.count)) {
-            for series in try await evaluate(query, in: slots, storage, memory) {
+        for (index, kind) in [totalKind, partKind].suffix(queries.count).enumerated() {
+            for series in try await evaluate(
+                queries[index],
+                in: slots,
+                open: exact?[index],
+                storage,
+                memory
+            ) {
                 var events = SampleColumns()
                 for (time, value) in zip(series.timestamps, series.values) where value.isFinite {
                     events.append(timestamp: time, value: max(0, value) * scale, start: 0)
@@ -122,8 +133,27 @@ struct QueryIndicator: Sendable {
             }
         }
         try gaps?.addOutages(to: &counts)
-        if !counts.flows.isEmpty { counts.doubts.formUnion(warnings) }
+        guard !counts.flows.isEmpty else { return counts }
+        counts.doubts.formUnion(warnings)
+        if abs(estimated.bad) > 1e-9 * max(1, estimated.all) {
+            counts.doubts.insert(OpenInterval.warning)
+        }
         return counts
+    }
+
+    /// See ``OpenInterval/results(of:from:_:)``; also nil if the last interval of the slots is complete.
+    private func exactResults(
+        ofOpenIntervalIn slots: Slots,
+        _ storage: any TrafficStorage,
+        _ memory: MemoryAccount
+    ) async throws -> [[Labels: Double]]? {
+        let end = slots.range.upperBound
+        let start = (end - origin).roundedDown(to: Recording.interval) + origin
+        // Neither a share nor a rate adds up over time, and `increase` needs two samples in its range.
+        guard start < end, total != nil,
+            !queries.contains(where: { $0.calls(Self.counterFunctions) })
+        else { return nil }
+        return try await OpenInterval(span: start...end).results(of: queries, from: storage, memory)
     }
 
     /// The reasons why the results of the queries may differ from the numbers of real events.
@@ -200,10 +230,13 @@ struct QueryIndicator: Sendable {
     /// Returns a result for each interval that overlaps the slots, with the end of the interval as its time.
     ///
     /// If the slots end inside an interval, the query is evaluated at the end of the slots for that interval. These
-    /// results are appended as separate series.
+    /// results are appended as separate series, and count in proportion to the elapsed time.
+    ///
+    /// - Parameter open: The exact results for the elapsed time; this function scales them to a whole interval.
     private func evaluate(
         _ query: Expression,
         in slots: Slots,
+        open: [Labels: Double]? = nil,
         _ storage: any TrafficStorage,
         _ memory: MemoryAccount
     ) async throws -> [QueryResult.ResultSeries] {
@@ -217,11 +250,16 @@ struct QueryIndicator: Sendable {
             + (try await Self.evaluate(query, at: end...end, storage, memory)).map {
                 var series = $0
                 series.timestamps = series.timestamps.map { _ in last + step }
+                if let value = open.map({ $0[series.labels] ?? 0 }) {
+                    series.values = series.values.map { _ in
+                        value * Double(step) / Double(end - last)
+                    }
+                }
                 return series
             }
     }
 
-    private static func evaluate(
+    static func evaluate(
         _ query: Expression,
         at times: ClosedRange<Int64>,
         _ storage: any TrafficStorage,

@@ -2,6 +2,7 @@ import JSONCoding
 import MetricsModel
 import QueryScripts
 import Ruling
+import TestSupport
 import Testing
 
 /// A job runs each minute for an hour, and fails six times; `timeouts` never exists.
@@ -42,6 +43,47 @@ import Testing
         let fields =
             "total: 'sum_over_time(runs[{{.window}}])', bad: 'failures - failures offset {{.window}}'"
         #expect(try await ObjectiveBench(fields, series).rows(at: 60)[0].counts == [60, 0, 0])
+    }
+
+    @Test(arguments: Effort.seeds(0..<20 as Range<UInt64>))
+    func `sums over time are exact at every minute`(seed: UInt64) async throws {
+        var random = SeededGenerator(seed: seed)
+        let failures = (0..<30).map { _ in Int.random(in: 0..<4, using: &random) == 0 ? 1000 : 0 }
+        let runs = failures.map { $0 + Int.random(in: 0..<2000, using: &random) }
+        let successes = zip(runs, failures).map(-)
+        let series = try [("runs", runs), ("failures", failures), ("successes", successes)].map {
+            let values = $1.map { $0 == 0 ? "_" : "\($0)" }.joined(separator: " ")
+            return try SeriesNotation.series($0, values, from: ObjectiveBench.time(1), step: 60_000)
+        }
+        for part in [
+            "bad: 'sum(sum_over_time(failuresW)) or vector(0)'",
+            "good: 'sum_over_time(successesW)'",
+        ] {
+            let fields = "total: 'sum_over_time(runsW)', \(part)".replacing(
+                "W",
+                with: "[{{.window}}]"
+            )
+            let bench = try ObjectiveBench(fields, series)
+            for minute in 1...30 {
+                let row = try await bench.rows(at: minute)[0]
+                let expected = [runs, failures, []].map { Double($0.prefix(minute).reduce(0, +)) }
+                #expect(row.counts.map { $0?.rounded() } == expected, "\(part) at \(minute)")
+                #expect(!row.warnings.contains("estimated"))
+            }
+        }
+    }
+
+    @Test(arguments: [(minute: 52, warns: false), (57, true), (60, false)])
+    func `bad events of an incomplete interval that are only estimated have a warning`(
+        minute: Int,
+        warns: Bool
+    ) async throws {
+        let series = try [("runs", "1x59"), ("failures", "0x53 1x5")].map {
+            try SeriesNotation.series($0, $1, from: ObjectiveBench.time(1), step: 60_000)
+        }
+        let fields = "total: 'max_over_time(runsW)', bad: 'max_over_time(failuresW)'"
+        let bench = try ObjectiveBench(fields.replacing("W", with: "[{{.window}}]"), series)
+        #expect(try await bench.rows(at: minute)[0].warnings.contains("estimated") == warns)
     }
 
     @Test func `a rule shows only five warnings of its queries`() async throws {

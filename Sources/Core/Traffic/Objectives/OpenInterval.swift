@@ -1,0 +1,64 @@
+internal import MetricsModel
+internal import PromQL
+
+/// The elapsed part of the five-minute interval in which a count of a ``QueryIndicator`` ends.
+struct OpenInterval {
+    /// The times after the start of the interval, and up to the end of the count.
+    let span: ClosedRange<Int64>
+
+    static let warning: ByteString =
+        "The last five-minute interval is incomplete, so its bad events are estimated. They may count twice, or only in part."
+
+    /// The results of queries for the elapsed time alone; nil if they can only be estimated from the last five minutes.
+    ///
+    /// A shorter range is valid only for queries that add up events. A query does so if its results for the two parts of
+    /// the last five minutes add up to its result for the whole, which is not true of a mean or a maximum.
+    func results(
+        of queries: [Expression],
+        from storage: any TrafficStorage,
+        _ memory: MemoryAccount
+    ) async throws -> [[Labels: Double]]? {
+        var results: [[Labels: Double]] = []
+        for query in queries {
+            func values(over length: Int64, at time: Int64) async throws -> [Labels: Double] {
+                let matrix = try await QueryIndicator.evaluate(
+                    query.withWindow(length),
+                    at: time...time,
+                    storage,
+                    memory
+                )
+                try memory.charge(64 * matrix.count)
+                return Dictionary(matrix.map { ($0.labels, $0.values.first ?? .nan) }) { first, _ in
+                    first
+                }
+            }
+            let whole = try await values(over: Recording.interval, at: span.upperBound)
+            let elapsed = try await values(over: span.length, at: span.upperBound)
+            let earlier = try await values(
+                over: Recording.interval - span.length,
+                at: span.lowerBound
+            )
+            let addsUp = whole.allSatisfy { labels, value in
+                abs((earlier[labels] ?? 0) + (elapsed[labels] ?? 0) - value) <= 1e-9 * abs(value)
+            }
+            guard addsUp else { return nil }
+            results.append(elapsed)
+        }
+        return results
+    }
+}
+
+extension Expression {
+    /// The expression with `length` milliseconds in place of its outermost ranges of five minutes.
+    fileprivate func withWindow(_ length: Int64) -> Expression {
+        switch self {
+        case .matrixSelector(var node) where node.range == Recording.interval:
+            node.range = length
+            return .matrixSelector(node)
+        case .subquery(var node) where node.range == Recording.interval:
+            node.range = length
+            return .subquery(node)
+        default: return mapOperands { $0.withWindow(length) }
+        }
+    }
+}
