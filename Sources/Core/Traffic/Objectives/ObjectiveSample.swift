@@ -64,7 +64,13 @@ package struct ObjectiveSample: Sendable {
         for budget in Set(recent.budgets.keys).union(latest.budgets.keys).union(
             past.counts.budgets.keys
         ).sorted() {
-            let pairs = (budget.pairs + objective.labels.pairs).map { ($0.name, $0.value) }
+            let pairs =
+                budget.pairs.map {
+                    (
+                        Objective.ownLabelNames.contains($0.name) ? "exported_" + $0.name : $0.name,
+                        $0.value
+                    )
+                } + objective.labels.pairs.map { ($0.name, $0.value) }
             let labels = Labels(
                 pairs + [
                     (own.name, objective.name), (own.namespace, namespace),

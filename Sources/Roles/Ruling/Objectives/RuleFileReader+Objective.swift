@@ -48,16 +48,10 @@ extension RuleFileReader {
             report("an objective may have 100 labels of up to 4096 bytes", at: node)
         }
         guard problemCount == before else { return RuleGroup(name: name) }
-        for name in elements(of: node.section("by"), "by").compactMap(\.text)
-        where labels.contains(where: { $0.name.hasSameBytes(as: name) }) {
-            warn(
-                "\(place): labels replaces the label \(Self.quote(name)) of by, so the rules fail if it has several values",
-                at: node
-            )
-        }
         objective.labels = Labels(labels.map { ($0.name, $0.text) })
         let rules = rules(of: &objective, node)
         guard problemCount == before else { return RuleGroup(name: name) }
+        warnOfReplacedLabels(in: objective, rules, at: node)
         for length in objective.windows.sorted() where indicator.isTooCoarse(for: length) {
             objective.shortIndicators[length] = self.indicator(of: node, over: length)
         }
@@ -89,6 +83,26 @@ extension RuleFileReader {
             return Objective.lengths.lowerBound
         }
         return length
+    }
+
+    /// Warns if the objective or one of its alerts overwrites a label that tells its budgets apart.
+    private mutating func warnOfReplacedLabels(
+        in objective: Objective,
+        _ rules: [ObjectiveRule],
+        at node: YAMLNode
+    ) {
+        for name in elements(of: node.section("by"), "by").compactMap(\.text)
+        where !Objective.ownLabelNames.contains(name) {
+            let isOfAlert = rules.contains {
+                $0.yaml.section("labels").value(ByteString(name))?.text?.contains("{{") == false
+            }
+            let isOfObjective = objective.labels.value(of: name) != nil
+            guard isOfObjective || isOfAlert else { continue }
+            warn(
+                "\(place): \(isOfObjective ? "labels" : "an alert") replaces the label \(Self.quote(name)) of by, so the rules fail if it has several values",
+                at: node
+            )
+        }
     }
 
     private mutating func target(_ node: YAMLNode) -> Double {

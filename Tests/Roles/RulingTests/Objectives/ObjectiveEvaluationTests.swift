@@ -143,4 +143,16 @@ import Testing
             }
         }
     }
+
+    @Test(arguments: ["objective", "objective_namespace", "indicator", "window"])
+    func `a budget's label is renamed if the objective's series use its name`(
+        name: String
+    ) async throws {
+        let series = ["a", "b"].map { value in
+            ObjectiveBench.counter(Labels([("code", "500"), (name, value)]), 0...60) { _ in 1 }
+        }
+        var bench = try ObjectiveBench("\(ObjectiveBench.counters), by: [\(name)]", series)
+        let values = try await bench.alerts(at: 60).map { $0.value(of: "exported_" + name) }
+        #expect(values.count == 4 && Set(values) == ["a", "b"])
+    }
 }

@@ -117,4 +117,17 @@ import Traffic
         let warnings = try RuleGroupDocument.posted("objectives: [\(yaml)]") { _ in true }.warnings
         #expect(warnings.contains { $0.reason.contains("replaces the label") } == (name == "pod"))
     }
+
+    @Test(arguments: [
+        ("by: [severity]", true), ("by: [severity], alerts: []", false), ("by: [objective]", false),
+        ("by: [a], alerts: [{alert: A, expr: up, labels: {a: '{{ $labels.a }}-x'}}]", false),
+    ])
+    func `an alert that replaces a label of the budgets gets a warning`(
+        fields: String,
+        warns: Bool
+    ) throws {
+        let yaml = "objectives: [{name: o, target: 99.9, total: a, bad: b, \(fields)}]"
+        let warnings = try RuleGroupDocument.posted(yaml) { _ in true }.warnings
+        #expect(warnings.contains { $0.reason.contains("an alert replaces the label") } == warns)
+    }
 }
