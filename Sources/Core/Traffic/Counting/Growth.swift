@@ -98,6 +98,13 @@ struct Growth {
         omissions.append(gap.upperBound)
     }
 
+    /// Leaves out the samples outside some times; nil changes nothing.
+    mutating func limit(to times: Coverage?) {
+        guard let times else { return }
+        let edges = [.min] + times.spans.flatMap { [$0.lowerBound, $0.upperBound] } + [.max]
+        shares = (Slots(edges: edges), edges.indices.map { Double($0 % 2) })
+    }
+
     /// Calls `body` for each sample that may have events.
     ///
     /// - Returns: Whether the values decrease in a way that ordinary counter resets do not explain.

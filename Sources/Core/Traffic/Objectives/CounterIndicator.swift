@@ -43,38 +43,36 @@ struct CounterIndicator: Sendable {
         return counts
     }
 
+    /// - Parameter readsAll: Whether to read all buckets and no summaries, which is slower.
     private func count(
         _ times: CountingTimes,
+        readsAll: Bool = false,
         _ storage: any TrafficStorage,
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
-        let use = times.slots.range.length > TrafficCounter.shortRange ? times.summaryUse : nil
-        func series(
-            _ selector: CounterSelector,
-            isEnough: (Int) -> Bool
-        ) async throws -> any SeriesSource {
-            let exact = try await storage.series(
-                selector.exactMatchers,
-                in: times.samples,
-                use: use,
-                memory: memory
-            )
-            guard selector.bound != nil, !isEnough(exact.count) else { return exact }
-            return try await storage.series(
-                selector.matchers,
-                in: times.samples,
-                use: use,
-                memory: memory
-            )
+        let isLong = times.slots.range.length > TrafficCounter.shortRange
+        let use = isLong && !readsAll ? times.summaryUse : nil
+        func series(_ matchers: [LabelMatcher]) async throws -> any SeriesSource {
+            try await storage.series(matchers, in: times.samples, use: use, memory: memory)
         }
-        let all = try await series(total) { $0 > 0 }
+        var all = try await series(total.exactMatchers)
+        if total.bound != nil, all.count == 0 { all = try await series(total.matchers) }
+        var some: any SeriesSource = SeriesList([])
+        if partFilter == nil {
+            some = try await series(readsAll ? part.matchers : part.exactMatchers)
+        }
         // If some histograms have no bucket exactly at the bound, read all buckets to find the nearest ones.
-        let some = partFilter == nil ? try await series(part) { $0 == all.count } : SeriesList([])
-        guard all.count + some.count > 0 else { return TrafficCounts(times.slots, in: memory) }
-        return try await storage.compute { check in
-            var counting = EventCounting(self, times, in: memory)
-            return try counting.run(total: all, part: some, check: check)
+        if part.bound != nil, !readsAll, some.count != all.count {
+            some = try await series(part.matchers)
         }
+        guard all.count + some.count > 0 else { return TrafficCounts(times.slots, in: memory) }
+        let counts = try await storage.compute { [all, some] check -> TrafficCounts? in
+            var counting = EventCounting(self, times, in: memory)
+            let counts = try counting.run(total: all, part: some, check: check)
+            return counting.hasChangedBuckets && !readsAll ? nil : counts
+        }
+        if let counts { return counts }
+        return try await count(times, readsAll: true, storage, memory)
     }
 }
 

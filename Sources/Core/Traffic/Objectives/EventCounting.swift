@@ -3,18 +3,25 @@ internal import PromQL
 
 /// Counts the events of a ``CounterIndicator`` in its series.
 struct EventCounting {
-    private struct Entry {
+    /// A counter, or one bucket of a histogram.
+    struct Entry {
         let instrument: Instrument
         let target: Labels
-        let life: Lifetime
+        var life: Lifetime
         var kind: EventKind
         let bound: Double
         /// The first bucket that has all observations up to the bound.
-        let part: Int
-        /// The times at which the other side of its histogram has samples; nil if all of its events count.
+        var part: Int
+        /// The nearest buckets below the bound, each with its times; the events from there to ``part`` are uncertain.
+        var lowerParts: [(part: Int, times: Coverage?)]
+        /// Later samples are ignored.
+        var end = Int64.max
+        /// The times of the samples that count; nil if all do.
         var measured: Coverage?
     }
 
+    /// Whether the buckets of a histogram have changed, so that an exact count needs all buckets with all samples.
+    private(set) var hasChangedBuckets = false
     private let indicator: CounterIndicator
     private let times: CountingTimes
     private let memory: MemoryAccount
@@ -50,19 +57,22 @@ struct EventCounting {
             ?? survey(part, indicator.part, as: indicator.partKind, check: check)
         for index in parts.indices { parts[index].kind = indicator.partKind }
         births.finish(scrapes: times.scrapes)
+        if isGood {
+            let ends = Dictionary(grouping: all + parts, by: \.target).mapValues(lastWholeScrape)
+            for index in all.indices { all[index].end = ends[all[index].target] ?? .max }
+            for index in parts.indices { parts[index].end = ends[parts[index].target] ?? .max }
+        }
+        var entries = all + parts
         if isGood, indicator.part.bound != nil {
-            try pair(totals: &all, buckets: &parts, check: check)
+            entries = try pair(totals: all, buckets: parts, check: check)
         } else if isGood, parts.isEmpty, !all.isEmpty {
             counts.doubts.insert(
                 "At times no series of good events exists, so all events count as bad."
             )
         }
-        let entries = all + parts
-        let ends =
-            isGood ? Dictionary(grouping: entries, by: \.target).mapValues(lastWholeScrape) : [:]
         for entry in entries {
             try check()
-            try count(entry, until: ends[entry.target] ?? .max)
+            try count(entry)
         }
         if reading.hasSkippedValues { counts.doubts.insert(CounterReading.skippedValues) }
         return counts
@@ -80,13 +90,19 @@ struct EventCounting {
         return try zip(all, deleted).compactMap { instrument, deleted in
             try check()
             let (parts, target) = (instrument.parts, instrument.target)
-            let part = min(parts.partitioningIndex(where: { $0.bound >= bound }), parts.count - 1)
+            var part = min(parts.partitioningIndex(where: { $0.bound >= bound }), parts.count - 1)
             try reading.read(parts[part].replicas, of: source, within: times.samples)
+            // A source may include a bucket that has ended, if its chunk or its staleness marker is in the range.
+            while reading.points.isEmpty, part + 1 < parts.count {
+                try check()
+                part += 1
+                try reading.read(parts[part].replicas, of: source, within: times.samples)
+            }
             guard let life = try Lifetime(reading, deleted: deleted, in: memory) else { return nil }
             births.add(life, of: target)
             if bound == .infinity, selector.bound != nil, parts[part].bound < bound {
                 // The series of a first scrape may still be in transit.
-                if life.interval != nil { counts.doubts.insert(SampledHistograms.missingTotal) }
+                if life.interval != nil { counts.doubts.insert(BucketPairing.missingTotal) }
                 return nil
             }
             return Entry(
@@ -95,37 +111,32 @@ struct EventCounting {
                 life: life,
                 kind: kind,
                 bound: bound,
-                part: part
+                part: part,
+                lowerParts: part > 0 ? [(part - 1, nil)] : []
             )
         }
     }
 
-    /// Limits the total and the good bucket of each histogram to the times at which both have samples.
-    private func pair(
-        totals: inout [Entry],
-        buckets: inout [Entry],
+    private mutating func pair(
+        totals: [Entry],
+        buckets: [Entry],
         check: () throws -> Void
-    ) throws {
-        func sampled(_ entries: [Entry], _ selector: CounterSelector) throws -> SampledHistograms {
-            try entries.reduce(into: SampledHistograms(of: selector)) { sampled, entry in
-                try check()
-                try memory.charge(
-                    128 + entry.instrument.labels.key.count + 32 * entry.life.runs.count
-                )
-                sampled.add(entry.life, of: entry.instrument)
-            }
+    ) throws -> [Entry] {
+        var reading = CounterReading(in: memory)
+        var pairing = BucketPairing(indicator, in: times.slots.range, memory) {
+            [times, memory] part, instrument in
+            try reading.read(
+                instrument.parts[part].replicas,
+                of: instrument.source,
+                within: times.samples
+            )
+            let deleted = try times.removals.deletions.times(of: [instrument], memory) {}
+            return try Lifetime(reading, deleted: deleted[0], in: memory)
         }
-        let ofTotals = try sampled(totals, indicator.total)
-        let ofBuckets = try sampled(buckets, indicator.part)
-        for index in totals.indices {
-            try check()
-            totals[index].measured =
-                ofBuckets.times(beside: totals[index].instrument) ?? ofBuckets.ofAny
-        }
-        for index in buckets.indices {
-            try check()
-            buckets[index].measured = ofTotals.times(beside: buckets[index].instrument)
-        }
+        let entries = try pairing.pair(totals: totals, buckets: buckets, check: check)
+        counts.doubts.formUnion(pairing.doubts)
+        hasChangedBuckets = pairing.hasChanges
+        return entries
     }
 
     /// Returns the time of a target's last scrape that has arrived in full; `.max` if no cutoff is needed.
@@ -141,7 +152,7 @@ struct EventCounting {
         return ends.filter { $0 >= newest - delay }.min() ?? newest
     }
 
-    private mutating func count(_ entry: Entry, until end: Int64) throws {
+    private mutating func count(_ entry: Entry) throws {
         let (life, parts, bound) = (entry.life, entry.instrument.parts, entry.bound)
         var growth = Growth(
             entry.instrument.isOfDeltas ? .delta : .counter,
@@ -151,7 +162,8 @@ struct EventCounting {
             births,
             times
         )
-        growth.end = end
+        growth.end = entry.end
+        growth.limit(to: entry.measured)
         let (budget, coverage) = (
             entry.instrument.labels.keeping(grouping), life.coverage(interval: growth.interval)
         )
@@ -171,7 +183,7 @@ struct EventCounting {
         }
         guard parts[entry.part].bound > bound else { return }
         var between = Bucket(
-            lower: entry.part > 0 ? parts[entry.part - 1].bound : 0,
+            lower: entry.lowerParts.first.map { parts[$0.part].bound } ?? 0,
             upper: parts[entry.part].bound
         )
         if !reading.histograms.isEmpty {
@@ -180,9 +192,11 @@ struct EventCounting {
                 between = Bucket(lower: bucket.lower, upper: bucket.upper)
                 return true
             }
-        } else if entry.part > 0 {
+        }
+        for (part, times) in entry.lowerParts {
             let upper = row
-            try fillRow(entry, entry.part - 1, growth) { _ in true }
+            growth.limit(to: times)
+            try fillRow(entry, part, growth) { _ in true }
             for slot in row.indices { row[slot] = upper[slot] - row[slot] }
         }
         guard row.sum > 0 else { return }
@@ -204,19 +218,8 @@ struct EventCounting {
             of: entry.instrument.source,
             within: times.samples
         )
-        var (row, growth) = (exchange(&self.row, with: []), growth)
+        var row = exchange(&self.row, with: [])
         for slot in row.indices { row[slot] = 0 }
-        if let measured = entry.measured,
-            entry.life.runs.lazy.map({ [end = growth.end] in $0.clamped(to: .min...end) }).contains(
-                where: { measured.length(within: $0) < $0.length })
-        {
-            let edges = [.min] + measured.spans.flatMap { [$0.lowerBound, $0.upperBound] } + [.max]
-            growth.shares = (Slots(edges: edges), edges.indices.map { Double($0 % 2) })
-            counts.doubts.insert(
-                entry.kind == .tested
-                    ? SampledHistograms.missingBuckets : SampledHistograms.missingTotal
-            )
-        }
         let histograms = reading.histograms
         func value(_ point: Growth.Point) -> Double {
             guard point.histogram >= 0, entry.bound.isFinite else { return point.value }
@@ -241,14 +244,17 @@ struct EventCounting {
     /// Notes the events that were not counted because they may be much older than the sample that includes them.
     private mutating func noteBirth(of entry: Entry, _ growth: Growth, _ budget: Labels) throws {
         let (life, range) = (entry.life, TimeRange(after: times.slots.range))
-        for time in growth.omissions where range.contains(time) {
+        func isCounted(_ time: Int64) -> Bool {
+            range.contains(time) && entry.measured?.contains(time) != false
+        }
+        for time in growth.omissions where isCounted(time) {
             counts.addDoubt(Self.unscraped, at: time)
         }
         for time in growth.afterDeletions where range.contains(time) {
             counts.addDoubt(DeletedSamples.warning, at: time)
         }
         if growth.hasVanishedTarget { counts.vanishedTargets.insert(entry.target) }
-        guard growth.form == .counter, life.firstValue > 0, range.contains(life.start),
+        guard growth.form == .counter, life.firstValue > 0, isCounted(life.start),
             !growth.afterDeletions.contains(life.start)
         else {
             return

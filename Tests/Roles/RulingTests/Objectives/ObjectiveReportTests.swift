@@ -138,49 +138,6 @@ import Traffic
         )
     }
 
-    /// One in ten events is slow; the second pod loses one of its series for a part of the time, or for all of it.
-    @Test(
-        arguments: [
-            ("histogram: t_bucket, at_most: 1", "+Inf"), ("histogram: t_bucket, at_most: 1", "1"),
-            ("total: t_count, good: 't_bucket{le=\"1\"}'", ""),
-            ("total: t_count, good: 't_bucket{le=\"1\"}'", "1"),
-        ],
-        [nil, 0...20, 30...60, 0...60] as [ClosedRange<Int>?]
-    )
-    func `a dropped series of a histogram neither hides nor invents bad events`(
-        indicator: (fields: String, dropped: String),
-        kept: ClosedRange<Int>?
-    ) async throws {
-        let series = ["a", "b"].flatMap { pod in
-            [("1", 9.0), ("+Inf", 10), ("", 10)].compactMap { le, count in
-                let labels: Labels = [
-                    "__name__": le.isEmpty ? "t_count" : "t_bucket", "le": le, "pod": pod,
-                ]
-                return (pod == "b" && le == indicator.dropped ? kept : 0...60).map {
-                    Bench.counter(labels, $0) { _ in count }
-                }
-            }
-        }
-        let row = try await Bench(indicator.fields, series).rows(at: 60)[0]
-        let minutes = Double(60 + (kept.map { $0.count - 1 } ?? 0))
-        // Without the bucket at the bound, the bucket +Inf shows only that the events may be bad.
-        let uncertain: Double = kept == nil && indicator.dropped == "1" ? 600 : 0
-        #expect(row.counts == [10 * minutes + uncertain, minutes, uncertain])
-        #expect(
-            row.warnings.contains(uncertain > 0 ? "lies between" : "left out") == (kept != 0...60)
-        )
-    }
-
-    @Test(arguments: [["1"], ["0.5", "1"]])
-    func `the highest bucket is not taken for the total`(bounds: [String]) async throws {
-        let series = bounds.map { le in
-            Bench.counter(["__name__": "t_bucket", "le": le], 0...60) { _ in 9 }
-        }
-        let row = try await Bench("histogram: t_bucket, at_most: 1", series).rows(at: 60)[0]
-        #expect(row.percent() == nil)
-        #expect(row.warnings.contains("+Inf") && !row.warnings.contains("no samples"))
-    }
-
     @Test func `any query is added up by five minutes, and each of its series has a budget`()
         async throws
     {

@@ -1,0 +1,125 @@
+import JSONCoding
+import MetricsModel
+import QueryScripts
+import Ruling
+import TestSupport
+import Testing
+
+@Suite struct BucketPairingTests {
+    private typealias Bench = ObjectiveBench
+
+    private static let forms = [
+        "histogram: t_bucket, at_most: 1", "total: t_count, good: 't_bucket{le=\"1\"}'",
+    ]
+    /// The observations of one minute.
+    private static let observations: [(value: Double, count: Double)] = [
+        (0.1, 90), (0.4, 5), (0.9, 2), (1.5, 1), (3, 1), (9, 1),
+    ]
+
+    /// One in ten events is slow; the second pod loses one of its series for a part of the time, or for all of it.
+    @Test(
+        arguments: [(forms[0], "+Inf"), (forms[0], "1"), (forms[1], ""), (forms[1], "1")],
+        [nil, 0...20, 30...60, 0...60] as [ClosedRange<Int>?]
+    )
+    func `a dropped series of a histogram neither hides nor invents bad events`(
+        indicator: (fields: String, dropped: String),
+        kept: ClosedRange<Int>?
+    ) async throws {
+        let series = ["a", "b"].flatMap { pod in
+            [("1", 9.0), ("+Inf", 10), ("", 10)].compactMap { le, count in
+                let labels: Labels = [
+                    "__name__": le.isEmpty ? "t_count" : "t_bucket", "le": le, "pod": pod,
+                ]
+                return (pod == "b" && le == indicator.dropped ? kept : 0...60).map {
+                    Bench.counter(labels, $0) { _ in count }
+                }
+            }
+        }
+        let row = try await Bench(indicator.fields, series).rows(at: 60)[0]
+        let minutes = Double(60 + (kept.map { $0.count - 1 } ?? 0))
+        // Without the bucket at the bound, the bucket +Inf shows only that the events may be bad.
+        let uncertain = indicator.dropped == "1" ? 10 * (120 - minutes) : 0
+        #expect(row.counts == [10 * minutes + uncertain, minutes, uncertain])
+        #expect(
+            row.warnings.contains(uncertain > 0 ? "lies between" : "left out") == (kept != 0...60)
+        )
+    }
+
+    @Test(arguments: [["1"], ["0.5", "1"]])
+    func `the highest bucket is not taken for the total`(bounds: [String]) async throws {
+        let series = bounds.map { le in
+            Bench.counter(["__name__": "t_bucket", "le": le], 0...60) { _ in 9 }
+        }
+        let row = try await Bench(Self.forms[0], series).rows(at: 60)[0]
+        #expect(row.percent() == nil)
+        #expect(row.warnings.contains("+Inf") && !row.warnings.contains("no samples"))
+    }
+
+    @Test(arguments: forms, Effort.seeds(0..<200 as Range<UInt64>))
+    func `the true count stays within the reported range when buckets change`(
+        fields: String,
+        seed: UInt64
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        var (series, uncertain, description) = ([Bench.Series](), 0.0, "")
+        let pods = ["a", "b"].prefix(.random(in: 1...2, using: &random))
+        for pod in pods {
+            let layouts = (0..<2).map { _ in
+                [0.25, 0.5, 1, 2, 4].filter { _ in .random(using: &random) }
+            }
+            let (change, restarts) = (
+                Int.random(in: 5...85, using: &random), Bool.random(using: &random)
+            )
+            description += " \(layouts) at \(change), restart \(restarts)"
+            series += Self.histogram(of: pod, layouts, changingAt: change, restarts: restarts)
+            // The first scrape of the new layout may be uncertain as a whole.
+            uncertain += 100
+            for (layout, minutes) in zip(layouts, [change - 1, 90 - change]) {
+                let (lower, upper) = (
+                    layout.last { $0 <= 1 } ?? 0, layout.first { $0 >= 1 } ?? .infinity
+                )
+                uncertain += Double(minutes) * (Self.count(upTo: upper) - Self.count(upTo: lower))
+            }
+        }
+        let counts = try await Bench(fields, series).rows(at: 90)[0].counts.map { $0 ?? .nan }
+        let minutes = Double(90 * pods.count)
+        #expect(counts[0] == 100 * minutes, "\(description)")
+        #expect(
+            counts[1] <= 3 * minutes && 3 * minutes <= counts[1] + counts[2],
+            "\(counts)\(description)"
+        )
+        #expect(counts[2] <= uncertain, "\(counts)\(description)")
+    }
+
+    private static func count(upTo bound: Double) -> Double {
+        observations.reduce(0) { $1.value <= bound ? $0 + $1.count : $0 }
+    }
+
+    /// The series of 90 minutes; without a restart, the change is one of relabelling.
+    private static func histogram(
+        of pod: String,
+        _ layouts: [[Double]],
+        changingAt change: Int,
+        restarts: Bool
+    ) -> [Bench.Series] {
+        var samples: [Double: SampleColumns] = [:]
+        for minute in 0...90 {
+            let age = Double(restarts && minute >= change ? minute - change + 1 : minute)
+            for bound in layouts[minute < change ? 0 : 1] + [.infinity] {
+                samples[bound, default: SampleColumns()]
+                    .append(
+                        timestamp: Bench.time(minute),
+                        value: age * count(upTo: bound),
+                        start: 0
+                    )
+            }
+        }
+        let total: Bench.Series = (
+            ["__name__": "t_count", "pod": pod], samples[.infinity] ?? SampleColumns()
+        )
+        return [total]
+            + samples.sorted { $0.key < $1.key }.map {
+                (["__name__": "t_bucket", "pod": pod, "le": FloatText.api($0.key)], $0.value)
+            }
+    }
+}
