@@ -147,7 +147,7 @@ struct Growth {
         return hasDip || resets >= max(10, reading.points.count / 3)
     }
 
-    /// Like ``forEachSample(of:_:)``, but applies `shares` and merges consecutive steps within a slot.
+    /// Like ``forEachSample(of:_:)``, but applies `shares` and merges the steps of one slot and bucket layout.
     func forEachStep(
         of reading: CounterReading,
         in slots: Slots,
@@ -161,7 +161,8 @@ struct Growth {
             guard time > range.lowerBound, time <= range.upperBound else { return }
             if let shares { step.weight *= shares.values[shares.cells.slot(of: time)] }
             if let last = pending, time <= edges[slot + 1], last.weight == step.weight,
-                last.point.time == step.base?.time
+                last.point.time == step.base?.time,
+                reading.haveSameLayout(last.base ?? last.point, step.point)
             {
                 pending?.point = step.point
                 return

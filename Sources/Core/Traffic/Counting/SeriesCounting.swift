@@ -241,14 +241,19 @@ struct SeriesCounting {
         let reading = reading
         _ = try growth.forEachStep(of: reading, in: times.slots) { slot, step in
             guard step.weight > 0, step.point.value != step.base?.value else { return }
-            for case (let point?, let weight) in [
-                (step.point, step.weight), (step.base, -step.weight),
-            ] where point.histogram >= 0 {
-                let histogram = reading.histograms[Int(point.histogram)]
+            func add(_ histogram: Histogram, times weight: Double) throws {
                 for bucket in histogram.buckets where bucket.count > 0 {
                     try counts.change(flow, Bucket(bucket, of: histogram, unit: entry.metric.unit))
                     { $0[slot] += weight * bucket.count }
                 }
+            }
+            if let events = reading.eventsAcrossLayouts(of: step) {
+                return try add(events, times: step.weight)
+            }
+            for case (let point?, let weight) in [
+                (step.point, step.weight), (step.base, -step.weight),
+            ] where point.histogram >= 0 {
+                try add(reading.histograms[Int(point.histogram)], times: weight)
             }
         }
     }

@@ -220,15 +220,20 @@ struct EventCounting {
         )
         var row = exchange(&self.row, with: [])
         for slot in row.indices { row[slot] = 0 }
-        let histograms = reading.histograms
+        let reading = reading
+        func selected(_ histogram: Histogram) -> Double {
+            histogram.buckets.reduce(0) { isCounted($1) ? $0 + $1.count : $0 }
+        }
         func value(_ point: Growth.Point) -> Double {
             guard point.histogram >= 0, entry.bound.isFinite else { return point.value }
-            return histograms[Int(point.histogram)].buckets.reduce(0) {
-                isCounted($1) ? $0 + $1.count : $0
-            }
+            return selected(reading.histograms[Int(point.histogram)])
         }
-        let isErratic = growth.forEachStep(of: reading, in: times.slots) {
-            row[$0] += $1.weight * (value($1.point) - ($1.base.map(value) ?? 0))
+        let isErratic = growth.forEachStep(of: reading, in: times.slots) { slot, step in
+            if let events = reading.eventsAcrossLayouts(of: step) {
+                row[slot] += step.weight * (entry.bound.isFinite ? selected(events) : events.count)
+            } else {
+                row[slot] += step.weight * (value(step.point) - (step.base.map(value) ?? 0))
+            }
         }
         self.row = row
         for time in growth.possibleResets(of: reading, in: times.slots) {

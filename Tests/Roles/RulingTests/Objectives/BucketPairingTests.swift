@@ -91,6 +91,34 @@ import Testing
         #expect(counts[2] <= uncertain, "\(counts)\(description)")
     }
 
+    /// Of ten events a minute, five are in (0.25, 0.5] and five in (0.5, 1]; the last ten minutes have a bucket (0.25, 1].
+    @Test(arguments: [
+        ("t", "histogram: t, at_most: 0.5"),
+        (
+            "istio_request_duration_milliseconds{reporter='source', source_workload='web', destination_workload='cart', destination_workload_namespace='shop', response_code='200'}",
+            "workload: shop/cart, latency: 0.5ms"
+        ),
+    ])
+    func `a lower resolution of a native histogram affects only its own time`(
+        series: String,
+        fields: String
+    ) async throws {
+        let values = (0...60).map { minute in
+            let buckets =
+                minute <= 50
+                ? "schema:0 offset:-1 buckets:[\(5 * minute) \(5 * minute)]"
+                : "schema:-1 buckets:[\(10 * minute)]"
+            return "{{count:\(10 * minute) \(buckets)}}"
+        }
+        let series = try SeriesNotation.series(
+            series,
+            values.joined(separator: " "),
+            from: Bench.time(0),
+            step: 60_000
+        )
+        #expect(try await Bench(fields, [series]).rows(at: 60)[0].counts == [600, 250, 100])
+    }
+
     private static func count(upTo bound: Double) -> Double {
         observations.reduce(0) { $1.value <= bound ? $0 + $1.count : $0 }
     }

@@ -1,0 +1,27 @@
+internal import MetricsModel
+internal import PromQL
+
+/// A native histogram can lower its resolution without a reset; its samples then differ in their bucket layout.
+extension CounterReading {
+    /// Whether the buckets of two samples can be subtracted one by one; true unless both are native histograms.
+    @inline(__always)
+    func haveSameLayout(_ left: Point, _ right: Point) -> Bool {
+        guard left.histogram >= 0, right.histogram >= 0 else { return true }
+        let (left, right) = (Int(left.histogram), Int(right.histogram))
+        return histograms[left].schema == histograms[right].schema
+            && histograms[left].zeroThreshold == histograms[right].zeroThreshold
+            && histograms[left].customBounds == histograms[right].customBounds
+    }
+
+    /// The events of a step at the lower resolution of its two samples; nil if the step has only one layout.
+    func eventsAcrossLayouts(of step: Growth.Step) -> Histogram? {
+        guard let base = step.base, !haveSameLayout(base, step.point) else { return nil }
+        let later = histograms[Int(step.point.histogram)]
+        let difference = try? later.subtracting(histograms[Int(base.histogram)]).histogram
+        // If the layouts cannot be subtracted or a bucket has fallen, the process has restarted.
+        guard let difference, difference.buckets.allSatisfy({ $0.count > -0.5 }) else {
+            return later
+        }
+        return difference
+    }
+}
