@@ -227,8 +227,7 @@ package final class RecordingService: Service {
                 )
                 if answer.refusedCount > answer.conflictCount {
                     throw QueryError.limit(
-                        answer.message
-                            ?? "samples were dropped; check the relabelling of the tenant"
+                        answer.message ?? "samples were refused"
                     )
                 }
                 return answer.refusedCount == 0

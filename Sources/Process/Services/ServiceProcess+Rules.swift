@@ -94,7 +94,7 @@ extension ServiceProcess {
         _ statistics: TenantStatisticsAPI
     ) -> any Service {
         var writer = writer
-        writer?.takesAnyAge = true
+        writer?.isForRecordings = true
         let known = KnownTenants(catalog: store.kind, statistics: statistics)
         return RecordingService(
             builder,

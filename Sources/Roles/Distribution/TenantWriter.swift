@@ -10,8 +10,10 @@ public struct TenantWriter: SampleWriter {
     private let limits: LimitsTable
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
-    /// Whether `limits.maxSampleAge` is ignored, for samples that are made from older ones of the tenant.
-    package var takesAnyAge = false
+    /// Whether the samples are recorded counts of the tenant's stored series.
+    ///
+    /// `limits.maxSampleAge` and relabelling then do not apply: the counts can have any age, and need all their labels.
+    package var isForRecordings = false
 
     public init(
         distributor: Distributor,
@@ -58,7 +60,7 @@ public struct TenantWriter: SampleWriter {
         }
         for entry in metadata { decoded.append(entry, limits: bounds) }
         var limits = limits.limits(for: tenant)
-        if takesAnyAge { limits.maxSampleAgeMilliseconds = 0 }
+        if isForRecordings { (limits.maxSampleAgeMilliseconds, limits.relabeling) = (0, nil) }
         let outcome = try await distributor.send(
             try distributor.prepare(
                 decoded,

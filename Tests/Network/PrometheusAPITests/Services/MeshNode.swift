@@ -53,8 +53,13 @@ struct MeshNode {
     }
 
     /// Returns whether all samples were taken.
-    func offer(_ series: [(labels: Labels, samples: SampleColumns)]) async throws -> Bool {
-        try await writer.write(
+    func offer(
+        _ series: [(labels: Labels, samples: SampleColumns)],
+        isRecording: Bool = false
+    ) async throws -> Bool {
+        var writer = writer
+        writer.isForRecordings = isRecording
+        return try await writer.write(
             series.map { SampledSeries(labels: $0, samples: $1) },
             of: .anonymous
         ).refusedCount == 0
@@ -115,8 +120,8 @@ struct MeshNode {
         alsoIn other: MeshNode
     ) async throws -> Bool {
         try await record(recordings) { series in
-            _ = try await other.offer(series)
-            return try await offer(series)
+            _ = try await other.offer(series, isRecording: true)
+            return try await offer(series, isRecording: true)
         }
     }
 

@@ -163,6 +163,20 @@ import Testing
         }
     }
 
+    @Test(arguments: ["pod", "engram_events"])
+    func `the relabelling of a tenant does not apply to its recordings`(label: String) async throws
+    {
+        var limits = TenantLimits()
+        limits.dropLabels = [label]
+        let (source, recorded) = (MeshNode(), MeshNode(limits: limits))
+        try await source.write([
+            ServiceReportTests.steady(1, ["pod": "a"]), ServiceReportTests.steady(2, ["pod": "b"]),
+        ])
+        let objective = try MeshNode.objective("\(Self.indicators[1]), by: [pod], period: 1h")
+        try await source.record([objective.indicator.recording], alsoIn: recorded)
+        #expect(try await recorded.events(of: objective) == [3600, 0])
+    }
+
     @Test func `deletions keep their warning after a recovery from the bucket`() async throws {
         try await TemporaryStore.with { store in
             func warned() async throws -> Int {
