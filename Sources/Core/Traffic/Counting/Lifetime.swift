@@ -27,6 +27,8 @@ struct Lifetime {
     private(set) var interruptions: [Interruption] = []
     /// The gaps in which samples were deleted; the first one may end with the first sample.
     private(set) var deletedGaps: [ClosedRange<Int64>] = []
+    /// The spans between two samples in which a scrape is missing; empty until ``findPauses(in:_:)`` is called.
+    private(set) var pauses = Coverage()
     /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
     let interval: Int64?
     let firstValue: Double
@@ -100,6 +102,15 @@ struct Lifetime {
             coverage.add(run.lowerBound - interval...run.upperBound + interval * 3 / 2)
         }
         return coverage
+    }
+
+    mutating func findPauses(in reading: CounterReading, _ memory: MemoryAccount) throws {
+        guard let interval else { return }
+        for (before, after) in zip(reading.points, reading.points.dropFirst())
+        where after.time - before.time > interval * 3 / 2 && !after.followsOmitted {
+            try memory.charge(Self.size.run)
+            pauses.add(before.time...after.time)
+        }
     }
 
     private mutating func addGaps(

@@ -27,6 +27,8 @@ struct TrafficCounts: Sendable {
     private var doubtedHours: [ByteString: Coverage] = [:]
     /// Whether the first value of a series was left out, because it may be old.
     var hasUnexplainedBirths = false
+    /// Whether the buckets of a histogram have changed, so that an exact count needs all buckets with all samples.
+    var hasChangedBuckets = false
     var newTargets = NewTargets()
     var newSeries = NewSeries()
     /// The targets whose series were all stale at once, because of either an expiry or a failed scrape.

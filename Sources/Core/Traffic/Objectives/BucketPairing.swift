@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Decides for each time which bucket of a classic histogram has the good events that belong to its total.
+/// Pairs the total of each classic histogram with the bucket that has its good events at each time.
 ///
 /// A release can change the buckets of a histogram, and relabelling can drop some of them. If a total were compared
 /// with a bucket of other times, the difference would invent or hide bad events.
@@ -15,7 +15,7 @@ struct BucketPairing {
     private let indicator: CounterIndicator
     private let range: ClosedRange<Int64>
     private let memory: MemoryAccount
-    private let life: (_ part: Int, Instrument) throws -> Lifetime?
+    private let life: (_ part: Int, Entry) throws -> Lifetime?
 
     static let missingBuckets: ByteString =
         "At times the buckets have no samples, and the events of these times are left out."
@@ -27,7 +27,7 @@ struct BucketPairing {
         _ indicator: CounterIndicator,
         in range: ClosedRange<Int64>,
         _ memory: MemoryAccount,
-        life: @escaping (_ part: Int, Instrument) throws -> Lifetime?
+        life: @escaping (_ part: Int, Entry) throws -> Lifetime?
     ) {
         (self.indicator, self.range, self.memory, self.life) = (indicator, range, memory, life)
     }
@@ -44,19 +44,21 @@ struct BucketPairing {
         var entries: [Entry] = []
         for var total in totals {
             try check()
-            let labels = total.instrument.labels.replacingSuffix("_count", with: "_bucket")
+            // The name of a native histogram can end in `_count` too.
+            let own = total.instrument.labels
+            let labels = unpaired[own] != nil ? own : own.replacingSuffix("_count", with: "_bucket")
             var measured = Coverage()
             if let bucket = unpaired.removeValue(forKey: labels) {
                 entries += try layouts(of: bucket, beside: total, covering: &measured, check: check)
             } else if !indicator.part.matchers.allMatch(labels) {
                 // The good events come from other series, so a total without its own bucket is simply bad.
                 measured = ofAnyBucket
-            } else if !covers(measured, total) {
+            } else if !covers(measured, total), !mayBeInTransit(total) {
                 hasChanges = true
             }
             if !covers(measured, total) {
                 total.measured = measured
-                doubts.insert(Self.missingBuckets)
+                if !mayBeInTransit(total) { doubts.insert(Self.missingBuckets) }
             }
             entries.append(total)
         }
@@ -68,7 +70,7 @@ struct BucketPairing {
             }
             if !needsTotal {
                 entries.append(bucket)
-            } else if !covers(Coverage(), bucket) {
+            } else if !covers(Coverage(), bucket), !mayBeInTransit(bucket) {
                 doubts.insert(Self.missingTotal)
             }
         }
@@ -89,28 +91,28 @@ struct BucketPairing {
         let parts = nearest.instrument.parts
         let lower = parts.indices.reversed().filter { parts[$0].bound < nearest.bound }
         let upper = Array(nearest.part..<parts.count)
-        return try choose(among: upper, of: nearest, beside: total, &covered, check: check).map {
-            part,
-            life,
-            times in
+        let chosen = try choose(among: upper, of: nearest, beside: total, &covered, check: check)
+        return try chosen.map { part, life, times in
             var entry = nearest
             (entry.part, entry.life, entry.lowerParts) = (part, life, [])
             if !covers(times, entry) || !covers(times, total) { entry.measured = times }
             guard parts[part].bound > entry.bound else { return entry }
             var otherTimes = Coverage(times.gaps(within: .min ... .max))
-            entry.lowerParts = try choose(
+            let below = try choose(
                 among: lower,
                 of: nearest,
                 beside: total,
                 &otherTimes,
                 check: check
             )
-            .map { ($0.part, $0.times) }
+            entry.lowerParts = below.map { ($0.part, $0.times) }
             return entry
         }
     }
 
-    /// Gives each time of a total that is not covered yet to the first of some buckets that has samples then.
+    /// Chooses a bucket for each time of a total: the first one in `parts` that has samples at that time.
+    ///
+    /// - Parameter covered: The times that need no bucket; the times of the chosen buckets are added.
     private mutating func choose(
         among parts: [Int],
         of nearest: Entry,
@@ -122,7 +124,7 @@ struct BucketPairing {
         for part in parts {
             try check()
             guard
-                let life = part == nearest.part ? nearest.life : try life(part, nearest.instrument)
+                let life = part == nearest.part ? nearest.life : try life(part, nearest)
             else { continue }
             let shared = total.life.shared(with: life)
             let times = Coverage(shared.spans.flatMap(covered.gaps))
@@ -138,41 +140,18 @@ struct BucketPairing {
     /// Whether `times` include all samples of an entry that are counted.
     private func covers(_ times: Coverage, _ entry: Entry) -> Bool {
         let counted = range.clamped(to: .min...entry.end)
-        return entry.life.runs.lazy.map { $0.clamped(to: counted) }.allSatisfy {
-            times.length(within: $0) == $0.length
-        }
-    }
-}
-
-extension Lifetime {
-    /// The tolerance for the time of a scrape, in milliseconds.
-    private var margin: Int64 { (interval ?? Slots.minute) / 2 }
-
-    fileprivate var sampled: Coverage {
-        Coverage(runs.map { $0.lowerBound - margin...$0.upperBound + margin })
-    }
-
-    /// The times of the samples at which two series of one process report the events of the same span.
-    ///
-    /// If one series begins while the other continues, its first sample is excluded, because it may hold older events.
-    fileprivate func shared(with other: Lifetime) -> Coverage {
-        var shared = Coverage()
-        for run in runs {
-            let first = other.runs.partitioningIndex(where: {
-                $0.upperBound >= run.lowerBound - margin
-            })
-            for second in other.runs[first...].prefix(while: {
-                $0.lowerBound <= run.upperBound + margin
-            }) {
-                let (earlier, later) = (
-                    min(run.lowerBound, second.lowerBound), max(run.lowerBound, second.lowerBound)
-                )
-                let start = later - earlier <= margin ? earlier - margin : later + margin
-                let end = min(run.upperBound, second.upperBound) + margin
-                if start < end { shared.add(start...end) }
+        return entry.life.runs.allSatisfy { run in
+            guard run.upperBound > counted.lowerBound, run.lowerBound <= counted.upperBound else {
+                return true
             }
+            let span = run.clamped(to: counted)
+            return times.length(within: span) == span.length && times.contains(span.upperBound)
         }
-        return shared
+    }
+
+    /// Whether an entry has only a new first sample, so that the other series of that scrape may not have arrived yet.
+    private func mayBeInTransit(_ entry: Entry) -> Bool {
+        entry.life.interval == nil && entry.life.start > range.upperBound - Recording.interval
     }
 }
 

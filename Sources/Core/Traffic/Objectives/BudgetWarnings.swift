@@ -20,8 +20,8 @@ struct BudgetWarnings {
         let span = counts.slots.range
         let totals = counts.budgets.keys.map { counts.events(of: $0, in: span) }
         if counts.budgets.values.allSatisfy(\.coverage.isEmpty) {
-            let hasBuckets = counts.doubts.contains(BucketPairing.missingTotal)
-            if !hasBuckets { common.append(Self.missing(indicator)) }
+            let lacksTotal = counts.doubts.contains(BucketPairing.missingTotal)
+            if !lacksTotal { common.append(Self.missing(indicator)) }
         } else if totals.allSatisfy({ $0.bad == 0 }),
             case .counters(let counters) = indicator.source,
             counters.partKind == .bad || counters.partFilter != nil

@@ -27,6 +27,11 @@ struct CounterIndicator: Sendable {
             ? nil : further
     }
 
+    /// Whether the good events are a bucket of a histogram; a regular expression for `le` gives no bound.
+    var hasGoodBucket: Bool {
+        partKind == .good && (part.bound != nil || part.matchers.contains { $0.name == "le" })
+    }
+
     func count(in slots: Slots, from storage: any TrafficStorage) async throws -> TrafficCounts {
         var counts = TrafficCounts(slots, in: storage.memory)
         let check = BirthCheck(
@@ -37,8 +42,27 @@ struct CounterIndicator: Sendable {
         )
         let sources = [total.matchers, part.matchers]
         await counts.noteRemovals(of: sources, in: storage)
+        func count(
+            _ slots: Slots,
+            readsAll: Bool,
+            _ memory: MemoryAccount
+        ) async throws -> TrafficCounts {
+            try await check.count(slots) { times, _ in
+                try await self.count(times, readsAll: readsAll, storage, memory)
+            }
+        }
         try await counts.addInParts(slots.range, from: storage, sources: sources) { slots, memory in
-            try await check.count(slots) { times, _ in try await count(times, storage, memory) }
+            if case let quick = try await count(slots, readsAll: false, memory.part()),
+                !quick.hasChangedBuckets
+            {
+                return quick
+            }
+            // All buckets need more memory, so these days are divided again.
+            var counts = TrafficCounts(slots, in: memory)
+            try await counts.addInParts(slots.range, from: storage) {
+                try await count($0, readsAll: true, $1)
+            }
+            return counts
         }
         return counts
     }
@@ -46,7 +70,7 @@ struct CounterIndicator: Sendable {
     /// - Parameter readsAll: Whether to read all buckets and no summaries, which is slower.
     private func count(
         _ times: CountingTimes,
-        readsAll: Bool = false,
+        readsAll: Bool,
         _ storage: any TrafficStorage,
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
@@ -66,13 +90,10 @@ struct CounterIndicator: Sendable {
             some = try await series(part.matchers)
         }
         guard all.count + some.count > 0 else { return TrafficCounts(times.slots, in: memory) }
-        let counts = try await storage.compute { [all, some] check -> TrafficCounts? in
+        return try await storage.compute { [all, some] check in
             var counting = EventCounting(self, times, in: memory)
-            let counts = try counting.run(total: all, part: some, check: check)
-            return counting.hasChangedBuckets && !readsAll ? nil : counts
+            return try counting.run(total: all, part: some, check: check)
         }
-        if let counts { return counts }
-        return try await count(times, readsAll: true, storage, memory)
     }
 }
 

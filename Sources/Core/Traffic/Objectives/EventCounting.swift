@@ -7,6 +7,8 @@ struct EventCounting {
     struct Entry {
         let instrument: Instrument
         let target: Labels
+        /// The times from which samples of the instrument were deleted.
+        let deleted: Coverage
         var life: Lifetime
         var kind: EventKind
         let bound: Double
@@ -20,8 +22,6 @@ struct EventCounting {
         var measured: Coverage?
     }
 
-    /// Whether the buckets of a histogram have changed, so that an exact count needs all buckets with all samples.
-    private(set) var hasChangedBuckets = false
     private let indicator: CounterIndicator
     private let times: CountingTimes
     private let memory: MemoryAccount
@@ -63,7 +63,7 @@ struct EventCounting {
             for index in parts.indices { parts[index].end = ends[parts[index].target] ?? .max }
         }
         var entries = all + parts
-        if isGood, indicator.part.bound != nil {
+        if indicator.hasGoodBucket {
             entries = try pair(totals: all, buckets: parts, check: check)
         } else if isGood, parts.isEmpty, !all.isEmpty {
             counts.doubts.insert(
@@ -98,16 +98,20 @@ struct EventCounting {
                 part += 1
                 try reading.read(parts[part].replicas, of: source, within: times.samples)
             }
-            guard let life = try Lifetime(reading, deleted: deleted, in: memory) else { return nil }
+            guard var life = try Lifetime(reading, deleted: deleted, in: memory) else { return nil }
+            if indicator.hasGoodBucket { try life.findPauses(in: reading, memory) }
             births.add(life, of: target)
             if bound == .infinity, selector.bound != nil, parts[part].bound < bound {
                 // The series of a first scrape may still be in transit.
-                if life.interval != nil { counts.doubts.insert(BucketPairing.missingTotal) }
+                if life.interval != nil, life.runs.contains(where: times.slots.range.overlaps) {
+                    counts.doubts.insert(BucketPairing.missingTotal)
+                }
                 return nil
             }
             return Entry(
                 instrument: instrument,
                 target: target,
+                deleted: deleted,
                 life: life,
                 kind: kind,
                 bound: bound,
@@ -124,18 +128,20 @@ struct EventCounting {
     ) throws -> [Entry] {
         var reading = CounterReading(in: memory)
         var pairing = BucketPairing(indicator, in: times.slots.range, memory) {
-            [times, memory] part, instrument in
+            [times, memory] part, entry in
+            let instrument = entry.instrument
             try reading.read(
                 instrument.parts[part].replicas,
                 of: instrument.source,
                 within: times.samples
             )
-            let deleted = try times.removals.deletions.times(of: [instrument], memory) {}
-            return try Lifetime(reading, deleted: deleted[0], in: memory)
+            var life = try Lifetime(reading, deleted: entry.deleted, in: memory)
+            try life?.findPauses(in: reading, memory)
+            return life
         }
         let entries = try pairing.pair(totals: totals, buckets: buckets, check: check)
         counts.doubts.formUnion(pairing.doubts)
-        hasChangedBuckets = pairing.hasChanges
+        counts.hasChangedBuckets = pairing.hasChanges
         return entries
     }
 
@@ -178,7 +184,7 @@ struct EventCounting {
             covering: entry.kind == .bad || entry.kind == .good ? Coverage() : coverage
         )
         try noteBirth(of: entry, growth, budget)
-        if parts[entry.part].bound < bound, life.interval != nil {
+        if parts[entry.part].bound < bound, bound.isFinite, life.interval != nil {
             counts.noteBound(bound, in: Bucket(lower: parts[entry.part].bound, upper: .infinity))
         }
         guard parts[entry.part].bound > bound else { return }

@@ -55,6 +55,63 @@ import Testing
         #expect(row.warnings.contains("+Inf") && !row.warnings.contains("no samples"))
     }
 
+    @Test(arguments: forms, [21, 22, 30, 50])
+    func `a release without the bucket that is rolled back makes no event bad`(
+        fields: String,
+        rollback: Int
+    ) async throws {
+        var series: [Bench.Series] = []
+        for le in ["1", "+Inf", ""] {
+            var samples = SampleColumns()
+            for minute in 0...60 where le != "1" || !(20..<rollback).contains(minute) {
+                let start = minute >= rollback ? rollback - 1 : minute >= 20 ? 19 : 0
+                // Each process has fewer events in its first scrape than the one before had at its end.
+                let first = minute >= rollback ? 9 : minute >= 20 ? 5 : 0
+                samples.append(
+                    timestamp: Bench.time(minute),
+                    value: Double(10 * (minute - start) - first),
+                    start: 0
+                )
+            }
+            series.append((["__name__": le.isEmpty ? "t_count" : "t_bucket", "le": le], samples))
+        }
+        let uncertain = Double(10 * (rollback - 20) - 4)
+        #expect(try await Bench(fields, series).rows(at: 60)[0].counts == [586, 0, uncertain])
+    }
+
+    @Test(arguments: [(minute: 30, warns: true), (60, false)])
+    func `a single sample without buckets is left out`(minute: Int, warns: Bool) async throws {
+        let series: [Bench.Series] = [
+            Bench.counter(["__name__": "t_count"], 0...60) { _ in 10 },
+            Bench.counter(["__name__": "t_bucket", "le": "1"], 0...60) { _ in 10 },
+            (
+                ["__name__": "t_count", "pod": "a", "code": "500"],
+                SampleColumns(timestamps: [Bench.time(minute)], values: [3])
+            ),
+        ]
+        let row = try await Bench(Self.forms[1], series).rows(at: 60)[0]
+        #expect(row.counts == [600, 0, 0] && row.warnings.contains("left out") == warns)
+    }
+
+    @Test(arguments: [
+        "total: t_count, good: 't_bucket{le=~\"1|1.0\"}'", "histogram: items_count, at_most: 1",
+    ])
+    func `unusual selectors of histograms have no warning`(fields: String) async throws {
+        let native = (0...60).map { "{{schema:0 count:\(10 * $0) buckets:[\(9 * $0) \($0)]}}" }
+        let series = [
+            Bench.counter(["__name__": "t_count"], 0...60) { _ in 10 },
+            Bench.counter(["__name__": "t_bucket", "le": "1.0"], 0...60) { _ in 9 },
+            try SeriesNotation.series(
+                "items_count",
+                native.joined(separator: " "),
+                from: Bench.time(0),
+                step: 60_000
+            ),
+        ]
+        let row = try await Bench(fields + ", period: 1h", series).rows(at: 60)[0]
+        #expect(row.counts == [600, 60, 0] && row.warnings.isEmpty)
+    }
+
     @Test(arguments: forms, Effort.seeds(0..<200 as Range<UInt64>))
     func `the true count stays within the reported range when buckets change`(
         fields: String,
