@@ -21,9 +21,10 @@ extension Ingester {
         }
     }
 
-    /// The time since which samples may be in no block yet, in milliseconds since the Unix epoch; nil if all are stored.
+    /// The earliest time for which this ingester may hold samples that are not yet stored in a block.
     ///
-    /// Samples that came late count from when they were received, because only from then on could they be stored.
+    /// The time is in milliseconds since the Unix epoch, and is nil if all samples are stored. For a late sample, the
+    /// time of arrival matters rather than the timestamp, because the sample could not be stored before it arrived.
     public var unstoredSince: Int64? {
         heads.unordered.compactMap { head in
             head.state.withReadLock { state in

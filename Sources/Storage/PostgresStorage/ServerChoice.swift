@@ -9,7 +9,7 @@ struct ServerChoice {
         var name: String
         /// See ``StoreHistory``.
         var term: String
-        /// The server's position; nil if it does not report one.
+        /// The server's last restore and timeline in the history of its database; nil if it does not report them.
         var position: ServerPosition?
     }
 

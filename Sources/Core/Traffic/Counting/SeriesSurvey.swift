@@ -7,7 +7,7 @@ struct SeriesSurvey {
         let instrument: Instrument
         let metric: StoredMetric
         let report: SeriesReport
-        /// Orders entries by the rank of the reporter, then by the index of the metric.
+        /// The order in which entries are processed: by the reporter's rank, and then by the order of the metrics.
         let rank: Int
         let life: Lifetime
 

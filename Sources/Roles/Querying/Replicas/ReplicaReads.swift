@@ -45,7 +45,7 @@ final class ReplicaReads: Sendable {
     private let elapsed: @Sendable () -> Duration
     private let state = Mutex(State())
 
-    /// - Parameter memory: Accounts for all pieces until ``release()``.
+    /// - Parameter memory: Is charged for the ingesters' answers until ``release()`` is called.
     init(of tenant: TenantID, memory: MemoryAccount, probe: SizeProbe?, clock: any Clock<Duration>)
     {
         seed = TenantSeed(tenant)

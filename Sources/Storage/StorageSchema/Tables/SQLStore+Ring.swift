@@ -153,7 +153,9 @@ extension SQLStore {
         }
     }
 
-    /// Reads tokens only for members whose tokens this process does not know.
+    /// Returns all members of the ring with their tokens.
+    ///
+    /// A member's tokens are read from the database only if this process has not cached them.
     package func members() async throws -> [RingMember] {
         try await read(.cluster) { [memory] connection in
             var members = try connection.query(
