@@ -199,6 +199,7 @@ struct SeriesCounting {
         growth.end = entry.life.runs[entry.life.runs.count - 1].upperBound
         let (newest, held) = (growth.end, memory.part())
         if entry.instrument.parts.last?.bound != .infinity { noteMissingBuckets(of: entry) }
+        var gaps = BucketGaps(of: entry.instrument, entry.life, times, held)
         for _ in 0..<2 {
             var (lower, complete) = (0.0, growth.end)
             rows = []
@@ -208,12 +209,13 @@ struct SeriesCounting {
                 try fillRow(part, of: entry, growth)
                 guard let first = reading.points.first?.time, let last = reading.points.last?.time
                 else { continue }
-                let (delays, pause) = (
-                    [first - entry.life.start, newest - last], CounterReading.longestPause
-                )
-                if delays.contains(where: { $0 < -pause }) { noteMissingBuckets(of: entry) }
-                // Skip a bucket that was dropped long ago or added later: it would shift requests to the next bucket.
-                guard delays.allSatisfy({ $0 <= pause }) else { continue }
+                if max(entry.life.start - first, last - newest) > CounterReading.longestPause {
+                    noteMissingBuckets(of: entry)
+                }
+                // Skip a bucket that is missing at some times: it would shift requests to the next bucket.
+                guard !gaps.isShorterThanTotal(first...last), try !gaps.hasGap(reading) else {
+                    continue
+                }
                 complete = min(complete, last)
                 if row != rowBelow {
                     try held.charge(8 * row.count)

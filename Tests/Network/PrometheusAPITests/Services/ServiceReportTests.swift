@@ -91,6 +91,38 @@ import Traffic
         )
     }
 
+    /// All requests are fast; a release lacks the bucket of 10 ms, and is rolled back after some seconds.
+    @Test(arguments: [60.0, 600, 1500], [false, true])
+    func `a bucket that is gone for a while makes no request slow`(
+        seconds: Double,
+        isGone: Bool
+    ) async throws {
+        let node = MeshNode()
+        let buckets = Self.buckets(["10", "20", "+Inf"]) { le, time in
+            if time < 4200 { return time }
+            if time >= 4200 + seconds { return time - 4200 - seconds }
+            return isGone && le == "10" ? nil : time - 4200
+        }
+        try await node.write([Self.steady(1)] + buckets)
+        let objective = try MeshNode.objective("workload: shop/cart, latency: 10ms, period: 1h")
+        let budget = try await node.budget(of: objective)
+        #expect(budget["events"]?.number == 3540 && budget["bad"]?.number == 0)
+        #expect(budget.text(of: "warnings").contains("lies between") == isGone)
+    }
+
+    @Test(arguments: [4200...4500, 4500...4800] as [ClosedRange<Double>])
+    func `a pod of ten minutes that changes its buckets has no slow request`(
+        kept: ClosedRange<Double>
+    ) async throws {
+        let node = MeshNode()
+        let buckets = Self.buckets(["10", "20", "+Inf"]) { le, time in
+            (le == "10" ? kept : 4200...4800).contains(time) ? time - 4200 : nil
+        }
+        try await node.write([Self.steady(1)] + buckets)
+        let objective = try MeshNode.objective("workload: shop/cart, latency: 10ms, period: 1h")
+        #expect(try await node.events(of: objective) == [600, 0])
+    }
+
     @Test func `denied connections fail`() async throws {
         let report = try await report([
             Self.steady(

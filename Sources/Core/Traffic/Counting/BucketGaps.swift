@@ -1,0 +1,74 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Finds the buckets of a classic histogram that are missing at some times, because a release has changed them.
+struct BucketGaps {
+    private let instrument: Instrument
+    private let life: Lifetime
+    private let times: CountingTimes
+    private let memory: MemoryAccount
+    /// The samples of the histogram's total; they are read only if a bucket has a gap.
+    private var total: CounterReading?
+
+    /// - Parameter life: Describes the total.
+    init(
+        of instrument: Instrument,
+        _ life: Lifetime,
+        _ times: CountingTimes,
+        _ memory: MemoryAccount
+    ) {
+        (self.instrument, self.life, self.times, self.memory) = (instrument, life, times, memory)
+    }
+
+    /// Whether a bucket with samples in `span` begins later or ends earlier than the total.
+    ///
+    /// The tolerance is larger before the counted range, and near its end, where samples may still be in transit.
+    func isShorterThanTotal(_ span: ClosedRange<Int64>) -> Bool {
+        let (range, pause) = (times.slots.range, CounterReading.longestPause)
+        let (end, scrape) = (
+            life.runs[life.runs.count - 1].upperBound, life.interval.map { $0 * 3 / 2 } ?? pause
+        )
+        return span.lowerBound - life.start > (span.lowerBound > range.lowerBound ? scrape : pause)
+            || end - span.upperBound > (end < range.upperBound - pause ? scrape : pause)
+    }
+
+    /// Whether a bucket has a gap in which the total has samples.
+    ///
+    /// A short gap without a staleness marker or a reset is ignored, because the next sample has its events.
+    mutating func hasGap(_ bucket: CounterReading) throws -> Bool {
+        guard let interval = life.interval else { return false }
+        let points = bucket.points
+        for index in points.indices.dropFirst() {
+            let (before, after) = (points[index - 1], points[index])
+            guard after.time - before.time > interval * 3 / 2, !after.followsOmitted else {
+                continue
+            }
+            let inside = before.time + interval / 2...after.time - interval / 2
+            if bucket.beginsRun(index), isInOneRun(before.time...after.time) { return true }
+            if bucket.beginsRun(index) || after.followsMarker || after.value < before.value,
+                try hasTotal(in: inside)
+            {
+                return true
+            }
+        }
+        return false
+    }
+
+    /// Whether the total continues through a span; a block summary may omit its samples there.
+    private func isInOneRun(_ span: ClosedRange<Int64>) -> Bool {
+        let next = life.runs.partitioningIndex(where: { $0.upperBound >= span.upperBound })
+        return next < life.runs.count && life.runs[next].lowerBound <= span.lowerBound
+    }
+
+    private mutating func hasTotal(in span: ClosedRange<Int64>) throws -> Bool {
+        if total == nil {
+            var reading = CounterReading(in: memory)
+            let replicas = instrument.parts[instrument.parts.count - 1].replicas
+            try reading.read(replicas, of: instrument.source, within: times.samples)
+            total = reading
+        }
+        let points = total?.points ?? []
+        let next = points.partitioningIndex(where: { $0.time > span.lowerBound })
+        return next < points.count && points[next].time < span.upperBound
+    }
+}
