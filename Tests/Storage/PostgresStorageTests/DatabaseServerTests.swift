@@ -38,7 +38,7 @@ struct DatabaseServerTests {
         let ofOther = try await server(address(of: "app"))
         #expect(!ofOther.canMigrate && ofOther.canCreatePartitions)
         #expect(ofOwner.forbiddenTables == [] && ofOther.forbiddenTables.contains("block_pages"))
-        #expect(ofOther.forbiddenTables.count == 25)
+        #expect(ofOther.forbiddenTables.count == 26)
 
         try postgres.query(
             "alter database \(url.split(separator: "/").last ?? "") owner to postgres",
