@@ -30,6 +30,9 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
             .sorted { $0.labels < $1.labels }
     }
 
+    /// The time of the newest sample, which stands for the present.
+    package var now: Int64 { series.withLock { $0.values.lazy.map(\.newest).max() ?? 0 } }
+
     package func evaluate(
         _ expression: String,
         of tenant: TenantID,
@@ -114,11 +117,15 @@ extension MemoryTenant: StalenessReader {
 }
 
 extension SampleColumns {
+    fileprivate var newest: Int64 {
+        max(timestamps.last ?? .min, histograms.timestamps.last ?? .min)
+    }
+
     /// Appends the single sample of `other`.
     ///
     /// - Returns: Whether the sample was appended, or is identical to the newest sample.
     fileprivate mutating func add(_ other: SampleColumns) -> Bool {
-        let newest = max(timestamps.last ?? .min, histograms.timestamps.last ?? .min)
+        let newest = newest
         if let time = other.timestamps.first, let value = other.values.first {
             guard time > newest else {
                 return timestamps.last == time && values.last?.bitPattern == value.bitPattern

@@ -15,7 +15,8 @@ struct BirthCheck {
         _ slots: Slots,
         _ count: (CountingTimes, _ hasLongerLookback: Bool) async throws -> TrafficCounts
     ) async throws -> TrafficCounts {
-        var (times, isLonger, hasAllRemovals) = (CountingTimes(slots), false, true)
+        let now = storage.now
+        var (times, isLonger, hasAllRemovals) = (CountingTimes(slots, now: now), false, true)
         func readRemovals() async {
             let removals = try? await storage.removals(of: sources, in: times.samples)
             times.removals = removals ?? Removals()
@@ -32,7 +33,7 @@ struct BirthCheck {
                     of: lookbackSources,
                     before: slots.range.lowerBound
                 )
-                (times, isLonger) = (CountingTimes(slots, lookback: lookback), true)
+                (times, isLonger) = (CountingTimes(slots, lookback: lookback, now: now), true)
                 await readRemovals()
                 counts = try await count(times, isLonger)
             }

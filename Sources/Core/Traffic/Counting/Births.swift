@@ -46,7 +46,7 @@ struct Births {
         }
         target.interval = life.interval ?? target.interval
         target.series.append(life)
-        target.end = max(target.end, life.runs[life.runs.count - 1].upperBound)
+        target.end = max(target.end, life.span.upperBound)
         targets[labels] = target
     }
 

@@ -21,16 +21,10 @@ struct BucketGaps {
     }
 
     /// Whether a bucket with samples in `span` begins later or ends earlier than the total.
-    ///
-    /// The tolerance is larger before the counted range, and near its end, where samples may still be in transit.
-    func isShorterThanTotal(_ span: ClosedRange<Int64>) -> Bool {
-        let (range, pause) = (times.slots.range, CounterReading.longestPause)
-        let (end, scrape) = (
-            life.runs[life.runs.count - 1].upperBound, life.interval.map { $0 * 3 / 2 } ?? pause
-        )
-        return span.lowerBound - life.start > (span.lowerBound > range.lowerBound ? scrape : pause)
-            || end - span.upperBound > (end < range.upperBound - pause ? scrape : pause)
-    }
+    func isShorterThanTotal(_ span: ClosedRange<Int64>) -> Bool { isShorter(span, than: life.span) }
+
+    /// Whether a bucket with samples in `span` begins earlier or ends later than the total.
+    func isLongerThanTotal(_ span: ClosedRange<Int64>) -> Bool { isShorter(life.span, than: span) }
 
     /// Whether a bucket has a gap in which the total has samples.
     ///
@@ -52,6 +46,18 @@ struct BucketGaps {
             }
         }
         return false
+    }
+
+    /// The tolerance is larger before the counted range, and while samples may still be in transit.
+    private func isShorter(_ span: ClosedRange<Int64>, than other: ClosedRange<Int64>) -> Bool {
+        let (range, pause) = (times.slots.range, CounterReading.longestPause)
+        let scrape = life.interval.map { $0 * 3 / 2 } ?? pause
+        let (lateStart, earlyEnd) = (
+            span.lowerBound - other.lowerBound, other.upperBound - span.upperBound
+        )
+        if lateStart > (span.lowerBound > range.lowerBound ? scrape : pause) { return true }
+        return span.upperBound < range.upperBound
+            && earlyEnd > (times.mayBeInTransit(other.upperBound) ? pause : scrape)
     }
 
     /// Whether the total continues through a span; a block summary may omit its samples there.

@@ -7,6 +7,7 @@ struct CountingTimes: Sendable {
     let cells: Slots
     /// The range to read: samples before the slots show which series are new, and later ones reveal other reporters.
     let samples: TimeRange
+    private let now: Int64
     /// The series that are known to continue from before ``samples``.
     var returns: [Labels: NewSeries.Return] = [:]
     /// The deletions and retention cutoffs that may have removed samples of the counted series.
@@ -21,8 +22,14 @@ struct CountingTimes: Sendable {
     /// It exceeds the lookback, because targets may return from a common outage up to a day apart.
     static let longestEffect = longestLookback + Births.longestGap + 2 * Slots.hour
 
-    /// - Parameter lookback: Milliseconds.
-    init(_ slots: Slots, lookback: Int64 = 2 * CounterReading.longestPause) {
+    /// The series of one scrape arrive in different write requests, within this many milliseconds.
+    private static let longestTransit = 5 * Slots.minute
+
+    /// - Parameters:
+    ///   - lookback: Milliseconds.
+    ///   - now: See ``TrafficStorage/now``.
+    init(_ slots: Slots, lookback: Int64 = 2 * CounterReading.longestPause, now: Int64) {
+        self.now = now
         let range = slots.range
         // Long ranges are compared by the hour, for which blocks have summaries.
         let isCoarse =
@@ -36,6 +43,14 @@ struct CountingTimes: Sendable {
     }
 
     var hasRemovals: Bool { removals.concern(samples.start...samples.end) }
+
+    /// Whether a scrape is so recent that some of its series may not have arrived yet.
+    func mayBeInTransit(_ scrape: Int64) -> Bool { scrape + Self.longestTransit > now }
+
+    /// Whether a series has only a first sample, and the other series of that scrape may not have arrived yet.
+    func mayBeInTransit(_ life: Lifetime) -> Bool {
+        life.interval == nil && mayBeInTransit(life.start)
+    }
 
     var summaryUse: SummaryUse {
         let lastDeleted = removals.deleted.map(\.end).filter(samples.contains).map { $0 - 1 }

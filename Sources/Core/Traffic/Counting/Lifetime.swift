@@ -83,12 +83,13 @@ struct Lifetime {
 
     var start: Int64 { runs[0].lowerBound }
 
+    /// The time from the first to the last sample.
+    var span: ClosedRange<Int64> { start...runs[runs.count - 1].upperBound }
+
     /// The spans between the interruptions, each with its last value.
     var segments: [(span: ClosedRange<Int64>, last: Double)] {
         let ends =
-            interruptions.map { ($0.span.lowerBound, $0.before) } + [
-                (runs[runs.count - 1].upperBound, lastValue)
-            ]
+            interruptions.map { ($0.span.lowerBound, $0.before) } + [(span.upperBound, lastValue)]
         return zip([start] + interruptions.map(\.span.upperBound), ends).map { ($0...$1.0, $1.1) }
     }
 

@@ -8,7 +8,7 @@ struct SeriesCounting {
     private static let missingCallers: ByteString =
         "The samples of some proxies are missing or late, so the reports of other proxies replace them. The counts are approximate, and failures that were retried may count too."
     private static let missingBuckets: ByteString =
-        "At times a histogram lacks the bucket +Inf or has no other bucket, so some requests are missing from the durations or sizes."
+        "At times a histogram lacks the bucket +Inf or other buckets, so some requests are missing from the durations or sizes."
 
     private let selection: TrafficSelection
     private let times: CountingTimes
@@ -196,7 +196,7 @@ struct SeriesCounting {
         check: () throws -> Void
     ) throws {
         var (growth, rows) = (growth, [(Bucket, [Double])]())
-        growth.end = entry.life.runs[entry.life.runs.count - 1].upperBound
+        growth.end = entry.life.span.upperBound
         let (newest, held) = (growth.end, memory.part())
         if entry.instrument.parts.last?.bound != .infinity { noteMissingBuckets(of: entry) }
         var gaps = BucketGaps(of: entry.instrument, entry.life, times, held)
@@ -209,9 +209,7 @@ struct SeriesCounting {
                 try fillRow(part, of: entry, growth)
                 guard let first = reading.points.first?.time, let last = reading.points.last?.time
                 else { continue }
-                if max(entry.life.start - first, last - newest) > CounterReading.longestPause {
-                    noteMissingBuckets(of: entry)
-                }
+                if gaps.isLongerThanTotal(first...last) { noteMissingBuckets(of: entry) }
                 // Skip a bucket that is missing at some times: it would shift requests to the next bucket.
                 guard !gaps.isShorterThanTotal(first...last), try !gaps.hasGap(reading) else {
                     continue
@@ -231,12 +229,16 @@ struct SeriesCounting {
             }
             if exchange(&growth.end, with: complete) == complete { break }
         }
+        if growth.end < newest, TimeRange(after: times.slots.range).contains(newest),
+            !times.mayBeInTransit(newest)
+        {
+            noteMissingBuckets(of: entry)
+        }
         for (bucket, values) in rows { try counts.add(values, to: flow, bucket) }
     }
 
     private mutating func noteMissingBuckets(of entry: Entry) {
-        // The series of a first scrape may still be in transit.
-        if entry.life.interval != nil { counts.doubts.insert(Self.missingBuckets) }
+        if !times.mayBeInTransit(entry.life) { counts.doubts.insert(Self.missingBuckets) }
     }
 
     private mutating func countNativeBuckets(_ entry: Entry, _ growth: Growth, _ flow: Int) throws {

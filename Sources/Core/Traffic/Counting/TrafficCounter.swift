@@ -102,7 +102,7 @@ struct TrafficCounter: Sendable {
             var counts = try await count(
                 selection,
                 from: matchers,
-                CountingTimes(slots, lookback: Self.alert.lookback),
+                CountingTimes(slots, lookback: Self.alert.lookback, now: storage.now),
                 memory
             )
             counts.doubts.insert(TrafficCounts.unreadPast)

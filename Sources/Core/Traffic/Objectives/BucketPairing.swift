@@ -13,7 +13,7 @@ struct BucketPairing {
     /// Whether a bucket and its total have samples at different times.
     private(set) var hasChanges = false
     private let indicator: CounterIndicator
-    private let range: ClosedRange<Int64>
+    private let times: CountingTimes
     private let memory: MemoryAccount
     private let life: (_ part: Int, Entry) throws -> Lifetime?
 
@@ -25,11 +25,11 @@ struct BucketPairing {
     /// - Parameter life: Reads one bucket of a histogram.
     init(
         _ indicator: CounterIndicator,
-        in range: ClosedRange<Int64>,
+        _ times: CountingTimes,
         _ memory: MemoryAccount,
         life: @escaping (_ part: Int, Entry) throws -> Lifetime?
     ) {
-        (self.indicator, self.range, self.memory, self.life) = (indicator, range, memory, life)
+        (self.indicator, self.times, self.memory, self.life) = (indicator, times, memory, life)
     }
 
     /// Returns the entries with their ``EventCounting/Entry/measured`` times; a histogram may have several buckets.
@@ -53,12 +53,12 @@ struct BucketPairing {
             } else if !indicator.part.matchers.allMatch(labels) {
                 // The good events come from other series, so a total without its own bucket is simply bad.
                 measured = ofAnyBucket
-            } else if !covers(measured, total), !mayBeInTransit(total) {
+            } else if !covers(measured, total), !times.mayBeInTransit(total.life) {
                 hasChanges = true
             }
             if !covers(measured, total) {
                 total.measured = measured
-                if !mayBeInTransit(total) { doubts.insert(Self.missingBuckets) }
+                if !times.mayBeInTransit(total.life) { doubts.insert(Self.missingBuckets) }
             }
             entries.append(total)
         }
@@ -70,7 +70,7 @@ struct BucketPairing {
             }
             if !needsTotal {
                 entries.append(bucket)
-            } else if !covers(Coverage(), bucket), !mayBeInTransit(bucket) {
+            } else if !covers(Coverage(), bucket), !times.mayBeInTransit(bucket.life) {
                 doubts.insert(Self.missingTotal)
             }
         }
@@ -139,7 +139,7 @@ struct BucketPairing {
 
     /// Whether `times` include all samples of an entry that are counted.
     private func covers(_ times: Coverage, _ entry: Entry) -> Bool {
-        let counted = range.clamped(to: .min...entry.end)
+        let counted = self.times.slots.range.clamped(to: .min...entry.end)
         return entry.life.runs.allSatisfy { run in
             guard run.upperBound > counted.lowerBound, run.lowerBound <= counted.upperBound else {
                 return true
@@ -147,11 +147,6 @@ struct BucketPairing {
             let span = run.clamped(to: counted)
             return times.length(within: span) == span.length && times.contains(span.upperBound)
         }
-    }
-
-    /// Whether an entry has only a new first sample, so that the other series of that scrape may not have arrived yet.
-    private func mayBeInTransit(_ entry: Entry) -> Bool {
-        entry.life.interval == nil && entry.life.start > range.upperBound - Recording.interval
     }
 }
 

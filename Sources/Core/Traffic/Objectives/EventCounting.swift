@@ -102,8 +102,9 @@ struct EventCounting {
             if indicator.hasGoodBucket { try life.findPauses(in: reading, memory) }
             births.add(life, of: target)
             if bound == .infinity, selector.bound != nil, parts[part].bound < bound {
-                // The series of a first scrape may still be in transit.
-                if life.interval != nil, life.runs.contains(where: times.slots.range.overlaps) {
+                if !times.mayBeInTransit(life),
+                    life.runs.contains(where: times.slots.range.overlaps)
+                {
                     counts.doubts.insert(BucketPairing.missingTotal)
                 }
                 return nil
@@ -127,7 +128,7 @@ struct EventCounting {
         check: () throws -> Void
     ) throws -> [Entry] {
         var reading = CounterReading(in: memory)
-        var pairing = BucketPairing(indicator, in: times.slots.range, memory) {
+        var pairing = BucketPairing(indicator, times, memory) {
             [times, memory] part, entry in
             let instrument = entry.instrument
             try reading.read(
@@ -153,8 +154,7 @@ struct EventCounting {
             $0.life.runs.last?.upperBound
         }
         let delay = max(2 * births.interval(of: entries[0].target), Slots.minute)
-        guard let newest = ends.max(), newest > times.slots.range.upperBound - Recording.interval
-        else { return .max }
+        guard let newest = ends.max(), times.mayBeInTransit(newest) else { return .max }
         return ends.filter { $0 >= newest - delay }.min() ?? newest
     }
 
@@ -184,7 +184,7 @@ struct EventCounting {
             covering: entry.kind == .bad || entry.kind == .good ? Coverage() : coverage
         )
         try noteBirth(of: entry, growth, budget)
-        if parts[entry.part].bound < bound, bound.isFinite, life.interval != nil {
+        if parts[entry.part].bound < bound, bound.isFinite, !times.mayBeInTransit(life) {
             counts.noteBound(bound, in: Bucket(lower: parts[entry.part].bound, upper: .infinity))
         }
         guard parts[entry.part].bound > bound else { return }

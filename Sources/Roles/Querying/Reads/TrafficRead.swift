@@ -11,6 +11,8 @@ struct TrafficRead: TrafficStorage {
     /// The fetch options; nil to use `read.fetchOptions`.
     var options: TenantSelection.Options?
 
+    var now: Int64 { read.now }
+
     var isWholeTenant: Bool { read.tenants.tenants.count == 1 && read.tenants.visible.isEmpty }
 
     func mayLackSamples(in range: TimeRange) async -> Bool {

@@ -131,7 +131,7 @@ final class TenantRead: Sendable {
                 in: gate.settings.limits
             )
         else { return [] }
-        let oldest = gate.settings.now() - lookback
+        let oldest = now - lookback
         return ranges.contains { $0.start < oldest }
             ? [Querier.warning(aboutLookback: lookback)] : []
     }
@@ -163,7 +163,7 @@ final class TenantRead: Sendable {
         traits.text = subject.text
         traits.range = range
         traits.step = subject.step == 0 ? nil : subject.step
-        traits.now = gate.settings.now()
+        traits.now = now
         traits.userAgent = subject.origin.userAgent
         traits.dashboard = subject.origin.dashboard
         traits.panel = subject.origin.panel
@@ -207,6 +207,9 @@ final class TenantRead: Sendable {
 
     /// The time since the request arrived.
     var age: Duration { ContinuousClock.now - asked }
+
+    /// The time of day, in milliseconds since the Unix epoch.
+    var now: Int64 { gate.settings.now() }
 
     /// How long it waited for the concurrency limit; nil while it waits.
     var queued: Duration? { begin.withLock { $0 } }

@@ -23,6 +23,7 @@ import Testing
         }
 
         var memory: MemoryAccount { base.memory }
+        var now: Int64 { base.now }
         var isWholeTenant: Bool { true }
         var hasFailed: Bool { readsBeforeFailure.load(ordering: .relaxed) < 0 }
 

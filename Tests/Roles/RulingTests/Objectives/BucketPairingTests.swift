@@ -79,11 +79,16 @@ import Testing
         #expect(try await Bench(fields, series).rows(at: 60)[0].counts == [586, 0, uncertain])
     }
 
-    @Test(arguments: [(minute: 30, warns: true), (60, false)])
-    func `a single sample without buckets is left out`(minute: Int, warns: Bool) async throws {
+    /// The buckets of a sample may still be in transit only if the sample is close to the present.
+    @Test(arguments: [(minute: 30, now: 60, warns: true), (60, 60, false), (58, 90, true)])
+    func `a single sample without buckets is left out`(
+        minute: Int,
+        now: Int,
+        warns: Bool
+    ) async throws {
         let series: [Bench.Series] = [
-            Bench.counter(["__name__": "t_count"], 0...60) { _ in 10 },
-            Bench.counter(["__name__": "t_bucket", "le": "1"], 0...60) { _ in 10 },
+            Bench.counter(["__name__": "t_count"], 0...now) { _ in 10 },
+            Bench.counter(["__name__": "t_bucket", "le": "1"], 0...now) { _ in 10 },
             (
                 ["__name__": "t_count", "pod": "a", "code": "500"],
                 SampleColumns(timestamps: [Bench.time(minute)], values: [3])
@@ -91,6 +96,31 @@ import Testing
         ]
         let row = try await Bench(Self.forms[1], series).rows(at: 60)[0]
         #expect(row.counts == [600, 0, 0] && row.warnings.contains("left out") == warns)
+    }
+
+    @Test(arguments: ["histogram: t_bucket, at_most: 1", "workload: shop/cart, latency: 1ms"])
+    func `an old single sample without the bucket +Inf has a warning`(fields: String) async throws {
+        let name =
+            fields.hasPrefix("histogram")
+            ? "t_bucket{"
+            : "istio_request_duration_milliseconds_bucket{reporter='source', source_workload='web', destination_workload='cart', destination_workload_namespace='shop', response_code='200', "
+        let series = try [
+            ("pod='a', le='1'}", "0+9x60"), ("pod='a', le='+Inf'}", "0+10x60"),
+            ("pod='b', le='1'}", "_x30 3"),
+        ].map { try SeriesNotation.series(name + $0, $1, from: Bench.time(0), step: 60_000) }
+        #expect(try await Bench(fields, series).rows(at: 60)[0].warnings.contains("bucket +Inf"))
+    }
+
+    /// The pod ends at minute 58, one scrape after its series of failures.
+    @Test(arguments: [60, 200])
+    func `the last scrape of a pod counts wherever the period ends`(minute: Int) async throws {
+        let series = [
+            Bench.counter(["code": "200"], 0...58) { _ in 9 },
+            Bench.counter(["code": "500"], 0...57) { _ in 1 },
+            Bench.counter(["code": "200", "pod": "b"], 0...200) { _ in 0 },
+        ]
+        let bench = try Bench("total: requests, good: 'requests{code=\"200\"}'", series)
+        #expect(try await bench.rows(at: minute)[0].counts == [9 * 58 + 57, 57, 0])
     }
 
     @Test(arguments: [
