@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Pairs the total of each classic histogram with the bucket that has its good events at each time.
+/// Pairs the total of each classic histogram with the bucket that has its good or bad events at each time.
 ///
 /// A release can change the buckets of a histogram, and relabelling can drop some of them. If a total were compared
 /// with a bucket of other times, the difference would invent or hide bad events.
@@ -51,8 +51,8 @@ struct BucketPairing {
             if let bucket = unpaired.removeValue(forKey: labels) {
                 entries += try layouts(of: bucket, beside: total, covering: &measured, check: check)
             } else if !indicator.part.matchers.allMatch(labels) {
-                // The good events come from other series, so a total without its own bucket is simply bad.
-                measured = ofAnyBucket
+                // The selected events come from other series, so a total needs no bucket of its own.
+                measured = indicator.partKind == .good ? ofAnyBucket : total.life.sampled
             } else if !covers(measured, total), !times.mayBeInTransit(total.life) {
                 hasChanges = true
             }

@@ -27,10 +27,8 @@ struct CounterIndicator: Sendable {
             ? nil : further
     }
 
-    /// Whether the good events are a bucket of a histogram; a regular expression for `le` gives no bound.
-    var hasGoodBucket: Bool {
-        partKind == .good && (part.bound != nil || part.matchers.contains { $0.name == "le" })
-    }
+    /// Whether ``part`` is a bucket of a histogram; a regular expression for `le` gives no bound.
+    var hasBucket: Bool { part.bound != nil || part.matchers.contains { $0.name == "le" } }
 
     func count(in slots: Slots, from storage: any TrafficStorage) async throws -> TrafficCounts {
         var counts = TrafficCounts(slots, in: storage.memory)

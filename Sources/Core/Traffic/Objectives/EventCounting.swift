@@ -57,13 +57,13 @@ struct EventCounting {
             ?? survey(part, indicator.part, as: indicator.partKind, check: check)
         for index in parts.indices { parts[index].kind = indicator.partKind }
         births.finish(scrapes: times.scrapes)
-        if isGood {
+        if isGood || indicator.hasBucket {
             let ends = Dictionary(grouping: all + parts, by: \.target).mapValues(lastWholeScrape)
             for index in all.indices { all[index].end = ends[all[index].target] ?? .max }
             for index in parts.indices { parts[index].end = ends[parts[index].target] ?? .max }
         }
         var entries = all + parts
-        if indicator.hasGoodBucket {
+        if indicator.hasBucket {
             entries = try pair(totals: all, buckets: parts, check: check)
         } else if isGood, parts.isEmpty, !all.isEmpty {
             counts.doubts.insert(
@@ -99,7 +99,7 @@ struct EventCounting {
                 try reading.read(parts[part].replicas, of: source, within: times.samples)
             }
             guard var life = try Lifetime(reading, deleted: deleted, in: memory) else { return nil }
-            if indicator.hasGoodBucket { try life.findPauses(in: reading, memory) }
+            if indicator.hasBucket { try life.findPauses(in: reading, memory) }
             births.add(life, of: target)
             if bound == .infinity, selector.bound != nil, parts[part].bound < bound {
                 if !times.mayBeInTransit(life),
@@ -208,6 +208,8 @@ struct EventCounting {
         guard row.sum > 0 else { return }
         try counts.add(row, as: .uncertain, of: budget)
         counts.noteBound(bound, in: between)
+        // Uncertain events do not count as bad, so that the budget is that of the best case.
+        if entry.kind == .bad { try counts.add(row.map(-), as: .bad, of: budget) }
     }
 
     /// Sets ``row`` to the events of a series in each slot.

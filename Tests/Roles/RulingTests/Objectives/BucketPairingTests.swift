@@ -11,6 +11,7 @@ import Testing
     private static let forms = [
         "histogram: t_bucket, at_most: 1", "total: t_count, good: 't_bucket{le=\"1\"}'",
     ]
+    private static let smallIsBad = "total: t_count, bad: 't_bucket{le=\"1\"}'"
     /// The observations of one minute.
     private static let observations: [(value: Double, count: Double)] = [
         (0.1, 90), (0.4, 5), (0.9, 2), (1.5, 1), (3, 1), (9, 1),
@@ -43,6 +44,23 @@ import Testing
         #expect(
             row.warnings.contains(uncertain > 0 ? "lies between" : "left out") == (kept != 0...60)
         )
+    }
+
+    @Test(arguments: [0, 40])
+    func `a total counts without a bucket if other series have the bad events`(
+        firstFailure: Int
+    ) async throws {
+        let series = [
+            Bench.counter(["__name__": "t_count", "code": "200"], 0...60) { _ in 9 },
+            Bench.counter(["__name__": "t_count", "code": "500"], firstFailure...60) { _ in 1 },
+            Bench.counter(["__name__": "t_bucket", "code": "500", "le": "+Inf"], firstFailure...60)
+            { _ in 1 },
+        ]
+        let fields = "total: t_count, bad: 't_bucket{code=\"500\", le=\"+Inf\"}', period: 1h"
+        let (row, bad) = (
+            try await Bench(fields, series).rows(at: 60)[0], Double(60 - firstFailure)
+        )
+        #expect(row.counts == [540 + bad, bad, 0] && row.warnings.isEmpty)
     }
 
     @Test(arguments: [["1"], ["0.5", "1"]])
@@ -142,7 +160,7 @@ import Testing
         #expect(row.counts == [600, 60, 0] && row.warnings.isEmpty)
     }
 
-    @Test(arguments: forms, Effort.seeds(0..<200 as Range<UInt64>))
+    @Test(arguments: forms + [smallIsBad], Effort.seeds(0..<200 as Range<UInt64>))
     func `the true count stays within the reported range when buckets change`(
         fields: String,
         seed: UInt64
@@ -171,10 +189,8 @@ import Testing
         let counts = try await Bench(fields, series).rows(at: 90)[0].counts.map { $0 ?? .nan }
         let minutes = Double(90 * pods.count)
         #expect(counts[0] == 100 * minutes, "\(description)")
-        #expect(
-            counts[1] <= 3 * minutes && 3 * minutes <= counts[1] + counts[2],
-            "\(counts)\(description)"
-        )
+        let bad = (fields == Self.smallIsBad ? 97 : 3) * minutes
+        #expect(counts[1] <= bad && bad <= counts[1] + counts[2], "\(counts)\(description)")
         #expect(counts[2] <= uncertain, "\(counts)\(description)")
     }
 
