@@ -7,7 +7,7 @@ struct OpenInterval {
     let span: ClosedRange<Int64>
 
     static let warning: ByteString =
-        "The last five-minute interval is incomplete, so its bad events are estimated. They may count twice, or only in part."
+        "The last five-minute interval is incomplete, so its events are estimated. They may count twice, or only in part."
 
     /// The results of queries for the elapsed time alone; nil if they can only be estimated from the last five minutes.
     ///

@@ -135,7 +135,8 @@ struct QueryIndicator: Sendable {
         try gaps?.addOutages(to: &counts)
         guard !counts.flows.isEmpty else { return counts }
         counts.doubts.formUnion(warnings)
-        if abs(estimated.bad) > 1e-9 * max(1, estimated.all) {
+        // The total of a ratio is the elapsed time, which is exact.
+        if abs(estimated.bad) > 1e-9 * max(1, estimated.all) || total != nil && estimated.all > 0 {
             counts.doubts.insert(OpenInterval.warning)
         }
         return counts

@@ -73,8 +73,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [(minute: 52, warns: false), (57, true), (60, false)])
-    func `bad events of an incomplete interval that are only estimated have a warning`(
+    @Test(arguments: [(minute: 52, warns: true), (57, true), (60, false), (67, false)])
+    func `events of an incomplete interval that are only estimated have a warning`(
         minute: Int,
         warns: Bool
     ) async throws {
