@@ -65,12 +65,8 @@ package struct ObjectiveSample: Sendable {
             past.counts.budgets.keys
         ).sorted() {
             let pairs =
-                budget.pairs.map {
-                    (
-                        Objective.ownLabelNames.contains($0.name) ? "exported_" + $0.name : $0.name,
-                        $0.value
-                    )
-                } + objective.labels.pairs.map { ($0.name, $0.value) }
+                budget.pairs.map { (Self.exportedName(of: $0.name, in: budget), $0.value) }
+                + objective.labels.pairs.map { ($0.name, $0.value) }
             let labels = Labels(
                 pairs + [
                     (own.name, objective.name), (own.namespace, namespace),
@@ -120,6 +116,14 @@ package struct ObjectiveSample: Sendable {
                 "several budgets have the same labels once those of the objective are added"
             )
         }
+    }
+
+    /// The name that a budget's label has in series, where ``Objective/ownLabels`` take precedence.
+    private static func exportedName(of name: String, in budget: Labels) -> String {
+        guard Objective.ownLabelNames.contains(name) else { return name }
+        var free = "exported_" + name
+        while budget.value(of: free) != nil { free = "exported_" + free }
+        return free
     }
 }
 

@@ -155,4 +155,15 @@ import Testing
         let values = try await bench.alerts(at: 60).map { $0.value(of: "exported_" + name) }
         #expect(values.count == 4 && Set(values) == ["a", "b"])
     }
+
+    @Test func `a renamed label does not replace another label of the budget`() async throws {
+        let labels: Labels = ["code": "500", "window": "a", "exported_window": "b"]
+        var bench = try ObjectiveBench(
+            "\(ObjectiveBench.counters), by: [window, exported_window]",
+            [ObjectiveBench.counter(labels, 0...60) { _ in 1 }]
+        )
+        let alert = try #require(try await bench.alerts(at: 60).first)
+        #expect(alert.value(of: "exported_exported_window") == "a")
+        #expect(alert.value(of: "exported_window") == "b")
+    }
 }
