@@ -28,18 +28,26 @@ package struct LossWatch: Service {
         var reported: Set<DataLoss> = []
         var (known, saved) = (file?.read(), file?.read())
         var reminder = Reminder(every: Self.reminderInterval, on: clock)
+        var refusals = (imports: reminder, losses: reminder)
         await PeriodicJob(every: interval, startsAtOnce: true, on: clock).run {
             do {
                 if file != nil {
-                    let imported = try await store.checkImports(
-                        known: known?.latestImport ?? 0
+                    let imported = try await checkImports(
+                        known?.latestImport ?? 0,
+                        &refusals.imports
                     )
                     known = try await restore(known)
                     known?.latestImport = imported
                 }
                 try await copy.refresh()
             } catch {
-                // Ignore the error, because `StoreWatch` reports an unavailable store.
+                // Log only refusals, because `StoreWatch` reports a database that does not answer.
+                if let cause = (error as? StoreError)?.refusal, refusals.losses.isDue(while: true) {
+                    logger.warning(
+                        "cannot update the list of losses",
+                        metadata: ["error": "\(cause)"]
+                    )
+                }
                 return
             }
             let losses = copy.losses
@@ -50,6 +58,22 @@ package struct LossWatch: Service {
             // an acknowledgement.
             known?.losses = losses.filter { $0.cause != .objectsUnknown }
             if let known, known != saved, save(known, &reminder) { saved = known }
+        }
+    }
+
+    /// Returns the time of the latest import, or `known` if the database refuses the check.
+    private func checkImports(_ known: Int64, _ reminder: inout Reminder) async throws -> Int64 {
+        do {
+            return try await store.checkImports(known: known)
+        } catch {
+            guard let cause = (error as? StoreError)?.refusal else { throw error }
+            if reminder.isDue(while: true) {
+                logger.warning(
+                    "cannot check whether the database has lost imports",
+                    metadata: ["error": "\(cause)"]
+                )
+            }
+            return known
         }
     }
 
