@@ -48,6 +48,8 @@ struct BucketGaps {
         return false
     }
 
+    /// Whether `span` begins later or ends earlier than `other`.
+    ///
     /// The tolerance is larger before the counted range, and while samples may still be in transit.
     private func isShorter(_ span: ClosedRange<Int64>, than other: ClosedRange<Int64>) -> Bool {
         let (range, pause) = (times.slots.range, CounterReading.longestPause)

@@ -22,9 +22,6 @@ struct CountingTimes: Sendable {
     /// It exceeds the lookback, because targets may return from a common outage up to a day apart.
     static let longestEffect = longestLookback + Births.longestGap + 2 * Slots.hour
 
-    /// The series of one scrape arrive in different write requests, within this many milliseconds.
-    private static let longestTransit = 5 * Slots.minute
-
     /// - Parameters:
     ///   - lookback: Milliseconds.
     ///   - now: See ``TrafficStorage/now``.
@@ -45,7 +42,9 @@ struct CountingTimes: Sendable {
     var hasRemovals: Bool { removals.concern(samples.start...samples.end) }
 
     /// Whether a scrape is so recent that some of its series may not have arrived yet.
-    func mayBeInTransit(_ scrape: Int64) -> Bool { scrape + Self.longestTransit > now }
+    ///
+    /// The series of one scrape arrive in different write requests, which may be minutes apart if the sender is behind.
+    func mayBeInTransit(_ scrape: Int64) -> Bool { scrape + CounterReading.longestPause > now }
 
     /// Whether a series has only a first sample, and the other series of that scrape may not have arrived yet.
     func mayBeInTransit(_ life: Lifetime) -> Bool {

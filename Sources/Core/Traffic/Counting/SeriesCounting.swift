@@ -197,7 +197,8 @@ struct SeriesCounting {
     ) throws {
         var (growth, rows) = (growth, [(Bucket, [Double])]())
         growth.end = entry.life.span.upperBound
-        let (newest, held) = (growth.end, memory.part())
+        var newest = growth.end
+        let held = memory.part()
         if entry.instrument.parts.last?.bound != .infinity { noteMissingBuckets(of: entry) }
         var gaps = BucketGaps(of: entry.instrument, entry.life, times, held)
         for _ in 0..<2 {
@@ -214,7 +215,7 @@ struct SeriesCounting {
                 guard !gaps.isShorterThanTotal(first...last), try !gaps.hasGap(reading) else {
                     continue
                 }
-                complete = min(complete, last)
+                (complete, newest) = (min(complete, last), max(newest, last))
                 if row != rowBelow {
                     try held.charge(8 * row.count)
                     rows.append(

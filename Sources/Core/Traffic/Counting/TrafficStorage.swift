@@ -4,7 +4,7 @@ package import PromQL
 /// The stored series that one request may read.
 package protocol TrafficStorage: Sendable {
     var memory: MemoryAccount { get }
-    /// The present time, in milliseconds since the Unix epoch.
+    /// The time up to which samples are expected to exist, in milliseconds since the Unix epoch.
     var now: Int64 { get }
     /// Whether the request sees all series of exactly one tenant; only then may it use recordings, which sum them all.
     var isWholeTenant: Bool { get }

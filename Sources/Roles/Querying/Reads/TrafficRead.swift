@@ -11,7 +11,8 @@ struct TrafficRead: TrafficStorage {
     /// The fetch options; nil to use `read.fetchOptions`.
     var options: TenantSelection.Options?
 
-    var now: Int64 { read.now }
+    /// A rule's time may lie in the past, because its `query_offset` waits for a late sender.
+    var now: Int64 { read.subject.isForRule ? min(read.now, read.subject.end) : read.now }
 
     var isWholeTenant: Bool { read.tenants.tenants.count == 1 && read.tenants.visible.isEmpty }
 

@@ -33,6 +33,7 @@ struct MeshNode {
         limits.lateWindowMilliseconds = 1000 * Self.hour
         node = TestNode(limits: LimitsTable(defaults: limits))
         parts = node.parts(deletions: deletions) {
+            $0.now = { TestNode.now }
             $0.losses = losses
             if let retentions { $0.retentionStore = retentions }
             $0.retention = Retention(
@@ -69,11 +70,12 @@ struct MeshNode {
     func report(
         hours: Int64 = 1,
         _ party: Party? = nil,
-        visible: [LabelMatcher] = []
+        visible: [LabelMatcher] = [],
+        isLive: Bool = false
     ) async throws -> JSON {
         var report = ServiceReport(range: Self.end - hours * Self.hour...Self.end)
         report.party = party
-        let (data, warnings) = try await read(visible: visible) { [report] in
+        let (data, warnings) = try await read(visible: visible, isLive: isLive) { [report] in
             try await report.make(from: $0)
         }
         return data.appending(["warnings": warnings.joined()])
@@ -145,15 +147,18 @@ struct MeshNode {
         return hasRecorded
     }
 
+    /// - Parameter isLive: Whether to read as a rule at ``end``, for which the newest samples may be in transit.
     func read<Value: Sendable>(
         visible: [LabelMatcher] = [],
+        isLive: Bool = false,
         _ body: @escaping @Sendable (any TrafficStorage) async throws -> Value
     ) async throws -> Value {
         let querier = try #require(parts.query?.querier)
         return try await querier.readTraffic(
             of: TenantSet([.anonymous], visible: visible),
-            in: .all,
+            in: isLive ? TimeRange(start: Self.end, end: Self.end) : .all,
             for: "",
+            isForRule: isLive,
             body
         ).value
     }

@@ -190,17 +190,19 @@ import Traffic
         )
     }
 
-    @Test func `all is well although only some buckets of the last scrape have arrived`()
-        async throws
-    {
+    @Test(arguments: ["5000", "+Inf"], [true, false])
+    func `a last scrape that lacks a bucket has a warning unless it may be in transit`(
+        missing: String,
+        isLive: Bool
+    ) async throws {
+        let node = MeshNode()
         let buckets = Self.buckets(["25", "5000", "10000", "+Inf"]) {
-            $0 == "5000" && $1 == 7200 ? nil : $1
+            $0 == missing && $1 == 7200 ? nil : $1
         }
-        #expect(
-            try await report([Self.steady(1)] + buckets).heading.hasPrefix(
-                "All is well with 2 workloads."
-            )
-        )
+        try await node.write([Self.steady(1)] + buckets)
+        let report = try await node.report(isLive: isLive)
+        #expect(report.heading.hasPrefix("All is well with 2 workloads.") == isLive)
+        #expect(report.text(of: "warnings").contains("lacks the bucket") == !isLive)
     }
 
     @Test(
