@@ -20,7 +20,7 @@ struct BucketPairing {
     static let missingBuckets: ByteString =
         "At times the buckets have no samples, and the events of these times are left out."
     static let missingTotal: ByteString =
-        "At times a histogram has no total, and its events of these times are left out. If its bucket +Inf is dropped, use its _count as total, and one of its buckets as good."
+        "At times a histogram has no total, and its events of these times are left out. If its bucket +Inf is dropped, use its _count as total, and one of its buckets as good or bad."
 
     /// - Parameter life: Reads one bucket of a histogram.
     init(
@@ -41,6 +41,7 @@ struct BucketPairing {
         try memory.charge(256 * (totals.count + buckets.count))
         var unpaired = Dictionary(buckets.map { ($0.instrument.labels, $0) }) { first, _ in first }
         let ofAnyBucket = Coverage(buckets.flatMap(\.life.sampled.spans))
+        let histograms = indicator.part.matchers.filter { $0.name != "le" }
         var entries: [Entry] = []
         for var total in totals {
             try check()
@@ -50,7 +51,7 @@ struct BucketPairing {
             var measured = Coverage()
             if let bucket = unpaired.removeValue(forKey: labels) {
                 entries += try layouts(of: bucket, beside: total, covering: &measured, check: check)
-            } else if !indicator.part.matchers.allMatch(labels) {
+            } else if !histograms.allMatch(labels) {
                 // The selected events come from other series, so a total needs no bucket of its own.
                 measured = indicator.partKind == .good ? ofAnyBucket : total.life.sampled
             } else if !covers(measured, total), !times.mayBeInTransit(total.life) {

@@ -46,6 +46,21 @@ import Testing
         )
     }
 
+    @Test(arguments: [(part: "good", bad: 60.0), ("bad", 540)])
+    func `a total is left out if no bucket of it matches the regular expression`(
+        part: String,
+        bad: Double
+    ) async throws {
+        let series = [
+            Bench.counter(["__name__": "t_count"], 0...60) { _ in 10 },
+            Bench.counter(["__name__": "t_bucket", "le": "1.0"], 0...60) { _ in 9 },
+            Bench.counter(["__name__": "t_count", "pod": "b"], 0...60) { _ in 10 },
+        ]
+        let fields = "total: t_count, \(part): 't_bucket{le=~\"1|1.0\"}'"
+        let row = try await Bench(fields, series).rows(at: 60)[0]
+        #expect(row.counts == [600, bad, 0] && row.warnings.contains("left out"))
+    }
+
     @Test(arguments: [0, 40])
     func `a total counts without a bucket if other series have the bad events`(
         firstFailure: Int
