@@ -2,6 +2,8 @@ internal import MetricsModel
 internal import PromQL
 
 /// Counts events, then checks in earlier samples which series are really new, and counts again if necessary.
+///
+/// The second count also reads the samples that the first one lacked; see ``TrafficCounts/missedCutoffs``.
 struct BirthCheck {
     let storage: any TrafficStorage
     /// The selectors of the series that are counted.
@@ -47,15 +49,17 @@ struct BirthCheck {
                 memory: memory
             )
         else { return unchecked(counts) }
-        if !returns.series.isEmpty || !scrapes.isEmpty {
+        if !returns.series.isEmpty || !scrapes.isEmpty || !counts.missedCutoffs.isEmpty {
             (times.returns, times.scrapes) = (returns.series, scrapes)
+            times.cutoffs = counts.missedCutoffs
             counts = try await count(times, isLonger)
         }
         for time in returns.targets { counts.addDoubt(unscraped, at: time) }
         for series in returns.series.values where !returns.targets.contains(series.gap.upperBound) {
             counts.addDoubt(series.warning, at: series.gap.upperBound)
         }
-        return returns.isComplete && hasAllRemovals ? counts : unchecked(counts)
+        let isComplete = returns.isComplete && hasAllRemovals && counts.missedCutoffs.isEmpty
+        return isComplete ? counts : unchecked(counts)
     }
 
     private func needsLongerLookback(_ counts: TrafficCounts) async throws -> Bool {

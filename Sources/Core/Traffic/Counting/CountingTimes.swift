@@ -14,6 +14,8 @@ struct CountingTimes: Sendable {
     var removals = Removals()
     /// The times of successful scrapes, for those targets that were looked up.
     var scrapes: [Labels: [Int64]] = [:]
+    /// Further times around which block summaries must keep samples; see ``TrafficCounts/missedCutoffs``.
+    var cutoffs: Set<Int64> = []
 
     /// A count reads samples at most this many milliseconds before its range; beyond that, it reads only the index.
     static let longestLookback = 32 * Slots.day
@@ -53,7 +55,9 @@ struct CountingTimes: Sendable {
 
     var summaryUse: SummaryUse {
         let lastDeleted = removals.deleted.map(\.end).filter(samples.contains).map { $0 - 1 }
-        return Self.summaryUse(edges: Set(slots.edges + cells.edges.dropFirst() + lastDeleted))
+        return Self.summaryUse(
+            edges: cutoffs.union(slots.edges + cells.edges.dropFirst() + lastDeleted)
+        )
     }
 
     /// Requests block summaries that keep the samples around each of `edges`, and around all resets and pauses.

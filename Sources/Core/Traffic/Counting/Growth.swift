@@ -92,6 +92,15 @@ struct Growth {
         return (unclearResets + missing).filter(TimeRange(after: slots.range).contains)
     }
 
+    /// Whether ``end`` lies within `slots`, and among samples with events that a block summary omits.
+    func endsAmongOmittedSamples(of reading: CounterReading, in slots: Slots) -> Bool {
+        guard end < slots.range.upperBound, end > slots.range.lowerBound else { return false }
+        let points = reading.points
+        let next = points.partitioningIndex(where: { $0.time > end })
+        return next > 0 && next < points.count && points[next].followsOmitted
+            && points[next - 1].time < end && points[next - 1].value != points[next].value
+    }
+
     /// Leaves out the events between two consecutive samples.
     mutating func skip(_ gap: ClosedRange<Int64>) {
         skippedGaps.add(gap.lowerBound...gap.upperBound - 1)

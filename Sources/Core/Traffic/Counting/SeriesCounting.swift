@@ -153,6 +153,9 @@ struct SeriesCounting {
             row[$0] += entry.amount(of: $1, histograms, isSum: isSum)
         }
         self.row = row
+        if growth.endsAmongOmittedSamples(of: reading, in: times.slots) {
+            counts.missedCutoffs.insert(growth.end)
+        }
         for time in growth.possibleResets(of: reading, in: times.slots) {
             counts.addDoubt(HiddenResets.warning, at: time)
         }

@@ -29,6 +29,8 @@ struct TrafficCounts: Sendable {
     var hasUnexplainedBirths = false
     /// Whether the buckets of a histogram have changed, so that an exact count needs all buckets with all samples.
     var hasChangedBuckets = false
+    /// The times at which a count had to end among samples that a block summary omits, so that it is too low.
+    var missedCutoffs: Set<Int64> = []
     var newTargets = NewTargets()
     var newSeries = NewSeries()
     /// The targets whose series were all stale at once, because of either an expiry or a failed scrape.

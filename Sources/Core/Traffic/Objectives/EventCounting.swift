@@ -244,6 +244,9 @@ struct EventCounting {
             }
         }
         self.row = row
+        if growth.endsAmongOmittedSamples(of: reading, in: times.slots) {
+            counts.missedCutoffs.insert(growth.end)
+        }
         for time in growth.possibleResets(of: reading, in: times.slots) {
             counts.addDoubt(HiddenResets.warning, at: time)
         }

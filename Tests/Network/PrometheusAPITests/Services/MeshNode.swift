@@ -88,8 +88,8 @@ struct MeshNode {
     }
 
     /// The counts and the joined warnings of an objective's first budget.
-    func budget(of objective: Objective) async throws -> JSON {
-        let row = try await read {
+    func budget(of objective: Objective, isLive: Bool = false) async throws -> JSON {
+        let row = try await read(isLive: isLive) {
             try await ObjectiveReport(at: Self.end).rows(of: [("", objective)], from: $0)
         }.elements[0]
         return [

@@ -1,0 +1,56 @@
+import Ingestion
+import JSONCoding
+import MetricsModel
+import TestSupport
+import Testing
+import Traffic
+
+@testable import NetworkFixtures
+
+/// The series of one scrape arrive at different times, as when some shards of a remote write are behind.
+@Suite struct LateSeriesTests {
+    private typealias Input = ServiceReportTests
+
+    private static let name = "istio_request_duration_milliseconds"
+    /// The events per second of each series; four in ten take more than 250 ms.
+    private static let rates: [(le: String, rate: Double)] = [
+        ("100", 2), ("250", 6), ("500", 9), ("+Inf", 10), ("", 10),
+    ]
+    /// Each indicator with the series that it reads.
+    private static let indicators: [(fields: String, series: [String])] = [
+        ("workload: shop/cart, latency: 250ms", ["100", "250", "500", "+Inf"]),
+        ("histogram: \(name)_bucket, at_most: 250", ["250", "+Inf"]),
+        ("total: \(name)_count, good: '\(name)_bucket{le=\"250\"}'", ["250", ""]),
+    ]
+
+    @Test(arguments: Effort.seeds(0..<40 as Range<UInt64>), [false, true])
+    func `a histogram counts up to its last whole scrape, also behind summaries`(
+        seed: UInt64,
+        isFlushed: Bool
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        var delays: [String: Double] = [:]
+        for (le, _) in Self.rates {
+            delays[le] =
+                .random(using: &random) ? 0 : 5 * Double(Int.random(in: 1...12, using: &random))
+        }
+        let node = MeshNode()
+        try await node.write(
+            Self.rates.map { [delays] le, rate in
+                let name = Self.name + (le.isEmpty ? "_count" : "_bucket")
+                return Input.series(["__name__": name, "le": le], every: 5) {
+                    -$0 >= delays[le, default: 0] ? rate * ($0 + 7200) : nil
+                }
+            }
+        )
+        if isFlushed { _ = await node.node.ingester.flushAll() }
+        for (fields, series) in Self.indicators {
+            let objective = try MeshNode.objective(fields + ", period: 12h")
+            let budget = try await node.budget(of: objective, isLive: true)
+            let seconds = 7200 - (series.compactMap { delays[$0] }.max() ?? 0)
+            #expect(budget["events"]?.number == 10 * seconds, "\(fields), \(delays)")
+            #expect(budget["bad"]?.number == 4 * seconds, "\(fields), \(delays)")
+            #expect(!budget.text(of: "warnings").contains("could not be read"))
+        }
+    }
+}
