@@ -31,6 +31,8 @@ struct CounterReading {
     private(set) var histograms: [Histogram] = []
     /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
     private(set) var interval: Int64?
+    /// Whether the last sample of any replica is a staleness marker.
+    private(set) var endsWithMarker = false
     /// Whether any series that was read had a value that no counter can have.
     private(set) var hasSkippedValues = false
     private var columns = SampleColumns()
@@ -48,7 +50,7 @@ struct CounterReading {
     ) throws {
         points.removeAll(keepingCapacity: true)
         histograms.removeAll(keepingCapacity: true)
-        interval = nil
+        (interval, endsWithMarker) = (nil, false)
         var size = 0
         for (replica, series) in replicas.enumerated() {
             try source.read(
@@ -113,6 +115,7 @@ struct CounterReading {
                 )
             )
         }
+        if wasStale { endsWithMarker = true }
     }
 
     /// Estimates the scrape interval as the median of the first three intervals, which tolerates one missed scrape.

@@ -33,6 +33,8 @@ struct Lifetime {
     let interval: Int64?
     let firstValue: Double
     let lastValue: Double
+    /// Whether a staleness marker shows that the series has ended.
+    let endsWithMarker: Bool
     /// The highest mean rate from the first sample to any of the next nine, in events per millisecond.
     let firstRate: Double
 
@@ -77,6 +79,7 @@ struct Lifetime {
         (interval, firstValue, lastValue) = (
             reading.interval, first.value, points[points.count - 1].value
         )
+        endsWithMarker = reading.endsWithMarker
         firstRate = Self.initialRate(of: points[...])
         if !deleted.isEmpty { try addGaps(of: reading, in: deleted, memory) }
     }

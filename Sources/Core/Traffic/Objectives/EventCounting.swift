@@ -58,9 +58,9 @@ struct EventCounting {
         for index in parts.indices { parts[index].kind = indicator.partKind }
         births.finish(scrapes: times.scrapes)
         if isGood || indicator.hasBucket {
-            let ends = Dictionary(grouping: all + parts, by: \.target).mapValues(lastWholeScrape)
-            for index in all.indices { all[index].end = ends[all[index].target] ?? .max }
-            for index in parts.indices { parts[index].end = ends[parts[index].target] ?? .max }
+            let cutoffs = ScrapeCutoffs(of: all + parts, in: indicator, births, times)
+            for index in all.indices { all[index].end = cutoffs.end(of: all[index]) }
+            for index in parts.indices { parts[index].end = cutoffs.end(of: parts[index]) }
         }
         var entries = all + parts
         if indicator.hasBucket {
@@ -144,18 +144,6 @@ struct EventCounting {
         counts.doubts.formUnion(pairing.doubts)
         counts.hasChangedBuckets = pairing.hasChanges
         return entries
-    }
-
-    /// Returns the time of a target's last scrape that has arrived in full; `.max` if no cutoff is needed.
-    ///
-    /// The series of a scrape arrive in different requests, and good events still in transit must not count as bad.
-    private func lastWholeScrape(of entries: [Entry]) -> Int64 {
-        let ends = entries.filter { !$0.instrument.isOfDeltas }.compactMap {
-            $0.life.runs.last?.upperBound
-        }
-        let delay = max(2 * births.interval(of: entries[0].target), Slots.minute)
-        guard let newest = ends.max(), times.mayBeInTransit(newest) else { return .max }
-        return ends.filter { $0 >= newest - delay }.min() ?? newest
     }
 
     private mutating func count(_ entry: Entry) throws {

@@ -53,4 +53,39 @@ import Traffic
             #expect(!budget.text(of: "warnings").contains("could not be read"))
         }
     }
+
+    @Test(arguments: ["all", "good"], [30.0, 120, 600])
+    func `a total and its good counter wait for each other`(
+        late: String,
+        delay: Double
+    ) async throws {
+        let node = MeshNode()
+        try await node.write(
+            [("all", 10.0), ("good", 9)].map { name, rate in
+                Input.series(["__name__": name], every: 5) {
+                    name == late && -$0 < delay ? nil : rate * ($0 + 7200)
+                }
+            }
+        )
+        _ = await node.node.ingester.flushAll()
+        let objective = try MeshNode.objective("total: all, good: good, period: 12h")
+        let budget = try await node.budget(of: objective, isLive: true)
+        #expect(
+            ["events", "bad"].map { budget[$0]?.number } == [10 * (7200 - delay), 7200 - delay]
+        )
+    }
+
+    /// All events of the last five minutes fail, and the good counter has no samples in that time.
+    @Test(arguments: [false, true])
+    func `a total does not wait for a good counter that has ended`(restarts: Bool) async throws {
+        let node = MeshNode()
+        try await node.write([
+            Input.series(["__name__": "all"]) { restarts && $0 > -300 ? $0 + 300 : $0 + 7200 },
+            Input.series(["__name__": "good"]) {
+                $0 <= -300 ? $0 + 7200 : $0 == -270 && !restarts ? StaleMarker.value : nil
+            },
+        ])
+        let objective = try MeshNode.objective("total: all, good: good, period: 12h")
+        #expect(try await node.budget(of: objective, isLive: true)["bad"]?.number == 300)
+    }
 }
