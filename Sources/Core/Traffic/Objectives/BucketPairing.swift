@@ -41,9 +41,13 @@ struct BucketPairing {
         try memory.charge(256 * (totals.count + buckets.count))
         var unpaired = Dictionary(buckets.map { ($0.instrument.labels, $0) }) { first, _ in first }
         let ofAnyBucket = Coverage(buckets.flatMap(\.life.sampled.spans))
-        let histograms = indicator.part.matchers.filter { $0.name != "le" }
-        var entries: [Entry] = []
-        for var total in totals {
+        // `Instrument.labels` omits `le` and the replica labels, so their matchers cannot be tested.
+        let selector = indicator.part.matchers.filter {
+            $0.name != "le" && !Instrument.replicaLabels.contains($0.name)
+        }
+        let filter = selector.filter { $0.name != Labels.metricName }
+        var (entries, excluded, leftOut) = ([Entry](), [Entry](), [ClosedRange<Int64>]())
+        for total in totals {
             try check()
             // The name of a native histogram can end in `_count` too.
             let own = total.instrument.labels
@@ -51,17 +55,27 @@ struct BucketPairing {
             var measured = Coverage()
             if let bucket = unpaired.removeValue(forKey: labels) {
                 entries += try layouts(of: bucket, beside: total, covering: &measured, check: check)
-            } else if !histograms.allMatch(labels) {
-                // The selected events come from other series, so a total needs no bucket of its own.
+            } else if !filter.allMatch(labels) {
+                excluded.append(total)
+                continue
+            } else if !selector.allMatch(labels) {
+                // The total is another metric, so any bucket may have its events.
                 measured = indicator.partKind == .good ? ofAnyBucket : total.life.sampled
-            } else if !covers(measured, total), !times.mayBeInTransit(total.life) {
-                hasChanges = true
             }
-            if !covers(measured, total) {
-                total.measured = measured
-                if !times.mayBeInTransit(total.life) { doubts.insert(Self.missingBuckets) }
-            }
-            entries.append(total)
+            let limited = limit(total, to: measured)
+            if limited.measured != nil { leftOut += total.life.runs.flatMap(measured.gaps) }
+            entries.append(limited)
+        }
+        // A total that the filter excludes, such as that of failed requests, needs no bucket. But it must not be all
+        // that counts while the other totals are left out.
+        let withoutBuckets = Coverage(Coverage(leftOut).spans.flatMap(ofAnyBucket.gaps))
+        let otherTimes = Coverage(
+            withoutBuckets.gaps(within: times.samples.start...times.samples.end)
+        )
+        try memory.charge(32 * (leftOut.count + otherTimes.spans.count))
+        for total in excluded {
+            try check()
+            entries.append(limit(total, to: otherTimes))
         }
         for bucket in buckets where unpaired[bucket.instrument.labels] != nil {
             try check()
@@ -76,6 +90,18 @@ struct BucketPairing {
             }
         }
         return entries
+    }
+
+    /// Returns the total with only the events of the `measured` times.
+    private mutating func limit(_ total: Entry, to measured: Coverage) -> Entry {
+        guard !covers(measured, total) else { return total }
+        if !times.mayBeInTransit(total.life) {
+            hasChanges = true
+            doubts.insert(Self.missingBuckets)
+        }
+        var total = total
+        total.measured = measured
+        return total
     }
 
     /// Returns the nearest bucket at or above the bound, and higher ones for the times in which it has no samples.

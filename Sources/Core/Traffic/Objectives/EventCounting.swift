@@ -62,10 +62,9 @@ struct EventCounting {
             for index in all.indices { all[index].end = cutoffs.end(of: all[index]) }
             for index in parts.indices { parts[index].end = cutoffs.end(of: parts[index]) }
         }
-        var entries = all + parts
-        if indicator.hasBucket {
-            entries = try pair(totals: all, buckets: parts, check: check)
-        } else if isGood, parts.isEmpty, !all.isEmpty {
+        let entries =
+            indicator.hasBucket ? try pair(totals: all, buckets: parts, check: check) : all + parts
+        if isGood, parts.isEmpty, entries.contains(where: { $0.measured == nil }) {
             counts.doubts.insert(
                 "At times no series of good events exists, so all events count as bad."
             )

@@ -61,6 +61,43 @@ import Testing
         #expect(row.counts == [600, bad, 0] && row.warnings.contains("left out"))
     }
 
+    /// A pod that only fails replaces a healthy one at minute 60; `hasBuckets` says whether the healthy one has any.
+    @Test(arguments: [(hasBuckets: true, counts: [1800.0, 1200, 0]), (false, [1200, 1200, 0])])
+    func `an outage counts although no series of good events exists during it`(
+        hasBuckets: Bool,
+        counts: [Double]
+    ) async throws {
+        let series =
+            [
+                Bench.counter(["__name__": "t_count", "code": "200"], 0...60) { _ in 10 },
+                Bench.counter(["__name__": "t_count", "code": "500", "pod": "b"], 60...180) { _ in
+                    10
+                },
+            ]
+            + (hasBuckets
+                ? [
+                    Bench.counter(["__name__": "t_bucket", "code": "200", "le": "1"], 0...60) { _ in
+                        10
+                    }
+                ]
+                : [])
+        let fields = "total: t_count, good: 't_bucket{code=\"200\", le=\"1\"}'"
+        let row = try await Bench(fields, series).rows(at: 180)[0]
+        #expect(row.counts == counts && row.warnings.contains("left out") == !hasBuckets)
+    }
+
+    @Test func `failures are left out while the buckets of the successes are dropped`() async throws
+    {
+        let series = [
+            Bench.counter(["__name__": "t_count", "code": "200"], 0...120) { _ in 9 },
+            Bench.counter(["__name__": "t_count", "code": "500"], 0...120) { _ in 1 },
+            Bench.counter(["__name__": "t_bucket", "code": "200", "le": "1"], 0...60) { _ in 9 },
+        ]
+        let fields = "total: t_count, good: 't_bucket{code=\"200\", le=\"1\"}'"
+        let row = try await Bench(fields, series).rows(at: 120)[0]
+        #expect(row.counts == [600, 60, 0] && row.warnings.contains("left out"))
+    }
+
     @Test(arguments: [0, 40])
     func `a total counts without a bucket if other series have the bad events`(
         firstFailure: Int
