@@ -110,6 +110,10 @@ struct BudgetWarnings {
             return
                 "The period has no samples of \(selector.prefix(300)), or the query gives no result for them."
         }
+        if case .workload(let workload) = indicator.source, !workload.party.namespace.isEmpty {
+            return
+                "The period has no samples of \(selector.prefix(300)) in the namespace \(workload.party.namespace.prefix(300))."
+        }
         let text = "The period has no samples of \(selector.prefix(300))."
         guard case .counters(let counters) = indicator.source, counters.total.bound != nil,
             !selector.contains("_bucket")

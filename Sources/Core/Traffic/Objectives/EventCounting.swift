@@ -33,6 +33,8 @@ struct EventCounting {
 
     static let unscraped: ByteString =
         "Some targets were not scraped from their start, across a restart, or for more than a day. The events of their next sample may be old, so the counts may be wrong."
+    private static let severalBuckets: ByteString =
+        "The selector of good or bad events matches several buckets of a histogram, and only the highest one counts. Choose one bucket with the label le."
     /// The HA replica labels without `replica`, which applications use for other purposes.
     private static let replicaLabels = Instrument.replicaLabels.filter { $0 != "replica" }
 
@@ -100,6 +102,9 @@ struct EventCounting {
             guard var life = try Lifetime(reading, deleted: deleted, in: memory) else { return nil }
             if indicator.hasBucket { try life.findPauses(in: reading, memory) }
             births.add(life, of: target)
+            if selector.bound == nil, parts.count > 1, kind == indicator.partKind {
+                counts.doubts.insert(Self.severalBuckets)
+            }
             if bound == .infinity, selector.bound != nil, parts[part].bound < bound {
                 if !times.mayBeInTransit(life),
                     life.runs.contains(where: times.slots.range.overlaps)

@@ -166,7 +166,7 @@ extension TrafficCounts {
     mutating func noteBound(_ bound: Double, in bucket: Bucket) {
         guard doubts.count < 10 else { return }
         let texts = [bound, bucket.lower, bucket.upper].map {
-            $0.isFinite ? TrafficText.number($0, digits: 5) : "+Inf"
+            $0.isFinite ? TrafficText.number($0, digits: 5) : FloatText.api($0)
         }
         doubts.insert(
             ByteString(

@@ -123,6 +123,12 @@ import Traffic
         #expect(try await node.events(of: objective) == [600, 0])
     }
 
+    @Test func `the warning about a workload without samples names its namespace`() async throws {
+        let objective = try MeshNode.objective("workload: shop/cart, kind: calls_total")
+        let warnings = try await MeshNode().budget(of: objective).text(of: "warnings")
+        #expect(warnings.contains("in the namespace shop"))
+    }
+
     @Test func `denied connections fail`() async throws {
         let report = try await report([
             Self.steady(

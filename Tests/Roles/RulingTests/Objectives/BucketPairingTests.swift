@@ -98,6 +98,25 @@ import Testing
         #expect(row.counts == [600, 60, 0] && row.warnings.contains("left out"))
     }
 
+    @Test(arguments: ["good: t_bucket", "bad: t_bucket", "good: 't_bucket{le=~\"1|2\"}'"])
+    func `a selector of several buckets has a warning`(part: String) async throws {
+        let series = Self.histogram(of: "a", [[1, 2], [1, 2]], changingAt: 5, restarts: false)
+        let row = try await Bench("total: t_count, \(part)", series).rows(at: 90)[0]
+        #expect(row.warnings.contains("several buckets"))
+    }
+
+    @Test func `a bound below all custom buckets lies above -Inf`() async throws {
+        let values = (0...60).map { "{{schema:-53 custom_values:[1] count:\($0) buckets:[\($0)]}}" }
+        let series = try SeriesNotation.series(
+            "t",
+            values.joined(separator: " "),
+            from: Bench.time(0),
+            step: 60_000
+        )
+        let row = try await Bench("histogram: t, at_most: 0.5", [series]).rows(at: 60)[0]
+        #expect(row.warnings.contains("between the buckets -Inf and 1"))
+    }
+
     @Test(arguments: [0, 40])
     func `a total counts without a bucket if other series have the bad events`(
         firstFailure: Int
