@@ -65,7 +65,7 @@ package struct ObjectiveSample: Sendable {
             past.counts.budgets.keys
         ).sorted() {
             let pairs =
-                budget.pairs.map { (Self.exportedName(of: $0.name, in: budget), $0.value) }
+                budget.pairs.map { (Self.exportedName(of: $0.name), $0.value) }
                 + objective.labels.pairs.map { ($0.name, $0.value) }
             let labels = Labels(
                 pairs + [
@@ -119,11 +119,13 @@ package struct ObjectiveSample: Sendable {
     }
 
     /// The name that a budget's label has in series, where ``Objective/ownLabels`` take precedence.
-    private static func exportedName(of name: String, in budget: Labels) -> String {
-        guard Objective.ownLabelNames.contains(name) else { return name }
-        var free = "exported_" + name
-        while budget.value(of: free) != nil { free = "exported_" + free }
-        return free
+    ///
+    /// A name that could be the result of this renaming gets the prefix too, so that different budgets stay different.
+    private static func exportedName(of name: String) -> String {
+        let prefix = "exported_"
+        var base = name[...]
+        while base.hasPrefix(prefix) { base = base.dropFirst(prefix.count) }
+        return Objective.ownLabelNames.contains(String(base)) ? prefix + name : name
     }
 }
 

@@ -156,14 +156,17 @@ import Testing
         #expect(values.count == 4 && Set(values) == ["a", "b"])
     }
 
-    @Test func `a renamed label does not replace another label of the budget`() async throws {
-        let labels: Labels = ["code": "500", "window": "a", "exported_window": "b"]
+    @Test func `a renamed label does not collide with another label`() async throws {
+        let series = ["window", "exported_window"].map { name in
+            ObjectiveBench.counter(Labels([("code", "500"), (name, "a")]), 0...60) { _ in 1 }
+        }
         var bench = try ObjectiveBench(
             "\(ObjectiveBench.counters), by: [window, exported_window]",
-            [ObjectiveBench.counter(labels, 0...60) { _ in 1 }]
+            series
         )
-        let alert = try #require(try await bench.alerts(at: 60).first)
-        #expect(alert.value(of: "exported_exported_window") == "a")
-        #expect(alert.value(of: "exported_window") == "b")
+        let alerts = try await bench.alerts(at: 60)
+        for name in ["exported_window", "exported_exported_window"] {
+            #expect(alerts.count { $0.value(of: name) == "a" } == 2)
+        }
     }
 }
