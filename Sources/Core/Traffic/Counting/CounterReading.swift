@@ -31,8 +31,8 @@ struct CounterReading {
     private(set) var histograms: [Histogram] = []
     /// The scrape interval in milliseconds; nil if there are no two consecutive samples to measure it.
     private(set) var interval: Int64?
-    /// Whether the last sample of any replica is a staleness marker.
-    private(set) var endsWithMarker = false
+    /// The time of the last staleness marker of any replica; `.min` if there is none.
+    private(set) var lastMarker = Int64.min
     /// Whether any series that was read had a value that no counter can have.
     private(set) var hasSkippedValues = false
     private var columns = SampleColumns()
@@ -50,7 +50,7 @@ struct CounterReading {
     ) throws {
         points.removeAll(keepingCapacity: true)
         histograms.removeAll(keepingCapacity: true)
-        (interval, endsWithMarker) = (nil, false)
+        (interval, lastMarker) = (nil, .min)
         var size = 0
         for (replica, series) in replicas.enumerated() {
             try source.read(
@@ -97,6 +97,7 @@ struct CounterReading {
                 ? columns.histograms.values[index].isStaleMarker
                 : value.bitPattern == StaleMarker.value.bitPattern
             let followsMarker = exchange(&wasStale, with: isStale)
+            if isStale { lastMarker = max(lastMarker, time) }
             guard range.contains(time), !isStale else { continue }
             guard value >= 0, value < 1e30 else {
                 hasSkippedValues = true
@@ -115,7 +116,6 @@ struct CounterReading {
                 )
             )
         }
-        if wasStale { endsWithMarker = true }
     }
 
     /// Estimates the scrape interval as the median of the first three intervals, which tolerates one missed scrape.

@@ -79,7 +79,7 @@ struct Lifetime {
         (interval, firstValue, lastValue) = (
             reading.interval, first.value, points[points.count - 1].value
         )
-        endsWithMarker = reading.endsWithMarker
+        endsWithMarker = reading.lastMarker > points[points.count - 1].time
         firstRate = Self.initialRate(of: points[...])
         if !deleted.isEmpty { try addGaps(of: reading, in: deleted, memory) }
     }

@@ -63,6 +63,7 @@ struct EventCounting {
             let cutoffs = ScrapeCutoffs(of: all + parts, in: indicator, births, times)
             for index in all.indices { all[index].end = cutoffs.end(of: all[index]) }
             for index in parts.indices { parts[index].end = cutoffs.end(of: parts[index]) }
+            if cutoffs.hasLateSeries { counts.doubts.insert(ScrapeCutoffs.warning) }
         }
         let entries =
             indicator.hasBucket ? try pair(totals: all, buckets: parts, check: check) : all + parts

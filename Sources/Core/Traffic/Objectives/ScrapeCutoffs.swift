@@ -6,9 +6,18 @@ internal import MetricsModel
 struct ScrapeCutoffs {
     typealias Entry = EventCounting.Entry
 
+    /// Whether one series of a pair is further behind than the other series of its target wait for.
+    private(set) var hasLateSeries = false
     private let ofTargets: [Labels: Int64]
-    /// The cutoffs of a total and its good counter, by their common labels.
+    /// The cutoffs of a total and its series of good or bad events, by their common labels.
     private var ofPairs: [Labels: Int64] = [:]
+
+    static let warning: ByteString =
+        "A total and its series of good or bad events end at different times, perhaps because one is late. Their newest events may be missing or wrong."
+    /// The longest time for which a pair waits, in milliseconds.
+    ///
+    /// Some senders stop sending an idle series without a staleness marker, and then the wait delays an alert.
+    private static let longestWait = 5 * Slots.minute
 
     init(
         of entries: [Entry],
@@ -22,9 +31,13 @@ struct ScrapeCutoffs {
         ofTargets = Dictionary(grouping: recent, by: \.target).compactMapValues {
             Self.lastWholeScrape(of: $0, interval: births.interval(of: $0[0].target))
         }
-        // A bucket that is further behind makes events uncertain instead; see `BucketPairing`.
-        guard indicator.partFilter == nil, !indicator.hasBucket else { return }
-        ofPairs = Dictionary(grouping: recent, by: Self.pairLabels).compactMapValues(Self.endOfLate)
+        guard indicator.partFilter == nil else { return }
+        for (labels, pair) in Dictionary(grouping: recent, by: Self.pairLabels) {
+            guard let lag = Self.lag(in: pair) else { continue }
+            if lag.length <= Self.longestWait { ofPairs[labels] = lag.lowerBound }
+            let ofTarget = ofTargets[pair[0].target] ?? .max
+            if lag.lowerBound < min(ofTarget, times.slots.range.upperBound) { hasLateSeries = true }
+        }
     }
 
     /// The time after which the samples of an entry do not count yet; `.max` if all count.
@@ -40,17 +53,15 @@ struct ScrapeCutoffs {
         return ends.filter { $0 >= oldest }.min()
     }
 
-    /// The last time of the series that is behind the other one; nil if there is none, or if it has ended.
-    ///
-    /// A counter ends only with a staleness marker, or with a restart, which interrupts the other series too.
-    private static func endOfLate(in pair: [Entry]) -> Int64? {
+    /// The times that one series of a pair lacks at its end; nil if none, or if a marker or a restart has ended it.
+    private static func lag(in pair: [Entry]) -> ClosedRange<Int64>? {
         let lives = pair.map(\.life).sorted { $0.span.upperBound < $1.span.upperBound }
         let (late, other) = (lives[0], lives[lives.count - 1])
         let end = late.span.upperBound
         guard end < other.span.upperBound, !late.endsWithMarker,
             other.interruptions.last?.span.upperBound ?? .min <= end
         else { return nil }
-        return end
+        return end...other.span.upperBound
     }
 
     private static func pairLabels(of entry: Entry) -> Labels {

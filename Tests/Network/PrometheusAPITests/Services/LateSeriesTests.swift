@@ -54,25 +54,36 @@ import Traffic
         }
     }
 
-    @Test(arguments: ["all", "good"], [30.0, 120, 600])
-    func `a total and its good counter wait for each other`(
-        late: String,
+    @Test(
+        arguments: [(late: "all", le: ""), ("good", ""), ("good", "1")],
+        [30.0, 120, 300, 600]
+    )
+    func `a total and its good series wait for each other for five minutes`(
+        input: (late: String, le: String),
         delay: Double
     ) async throws {
         let node = MeshNode()
         try await node.write(
-            [("all", 10.0), ("good", 9)].map { name, rate in
-                Input.series(["__name__": name], every: 5) {
-                    name == late && -$0 < delay ? nil : rate * ($0 + 7200)
+            [("all", "", 10.0), ("good", input.le, 9)].map { name, le, rate in
+                Input.series(["__name__": name, "le": le], every: 5) {
+                    name == input.late && -$0 < delay ? nil : rate * ($0 + 7200)
                 }
             }
         )
         _ = await node.node.ingester.flushAll()
-        let objective = try MeshNode.objective("total: all, good: good, period: 12h")
-        let budget = try await node.budget(of: objective, isLive: true)
-        #expect(
-            ["events", "bad"].map { budget[$0]?.number } == [10 * (7200 - delay), 7200 - delay]
+        let objective = try MeshNode.objective(
+            "total: all, good: 'good{le=\"\(input.le)\"}', period: 12h".replacing(
+                "{le=\"\"}",
+                with: ""
+            )
         )
+        let budget = try await node.budget(of: objective, isLive: true)
+        // Without the wait, each counter counts as far as it has arrived; a total without any bucket is left out.
+        let waits = delay <= 300 || !input.le.isEmpty
+        let all = 10 * (7200 - (waits || input.late == "all" ? delay : 0))
+        let good = 9 * (7200 - (waits || input.late == "good" ? delay : 0))
+        #expect(budget["events"]?.number == all && budget["bad"]?.number == all - good)
+        #expect(budget.text(of: "warnings").contains("one is late") == (delay > 60))
     }
 
     /// All events of the last five minutes fail, and the good counter has no samples in that time.
