@@ -62,7 +62,8 @@ struct BucketPairing {
                 // The total is another metric, so any bucket may have its events.
                 measured = indicator.partKind == .good ? ofAnyBucket : total.life.sampled
             }
-            let limited = limit(total, to: measured)
+            let hasEvents = total.life.segments.contains { $0.last > 0 }
+            let limited = hasEvents ? limit(total, to: measured) : total
             if limited.measured != nil { leftOut += total.life.runs.flatMap(measured.gaps) }
             entries.append(limited)
         }
@@ -73,8 +74,14 @@ struct BucketPairing {
             withoutBuckets.gaps(within: times.samples.start...times.samples.end)
         )
         try memory.charge(32 * (leftOut.count + otherTimes.spans.count))
+        let explained = Coverage(ofAnyBucket.spans + withoutBuckets.spans)
         for total in excluded {
             try check()
+            if indicator.partKind == .good, !covers(explained, total),
+                !times.mayBeInTransit(total.life)
+            {
+                doubts.insert(EventCounting.noGoodSeries)
+            }
             entries.append(limit(total, to: otherTimes))
         }
         for bucket in buckets where unpaired[bucket.instrument.labels] != nil {

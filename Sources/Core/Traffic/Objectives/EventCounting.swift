@@ -33,6 +33,8 @@ struct EventCounting {
 
     static let unscraped: ByteString =
         "Some targets were not scraped from their start, across a restart, or for more than a day. The events of their next sample may be old, so the counts may be wrong."
+    static let noGoodSeries: ByteString =
+        "At times no series of good events exists, so all events count as bad."
     private static let severalBuckets: ByteString =
         "The selector of good or bad events matches several buckets of a histogram, and only the highest one counts. Choose one bucket with the label le."
     /// The HA replica labels without `replica`, which applications use for other purposes.
@@ -65,12 +67,11 @@ struct EventCounting {
             for index in parts.indices { parts[index].end = cutoffs.end(of: parts[index]) }
             if cutoffs.hasLateSeries { counts.doubts.insert(ScrapeCutoffs.warning) }
         }
-        let entries =
-            indicator.hasBucket ? try pair(totals: all, buckets: parts, check: check) : all + parts
-        if isGood, parts.isEmpty, entries.contains(where: { $0.measured == nil }) {
-            counts.doubts.insert(
-                "At times no series of good events exists, so all events count as bad."
-            )
+        var entries = all + parts
+        if indicator.hasBucket {
+            entries = try pair(totals: all, buckets: parts, check: check)
+        } else if isGood, parts.isEmpty, !all.isEmpty {
+            counts.doubts.insert(Self.noGoodSeries)
         }
         for entry in entries {
             try check()

@@ -70,6 +70,8 @@ import Testing
         let series =
             [
                 Bench.counter(["__name__": "t_count", "code": "200"], 0...60) { _ in 10 },
+                Bench.counter(["__name__": "t_count", "code": "200", "pod": "b"], 60...180) { _ in 0
+                },
                 Bench.counter(["__name__": "t_count", "code": "500", "pod": "b"], 60...180) { _ in
                     10
                 },
@@ -84,6 +86,7 @@ import Testing
         let fields = "total: t_count, good: 't_bucket{code=\"200\", le=\"1\"}'"
         let row = try await Bench(fields, series).rows(at: 180)[0]
         #expect(row.counts == counts && row.warnings.contains("left out") == !hasBuckets)
+        #expect(row.warnings.contains("no series of good events"))
     }
 
     @Test func `failures are left out while the buckets of the successes are dropped`() async throws
