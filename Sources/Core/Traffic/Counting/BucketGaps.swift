@@ -26,6 +26,22 @@ struct BucketGaps {
     /// Whether a bucket with samples in `span` begins earlier or ends later than the total.
     func isLongerThanTotal(_ span: ClosedRange<Int64>) -> Bool { isShorter(life.span, than: span) }
 
+    /// Whether a staleness marker has ended a bucket while the total continues, so that waiting for it is useless.
+    func hasEnded(_ bucket: CounterReading) -> Bool {
+        guard let last = bucket.points.last?.time else { return false }
+        return last < times.slots.range.upperBound && last < bucket.lastMarker
+            && bucket.lastMarker <= life.span.upperBound
+    }
+
+    /// Whether a count that leaves out `lag`, the time that only some buckets have, needs a warning.
+    func isUnusualCutoff(_ lag: ClosedRange<Int64>) -> Bool {
+        let range = times.slots.range
+        guard lag.length > 0, lag.lowerBound < range.upperBound, lag.upperBound > range.lowerBound
+        else { return false }
+        return !times.mayBeInTransit(lag.upperBound)
+            || lag.length > CountingTimes.usualDelay(interval: life.interval ?? 0)
+    }
+
     /// Whether a bucket has a gap in which the total has samples.
     ///
     /// A short gap without a staleness marker or a reset is ignored, because the next sample has its events.

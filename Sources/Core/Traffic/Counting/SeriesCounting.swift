@@ -215,7 +215,9 @@ struct SeriesCounting {
                 else { continue }
                 if gaps.isLongerThanTotal(first...last) { noteMissingBuckets(of: entry) }
                 // Skip a bucket that is missing at some times: it would shift requests to the next bucket.
-                guard !gaps.isShorterThanTotal(first...last), try !gaps.hasGap(reading) else {
+                guard !gaps.isShorterThanTotal(first...last), !gaps.hasEnded(reading),
+                    try !gaps.hasGap(reading)
+                else {
                     continue
                 }
                 (complete, newest) = (min(complete, last), max(newest, last))
@@ -233,11 +235,7 @@ struct SeriesCounting {
             }
             if exchange(&growth.end, with: complete) == complete { break }
         }
-        if growth.end < newest, TimeRange(after: times.slots.range).contains(newest),
-            !times.mayBeInTransit(newest)
-        {
-            noteMissingBuckets(of: entry)
-        }
+        if gaps.isUnusualCutoff(growth.end...newest) { noteMissingBuckets(of: entry) }
         for (bucket, values) in rows { try counts.add(values, to: flow, bucket) }
     }
 

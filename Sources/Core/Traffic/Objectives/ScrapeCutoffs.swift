@@ -49,7 +49,7 @@ struct ScrapeCutoffs {
     /// Waits for any series of a target, but only briefly, because the series may have ended.
     private static func lastWholeScrape(of entries: [Entry], interval: Int64) -> Int64? {
         let ends = entries.map(\.life.span.upperBound)
-        let oldest = (ends.max() ?? 0) - max(2 * interval, Slots.minute)
+        let oldest = (ends.max() ?? 0) - CountingTimes.usualDelay(interval: interval)
         return ends.filter { $0 >= oldest }.min()
     }
 

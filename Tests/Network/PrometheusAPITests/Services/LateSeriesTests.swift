@@ -86,6 +86,27 @@ import Traffic
         #expect(budget.text(of: "warnings").contains("one is late") == (delay > 60))
     }
 
+    @Test(arguments: [(delay: 60.0, hasMarker: false), (300, false), (300, true)])
+    func `a workload waits for a bucket with a warning, but not for one that has ended`(
+        delay: Double,
+        hasMarker: Bool
+    ) async throws {
+        let node = MeshNode()
+        try await node.write(
+            Input.buckets(["100", "250", "+Inf"]) { le, time in
+                if le != "100" || time <= 7200 - delay { return time }
+                return hasMarker && time == 7230 - delay ? StaleMarker.value : nil
+            }
+        )
+        let objective = try MeshNode.objective("workload: shop/cart, latency: 250ms, period: 1h")
+        let budget = try await node.budget(of: objective, isLive: true)
+        #expect(budget["events"]?.number == (hasMarker ? 3600 : 3600 - delay))
+        #expect(budget["bad"]?.number == 0)
+        #expect(
+            budget.text(of: "warnings").contains("lacks the bucket") == (delay > 60 && !hasMarker)
+        )
+    }
+
     /// All events of the last five minutes fail, and the good counter has no samples in that time.
     @Test(arguments: [false, true])
     func `a total does not wait for a good counter that has ended`(restarts: Bool) async throws {
