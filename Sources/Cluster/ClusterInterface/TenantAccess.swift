@@ -96,19 +96,6 @@ extension ExpressionEvaluator {
     }
 }
 
-/// An ``ExpressionEvaluator`` that can tell a series that has ended from one whose samples are missing.
-///
-/// PromQL cannot do that, because it hides staleness markers.
-package protocol StalenessReader: Sendable {
-    /// Whether any matching series has a value or a staleness marker in the lookback period that ends at `time`.
-    func hasValueOrMarker(
-        matching matchers: [LabelMatcher],
-        of tenant: TenantID,
-        reading sources: [TenantID],
-        at time: Int64
-    ) async throws -> Bool
-}
-
 /// The result of an expression at one time.
 public struct ExpressionResult: Sendable {
     public var elements: [SampledSeries]

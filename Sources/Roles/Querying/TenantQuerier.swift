@@ -98,13 +98,14 @@ public struct TenantQuerier: ExpressionEvaluator {
 }
 
 extension TenantQuerier: StalenessReader {
-    package func hasValueOrMarker(
+    package func ending(
         matching matchers: [LabelMatcher],
         of tenant: TenantID,
         reading sources: [TenantID],
-        at time: Int64
-    ) async throws -> Bool {
-        let range = TimeRange(start: time + 1 - querier.gate.settings.lookbackDelta, end: time + 1)
+        at times: ClosedRange<Int64>
+    ) async throws -> SeriesEnding {
+        let start = times.lowerBound + 1 - querier.gate.settings.lookbackDelta
+        let range = TimeRange(start: start, end: times.upperBound + 1)
         var subject = QuerySubject(
             .series,
             try Self.tenants(tenant, sources),
@@ -118,13 +119,13 @@ extension TenantQuerier: StalenessReader {
                 memory: read.memory
             )
             return try await read.compute(size: source.size) {
-                var samples = SampleColumns()
-                return try (0..<source.count).contains { series in
+                var (samples, ending) = (SampleColumns(), SeriesEnding.noSample)
+                for series in 0..<source.count where ending != .value {
                     try read.giveWay()
                     try source.read(series, into: &samples)
-                    return samples.timestamps.contains(where: range.contains)
-                        || samples.histograms.timestamps.contains(where: range.contains)
+                    ending = max(ending, SeriesEnding(of: samples, in: range))
                 }
+                return ending
             }
         }.value
     }

@@ -105,14 +105,16 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
 }
 
 extension MemoryTenant: StalenessReader {
-    package func hasValueOrMarker(
+    package func ending(
         matching matchers: [LabelMatcher],
         of tenant: TenantID,
         reading sources: [TenantID],
-        at time: Int64
-    ) -> Bool {
-        let start = time + 1 - QueryParameters.standardLookbackDelta
-        return hasUnflushedSamples(of: [matchers], in: TimeRange(start: start, end: time + 1))
+        at times: ClosedRange<Int64>
+    ) -> SeriesEnding {
+        let start = times.lowerBound + 1 - QueryParameters.standardLookbackDelta
+        let range = TimeRange(start: start, end: times.upperBound + 1)
+        return contents.filter { matchers.allMatch($0.labels) }
+            .map { SeriesEnding(of: $0.samples, in: range) }.max() ?? .noSample
     }
 }
 

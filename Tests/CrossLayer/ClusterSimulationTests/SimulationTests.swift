@@ -81,6 +81,11 @@ import Testing
         #expect(report.isGood, "\(report.text)")
     }
 
+    @Test func `an alert is held although its evaluations failed for longer than the lookback`() {
+        let report = SimulatedRules(seed: 530_014).run()
+        #expect(report.isGood, "\(report.text)")
+    }
+
     @Test func `a deletion right after a failover applies to blocks that are stored again`() {
         let report = SimulatedCluster(seed: 360_033).run()
         #expect(report.isGood, "\(report.text)")

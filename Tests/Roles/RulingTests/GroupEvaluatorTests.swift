@@ -4,6 +4,7 @@ import MetricsModel
 import QueryScripts
 import RuleScripts
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Ruling
@@ -15,13 +16,13 @@ import Testing
     private struct ChunkReader: ExpressionEvaluator, StalenessReader {
         let tenant: MemoryTenant
 
-        func hasValueOrMarker(
+        func ending(
             matching matchers: [LabelMatcher],
             of id: TenantID,
             reading sources: [TenantID],
-            at time: Int64
-        ) -> Bool {
-            tenant.hasValueOrMarker(matching: matchers, of: id, reading: sources, at: time)
+            at times: ClosedRange<Int64>
+        ) -> SeriesEnding {
+            tenant.ending(matching: matchers, of: id, reading: sources, at: times)
         }
 
         func evaluate(
@@ -53,13 +54,13 @@ import Testing
 
         init(_ tenant: MemoryTenant) { self.tenant = tenant }
 
-        func hasValueOrMarker(
+        func ending(
             matching matchers: [LabelMatcher],
             of id: TenantID,
             reading sources: [TenantID],
-            at time: Int64
-        ) -> Bool {
-            tenant.hasValueOrMarker(matching: matchers, of: id, reading: sources, at: time)
+            at times: ClosedRange<Int64>
+        ) -> SeriesEnding {
+            tenant.ending(matching: matchers, of: id, reading: sources, at: times)
         }
 
         func evaluate(
@@ -70,6 +71,18 @@ import Testing
         ) async throws -> [SampledSeries] {
             if isFirst.exchange(false, ordering: .relaxed) { return [] }
             return try await tenant.evaluate(expression, of: id, reading: sources, at: time)
+        }
+    }
+
+    /// Fails every query.
+    private struct FailingReader: ExpressionEvaluator {
+        func evaluate(
+            _ expression: String,
+            of id: TenantID,
+            reading sources: [TenantID],
+            at time: Int64
+        ) async throws -> [SampledSeries] {
+            throw RuleFault(message: "the store does not answer")
         }
     }
 
@@ -263,6 +276,36 @@ import Testing
         var sent: [AlertNotification] = []
         for time in 0...11 as ClosedRange<Int64> { sent += try await bench.evaluate(time) }
         #expect(Set(sent.filter(\.isResolved).map(\.endsAt)).count == ends)
+    }
+
+    /// The recording `up` has a value or a marker in each minute up to `last`; each later evaluation succeeds or not.
+    @Test(arguments: Effort.seeds(0..<200 as Range<UInt64>))
+    func `only a marker ends the alert over a recording, whichever evaluations fail or are missed`(
+        seed: UInt64
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        let (last, hasMarker) = (Int.random(in: 1...20, using: &random), seed.isMultiple(of: 2))
+        var bench = try Bench(
+            up: "0x\(last)" + (hasMarker ? " stale" : ""),
+            "  - {alert: A, expr: up == 0}\n  - {alert: B, expr: absent(up)}\n"
+        )
+        bench.options.mayLackRecording = { _ in true }
+        var time: Int64 = 0
+        while time < 90 {
+            bench.reader = nil
+            _ = try await bench.evaluate(time, sentUntil: 99)
+            #expect(
+                bench.alerts.map { $0.labels.value(of: "alertname") }
+                    == [hasMarker && time > last ? "B" : "A"],
+                "at \(time) with samples up to \(last)"
+            )
+            let outage = Bool.random(using: &random) ? 0 : Int64.random(in: 1...30, using: &random)
+            bench.reader = FailingReader()
+            for failing in time + 1..<time + 1 + outage where seed % 4 < 2 {
+                _ = try await bench.evaluate(failing, sentUntil: 99)
+            }
+            time += 1 + outage
+        }
     }
 
     @Test(arguments: [(delay: 0, isHeld: false), (delay: 60_000, isHeld: true)] as [(Int64, Bool)])

@@ -98,7 +98,8 @@ package struct GroupEvaluator: Sendable {
                 tenant: tenant,
                 interval: interval,
                 slot: slot,
-                sampleTime: slot - offset
+                sampleTime: slot - offset,
+                lastComplete: min(state.rules[index].completeAt ?? .max, slot - offset)
             )
             try await traced("evaluate rule") { span async throws(EvaluationPostponed) in
                 span?.set("engram.rule.name", rule.name)

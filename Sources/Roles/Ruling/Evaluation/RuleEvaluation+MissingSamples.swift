@@ -23,12 +23,12 @@ extension RuleEvaluation {
     ///
     /// Call it only if the result has changed, since it may run queries.
     ///
-    /// - Parameter state: Remembers that a recording has stopped.
+    /// - Parameter state: Remembers since when samples are missing.
     /// - Returns: nil if no samples are missing.
     func missingSamples(_ state: inout RuleState) async throws -> MissingSamples? {
         if let missing = try await missingOfSender() {
             // Remember the gap: when the sender is back, this rule may be evaluated before the recording has caught up.
-            if await readRecordingAtLastSample() { state.lackedRecordingAt = slot }
+            state.completeAt = min(lastComplete, options.newestSent ?? .max)
             return missing
         }
         guard let mayLackRecording = options.mayLackRecording else { return nil }
@@ -36,39 +36,32 @@ extension RuleEvaluation {
             guard let name = selector.metric, mayLackRecording(name),
                 await hasStopped(selector, state)
             else { continue }
-            state.lackedRecordingAt = slot
+            state.completeAt = lastComplete
             return MissingSamples(reason: "an outage has stopped the recording of \(name)")
         }
         return nil
     }
 
-    private func readRecordingAtLastSample() async -> Bool {
-        guard let newest = options.newestSent, let mayLackRecording = options.mayLackRecording
-        else { return false }
-        for selector in rule.selectors where selector.metric.map(mayLackRecording) == true {
-            let found = try? await result(of: "count(\(selector.selectorText))", at: newest)
-            if found?.elements.isEmpty == false { return true }
-        }
-        return false
-    }
-
-    /// Whether a selector's series have recently disappeared without a staleness marker, and are still gone.
+    /// Whether a selector's series have disappeared without a staleness marker since ``lastComplete``, and are still gone.
     private func hasStopped(_ selector: [LabelMatcher], _ state: RuleState) async -> Bool {
         guard let reader = context.evaluator as? any StalenessReader else { return false }
-        let isWritten = try? await reader.hasValueOrMarker(
-            matching: selector,
-            of: tenant,
-            reading: sources,
-            at: sampleTime
-        )
-        // During a store outage this read can fail although the rule's own query succeeded, so fall back to its sample
-        // count.
-        guard let isWritten else { return state.samplesRead == 0 }
-        guard !isWritten else { return false }
-        let step = 2 * max(interval, Self.silence)
-        if let last = state.lackedRecordingAt, slot - last <= step { return true }
-        let earlier = try? await result(of: selector.selectorText, at: sampleTime - step)
-        return earlier?.elements.isEmpty != true
+        func ending(since start: Int64) async throws -> SeriesEnding {
+            try await reader.ending(
+                matching: selector,
+                of: tenant,
+                reading: sources,
+                at: start...sampleTime
+            )
+        }
+        do {
+            guard try await ending(since: sampleTime) == .noSample else { return false }
+            // The margin covers rules whose range is a little longer than the lookback period.
+            return try await ending(since: lastComplete - 2 * max(interval, Self.silence)) == .value
+        } catch {
+            // During a store outage these reads can fail although the rule's own query succeeded, so fall back to its
+            // sample count.
+            return state.samplesRead == 0
+        }
     }
 
     private func missingOfSender() async throws -> MissingSamples? {

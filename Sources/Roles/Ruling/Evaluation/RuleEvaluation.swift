@@ -22,6 +22,8 @@ struct RuleEvaluation {
     var slot: Int64
     /// The evaluation time minus the query offset; the query runs at this time, and written samples have it.
     var sampleTime: Int64
+    /// The rule's ``RuleState/completeAt`` before this evaluation.
+    let lastComplete: Int64
 
     func run(_ state: inout RuleState) async throws(EvaluationPostponed) {
         let start = context.clock()
@@ -36,6 +38,7 @@ struct RuleEvaluation {
                 )
             }
             let result = try await result(of: rule.expression, at: sampleTime)
+            state.completeAt = sampleTime
             state.samplesRead = result.samplesRead ?? 0
             state.warning =
                 result.warning ?? (rule.kind == .recording ? result.recordingWarning : nil)
@@ -56,6 +59,7 @@ struct RuleEvaluation {
         } catch {
             state.lastError = try fail(with: error, &state)
             state.isQueryFailed = true
+            state.completeAt = lastComplete
         }
         state.health = state.lastError.isEmpty ? .good : .failed
         if state.health == .failed { state.failureCount += 1 }

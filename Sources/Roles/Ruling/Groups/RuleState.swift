@@ -37,8 +37,8 @@ package struct RuleState: Sendable, Equatable, Codable {
     var written: [Labels] = []
     /// The first evaluation time that a recording rule has left out, and has to catch up on.
     var waitingSince: Int64?
-    /// The last evaluation time at which an outage had stopped a recording that the rule reads.
-    var lackedRecordingAt: Int64?
+    /// The time of the last query that succeeded and whose samples were not found to be missing.
+    var completeAt: Int64?
     /// Whether the last evaluation failed with a transient error.
     var wasUnavailable: Bool?
 

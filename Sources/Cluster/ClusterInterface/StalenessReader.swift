@@ -1,0 +1,33 @@
+package import MetricsModel
+
+/// An ``ExpressionEvaluator`` that can tell a series that has ended from one whose samples are missing.
+///
+/// PromQL cannot do that, because it hides staleness markers.
+package protocol StalenessReader: Sendable {
+    /// How the matching series end within the lookback periods of `times`; the result is the highest of their endings.
+    func ending(
+        matching matchers: [LabelMatcher],
+        of tenant: TenantID,
+        reading sources: [TenantID],
+        at times: ClosedRange<Int64>
+    ) async throws -> SeriesEnding
+}
+
+/// The kind of the last sample that a series has in a range of time.
+package enum SeriesEnding: Sendable, Comparable {
+    case noSample
+    case stalenessMarker
+    case value
+
+    package init(of samples: SampleColumns, in range: TimeRange) {
+        let histograms = samples.histograms
+        let float = samples.timestamps.lastIndex(where: range.contains).map {
+            (time: samples.timestamps[$0], isMarker: StaleMarker.isMarker(samples.values[$0]))
+        }
+        let histogram = histograms.timestamps.lastIndex(where: range.contains).map {
+            (time: histograms.timestamps[$0], isMarker: histograms.values[$0].isStaleMarker)
+        }
+        let last = (float?.time ?? .min) > (histogram?.time ?? .min) ? float : histogram
+        self = last.map { $0.isMarker ? .stalenessMarker : .value } ?? .noSample
+    }
+}
