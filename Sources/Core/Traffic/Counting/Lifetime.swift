@@ -33,6 +33,8 @@ struct Lifetime {
     let interval: Int64?
     let firstValue: Double
     let lastValue: Double
+    /// The time of the last sample whose value differs from the one before it; `.min` if there is none.
+    private(set) var lastChange = Int64.min
     /// Whether a staleness marker shows that the series has ended.
     let endsWithMarker: Bool
     /// The highest mean rate from the first sample to any of the next nine, in events per millisecond.
@@ -53,6 +55,7 @@ struct Lifetime {
         var start = first.time
         for index in points.indices.dropFirst() {
             let (before, after) = (points[index - 1], points[index])
+            if after.value != before.value { lastChange = after.time }
             let isLong = reading.beginsRun(index)
             let hasNewStart =
                 after.start != before.start && before.time < after.start && after.start < after.time

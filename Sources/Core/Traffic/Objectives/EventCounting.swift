@@ -20,6 +20,9 @@ struct EventCounting {
         var end = Int64.max
         /// The times of the samples that count; nil if all do.
         var measured: Coverage?
+
+        /// The labels that a total shares with its series of good or bad events.
+        var pairLabels: Labels { instrument.labels.setting(Labels.metricName, to: "") }
     }
 
     private let indicator: CounterIndicator
@@ -37,6 +40,8 @@ struct EventCounting {
         "At times no series of good events exists, so all events count as bad."
     private static let severalBuckets: ByteString =
         "The selector of good or bad events matches several buckets of a histogram, and only the highest one counts. Choose one bucket with the label le."
+    /// The bytes for the copies of an entry in the tables that pair it with other entries, without its labels.
+    private static let pairingSize = 2 * MemoryLayout<Entry>.stride
     /// The HA replica labels without `replica`, which applications use for other purposes.
     private static let replicaLabels = Instrument.replicaLabels.filter { $0 != "replica" }
 
@@ -62,6 +67,11 @@ struct EventCounting {
         for index in parts.indices { parts[index].kind = indicator.partKind }
         births.finish(scrapes: times.scrapes)
         if isGood || indicator.hasBucket {
+            try memory.charge(
+                [all, parts].joined().reduce(0) {
+                    $0 + Self.pairingSize + $1.instrument.labels.key.count
+                }
+            )
             let cutoffs = ScrapeCutoffs(of: all + parts, in: indicator, births, times)
             for index in all.indices { all[index].end = cutoffs.end(of: all[index]) }
             for index in parts.indices { parts[index].end = cutoffs.end(of: parts[index]) }
@@ -72,6 +82,10 @@ struct EventCounting {
             entries = try pair(totals: all, buckets: parts, check: check)
         } else if isGood, parts.isEmpty, !all.isEmpty {
             counts.doubts.insert(Self.noGoodSeries)
+        } else if isGood, indicator.partFilter == nil {
+            for span in MissingGoodCounters(totals: all, good: parts, births, times).spans {
+                counts.addDoubt(MissingGoodCounters.warning, in: span)
+            }
         }
         for entry in entries {
             try check()

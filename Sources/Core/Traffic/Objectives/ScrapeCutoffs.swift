@@ -32,7 +32,7 @@ struct ScrapeCutoffs {
             Self.lastWholeScrape(of: $0, interval: births.interval(of: $0[0].target))
         }
         guard indicator.partFilter == nil else { return }
-        for (labels, pair) in Dictionary(grouping: recent, by: Self.pairLabels) {
+        for (labels, pair) in Dictionary(grouping: recent, by: \.pairLabels) {
             guard let lag = Self.lag(in: pair) else { continue }
             if lag.length <= Self.longestWait { ofPairs[labels] = lag.lowerBound }
             let ofTarget = ofTargets[pair[0].target] ?? .max
@@ -42,7 +42,7 @@ struct ScrapeCutoffs {
 
     /// The time after which the samples of an entry do not count yet; `.max` if all count.
     func end(of entry: Entry) -> Int64 {
-        let ofPair = ofPairs.isEmpty ? nil : ofPairs[Self.pairLabels(of: entry)]
+        let ofPair = ofPairs.isEmpty ? nil : ofPairs[entry.pairLabels]
         return min(ofTargets[entry.target] ?? .max, ofPair ?? .max)
     }
 
@@ -62,9 +62,5 @@ struct ScrapeCutoffs {
             other.interruptions.last?.span.upperBound ?? .min <= end
         else { return nil }
         return end...other.span.upperBound
-    }
-
-    private static func pairLabels(of entry: Entry) -> Labels {
-        entry.instrument.labels.setting(Labels.metricName, to: "")
     }
 }

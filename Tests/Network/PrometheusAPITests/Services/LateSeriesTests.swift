@@ -86,6 +86,63 @@ import Traffic
         #expect(budget.text(of: "warnings").contains("one is late") == (delay > 60))
     }
 
+    @Test(arguments: Effort.seeds(0..<100 as Range<UInt64>), [false, true])
+    func `a late good counter never invents bad events without a warning`(
+        seed: UInt64,
+        isFlushed: Bool
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        // From no delay to more than an hour, in whole scrapes.
+        let delay =
+            5
+            * Double(
+                Int.random(in: 0...1 << Int.random(in: 2...10, using: &random), using: &random)
+            )
+        let (extra, replicas) = (seed % 2 == 0 ? "" : "a", seed % 4 < 2 ? [""] : ["0", "1"])
+        let node = MeshNode()
+        try await node.write(
+            replicas.flatMap { replica in
+                [
+                    Input.series(["__name__": "all", "prometheus_replica": replica], every: 5) {
+                        10 * ($0 + 7200)
+                    },
+                    Input.series(
+                        ["__name__": "good", "prometheus_replica": replica, "cache": extra],
+                        every: 5
+                    ) { -$0 < delay ? nil : 10 * ($0 + 7200) },
+                ]
+            }
+        )
+        if isFlushed { _ = await node.node.ingester.flushAll() }
+        let objective = try MeshNode.objective("total: all, good: good, period: 12h")
+        let budget = try await node.budget(of: objective, isLive: true)
+        let waits = delay <= (extra.isEmpty ? 300 : 60)
+        #expect(budget["bad"]?.number == (waits ? 0 : 10 * delay), "\(delay) s")
+        #expect(budget.text(of: "warnings").contains("late or dropped") == !waits, "\(delay) s")
+    }
+
+    /// The series of one handler expire while they are idle, the good one first.
+    @Test(arguments: ["", "a"])
+    func `an idle good counter expires without a warning`(extra: String) async throws {
+        let node = MeshNode()
+        try await node.write(
+            [("all", "", -3000.0), ("good", extra, -3300)].flatMap { name, extra, end in
+                [
+                    Input.series(["__name__": name, "handler": "busy", "cache": extra]) {
+                        $0 + 7200
+                    },
+                    Input.series(["__name__": name, "handler": "idle", "cache": extra]) {
+                        $0 > end ? nil : min($0, -3600) + 7200
+                    },
+                ]
+            }
+        )
+        let objective = try MeshNode.objective("total: all, good: good, period: 12h")
+        let budget = try await node.budget(of: objective, isLive: true)
+        #expect(budget["events"]?.number == 10_800 && budget["bad"]?.number == 0)
+        #expect(!budget.text(of: "warnings").contains("late"))
+    }
+
     @Test(arguments: [(delay: 60.0, hasMarker: false), (300, false), (300, true)])
     func `a workload waits for a bucket with a warning, but not for one that has ended`(
         delay: Double,
@@ -118,6 +175,7 @@ import Traffic
             },
         ])
         let objective = try MeshNode.objective("total: all, good: good, period: 12h")
-        #expect(try await node.budget(of: objective, isLive: true)["bad"]?.number == 300)
+        let budget = try await node.budget(of: objective, isLive: true)
+        #expect(budget["bad"]?.number == 300 && !budget.text(of: "warnings").contains("late"))
     }
 }
