@@ -13,6 +13,9 @@ struct BirthCheck {
     /// The warning for a target that is scraped again after a long gap.
     let unscraped: ByteString
 
+    private static let movedCutoffs: ByteString =
+        "Late samples arrived during the count, so the newest events may be missing or wrong."
+
     func count(
         _ slots: Slots,
         _ count: (CountingTimes, _ hasLongerLookback: Bool) async throws -> TrafficCounts
@@ -58,8 +61,8 @@ struct BirthCheck {
         for series in returns.series.values where !returns.targets.contains(series.gap.upperBound) {
             counts.addDoubt(series.warning, at: series.gap.upperBound)
         }
-        let isComplete = returns.isComplete && hasAllRemovals && counts.missedCutoffs.isEmpty
-        return isComplete ? counts : unchecked(counts)
+        if !counts.missedCutoffs.isEmpty { counts.doubts.insert(Self.movedCutoffs) }
+        return returns.isComplete && hasAllRemovals ? counts : unchecked(counts)
     }
 
     private func needsLongerLookback(_ counts: TrafficCounts) async throws -> Bool {
