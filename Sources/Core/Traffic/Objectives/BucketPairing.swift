@@ -67,14 +67,38 @@ struct BucketPairing {
             if limited.measured != nil { leftOut += total.life.runs.flatMap(measured.gaps) }
             entries.append(limited)
         }
-        // A total that the filter excludes, such as that of failed requests, needs no bucket. But it must not be all
-        // that counts while the other totals are left out.
+        entries += try limit(excluded: excluded, leftOut: leftOut, ofAnyBucket, check: check)
+        for bucket in buckets where unpaired[bucket.instrument.labels] != nil {
+            try check()
+            if !needsTotal(bucket) {
+                entries.append(bucket)
+            } else if !covers(Coverage(), bucket), !times.mayBeInTransit(bucket.life) {
+                doubts.insert(Self.missingTotal)
+            }
+        }
+        return entries
+    }
+
+    /// Returns the totals that the selector of the buckets excludes, such as those of failed requests.
+    ///
+    /// They need no bucket, but they must not be all that counts while the other totals are left out.
+    ///
+    /// - Parameters:
+    ///   - leftOut: The times in which other totals do not count.
+    ///   - ofAnyBucket: The times in which any bucket has samples.
+    private mutating func limit(
+        excluded: [Entry],
+        leftOut: [ClosedRange<Int64>],
+        _ ofAnyBucket: Coverage,
+        check: () throws -> Void
+    ) throws -> [Entry] {
         let withoutBuckets = Coverage(Coverage(leftOut).spans.flatMap(ofAnyBucket.gaps))
         let otherTimes = Coverage(
             withoutBuckets.gaps(within: times.samples.start...times.samples.end)
         )
         try memory.charge(32 * (leftOut.count + otherTimes.spans.count))
         let explained = Coverage(ofAnyBucket.spans + withoutBuckets.spans)
+        var entries: [Entry] = []
         for total in excluded {
             try check()
             if indicator.partKind == .good, !covers(explained, total),
@@ -84,19 +108,15 @@ struct BucketPairing {
             }
             entries.append(limit(total, to: otherTimes))
         }
-        for bucket in buckets where unpaired[bucket.instrument.labels] != nil {
-            try check()
-            let labels = bucket.instrument.labels
-            let needsTotal = [labels, labels.replacingSuffix("_bucket", with: "_count")].contains {
-                indicator.total.matchers.allMatch($0)
-            }
-            if !needsTotal {
-                entries.append(bucket)
-            } else if !covers(Coverage(), bucket), !times.mayBeInTransit(bucket.life) {
-                doubts.insert(Self.missingTotal)
-            }
-        }
         return entries
+    }
+
+    /// Whether the selector of the total would match the total of the bucket's own histogram.
+    private func needsTotal(_ bucket: Entry) -> Bool {
+        let labels = bucket.instrument.labels
+        return [labels, labels.replacingSuffix("_bucket", with: "_count")].contains {
+            indicator.total.matchers.allMatch($0)
+        }
     }
 
     /// Returns the total with only the events of the `measured` times.
