@@ -23,12 +23,10 @@ struct BucketWatch: Service {
 
     func run() async throws {
         var failing = Reminder(every: Self.reminderInterval, on: clock)
-        var stopped = failing
+        var (stopped, refused) = (failing, failing)
         let job = PeriodicJob(every: interval, jitter: 0.8...1.2, startsAtOnce: true, on: clock)
         await job.run {
-            // Ignore errors, because `StoreWatch` reports an unavailable database.
-            guard let state = try? await store.objectCatalog.state(),
-                bucket != nil || !state.location.isEmpty
+            guard let state = await readState(&refused), bucket != nil || !state.location.isEmpty
             else { return }
             await record(state)
             if stopped.isDue(while: state.isMovedBack && moving?.movesBlocks == true) {
@@ -45,6 +43,21 @@ struct BucketWatch: Service {
             if failing.isDue(while: failure != nil), let failure {
                 logger.warning("cannot read the bucket", metadata: ["error": "\(failure)"])
             }
+        }
+    }
+
+    /// Logs only refusals, because `StoreWatch` reports a database that does not answer.
+    private func readState(_ reminder: inout Reminder) async -> BucketState? {
+        do {
+            return try await store.objectCatalog.state()
+        } catch {
+            if let cause = (error as? StoreError)?.refusal, reminder.isDue(while: true) {
+                logger.warning(
+                    "cannot read the state of the bucket",
+                    metadata: ["error": "\(cause)"]
+                )
+            }
+            return nil
         }
     }
 
