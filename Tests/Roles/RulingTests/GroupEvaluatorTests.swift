@@ -74,6 +74,44 @@ import Testing
         }
     }
 
+    /// Cannot read more than one lookback period, as if older samples were in a store that does not answer.
+    private struct RecentReader: ExpressionEvaluator, StalenessReader {
+        let tenant: MemoryTenant
+
+        func ending(
+            matching matchers: [LabelMatcher],
+            of id: TenantID,
+            reading sources: [TenantID],
+            at times: ClosedRange<Int64>
+        ) throws -> SeriesEnding {
+            guard times.count == 1 else { throw RuleFault(message: "the store does not answer") }
+            return tenant.ending(matching: matchers, of: id, reading: sources, at: times)
+        }
+
+        func evaluate(
+            _ expression: String,
+            of id: TenantID,
+            reading sources: [TenantID],
+            at time: Int64
+        ) async throws -> [SampledSeries] {
+            try await tenant.evaluate(expression, of: id, reading: sources, at: time)
+        }
+
+        func result(
+            of expression: String,
+            of id: TenantID,
+            reading sources: [TenantID],
+            at time: Int64
+        ) async throws -> ExpressionResult {
+            try await ChunkReader(tenant: tenant).result(
+                of: expression,
+                of: id,
+                reading: sources,
+                at: time
+            )
+        }
+    }
+
     /// Fails every query.
     private struct FailingReader: ExpressionEvaluator {
         func evaluate(
@@ -278,7 +316,7 @@ import Testing
         #expect(Set(sent.filter(\.isResolved).map(\.endsAt)).count == ends)
     }
 
-    /// The recording `up` has a value or a marker in each minute up to `last`; each later evaluation succeeds or not.
+    /// The recording `up` has a value in each minute up to `last`, and with even seeds a marker one minute later.
     @Test(arguments: Effort.seeds(0..<200 as Range<UInt64>))
     func `only a marker ends the alert over a recording, whichever evaluations fail or are missed`(
         seed: UInt64
@@ -305,6 +343,28 @@ import Testing
                 _ = try await bench.evaluate(failing, sentUntil: 99)
             }
             time += 1 + outage
+        }
+    }
+
+    @Test(
+        arguments: [
+            (expression: "up == 0", alerts: 1), ("max_over_time(up[15m]) == 0", 1),
+            ("vector(time() % 120) > 0 unless on() up", 0),
+        ],
+        [false, true]
+    )
+    func
+        `a stopped recording is found long before the result changes, or assumed if the search fails`(
+            rule: (expression: String, alerts: Int),
+            searchFails: Bool
+        ) async throws
+    {
+        var bench = try Bench(up: "0x3", "  - {alert: A, expr: '\(rule.expression)'}\n")
+        if searchFails { bench.reader = RecentReader(tenant: bench.tenant) }
+        for time in 0...30 as ClosedRange<Int64> {
+            if time == 4 { bench.options.mayLackRecording = { _ in true } }
+            _ = try await bench.evaluate(time, sentUntil: 99)
+            #expect(bench.alerts.count == rule.alerts, "at \(time)")
         }
     }
 

@@ -99,7 +99,7 @@ package struct GroupEvaluator: Sendable {
                 interval: interval,
                 slot: slot,
                 sampleTime: slot - offset,
-                lastComplete: min(state.rules[index].completeAt ?? .max, slot - offset)
+                gapSearchStart: min(state.rules[index].gapSearchStart ?? .max, slot - offset)
             )
             try await traced("evaluate rule") { span async throws(EvaluationPostponed) in
                 span?.set("engram.rule.name", rule.name)

@@ -19,6 +19,15 @@ extension RuleEvaluation {
     /// The maximum time for which rules wait for a sender that is down, in milliseconds.
     static let maximumSilence: Int64 = 3_600_000
 
+    /// The ``RuleState/gapSearchStart`` after a result whose samples are not found to be missing.
+    ///
+    /// During an outage it stays behind, because a recording may have stopped without changing the result yet. The
+    /// distance is limited, because a tenant that rarely sends samples is always in an outage.
+    var nextGapSearchStart: Int64 {
+        guard options.mayLackRecording != nil else { return sampleTime }
+        return max(gapSearchStart, sampleTime - Self.maximumSilence)
+    }
+
     /// Checks whether samples that the rule reads are missing.
     ///
     /// Call it only if the result has changed, since it may run queries.
@@ -28,7 +37,7 @@ extension RuleEvaluation {
     func missingSamples(_ state: inout RuleState) async throws -> MissingSamples? {
         if let missing = try await missingOfSender() {
             // Remember the gap: when the sender is back, this rule may be evaluated before the recording has caught up.
-            state.completeAt = min(lastComplete, options.newestSent ?? .max)
+            state.gapSearchStart = gapSearchStart
             return missing
         }
         guard let mayLackRecording = options.mayLackRecording else { return nil }
@@ -36,13 +45,13 @@ extension RuleEvaluation {
             guard let name = selector.metric, mayLackRecording(name),
                 await hasStopped(selector, state)
             else { continue }
-            state.completeAt = lastComplete
+            state.gapSearchStart = gapSearchStart
             return MissingSamples(reason: "an outage has stopped the recording of \(name)")
         }
         return nil
     }
 
-    /// Whether a selector's series have disappeared without a staleness marker since ``lastComplete``, and are still gone.
+    /// Whether a selector's series have disappeared without a staleness marker since ``gapSearchStart``, and are still gone.
     private func hasStopped(_ selector: [LabelMatcher], _ state: RuleState) async -> Bool {
         guard let reader = context.evaluator as? any StalenessReader else { return false }
         func ending(since start: Int64) async throws -> SeriesEnding {
@@ -53,15 +62,15 @@ extension RuleEvaluation {
                 at: start...sampleTime
             )
         }
-        do {
-            guard try await ending(since: sampleTime) == .noSample else { return false }
-            // The margin covers rules whose range is a little longer than the lookback period.
-            return try await ending(since: lastComplete - 2 * max(interval, Self.silence)) == .value
-        } catch {
-            // During a store outage these reads can fail although the rule's own query succeeded, so fall back to its
-            // sample count.
+        // During a store outage this read can fail although the rule's own query succeeded, so fall back to its sample
+        // count.
+        guard let current = try? await ending(since: sampleTime) else {
             return state.samplesRead == 0
         }
+        guard current == .noSample else { return false }
+        // The margin covers the time until an outage is noticed.
+        let earlier = try? await ending(since: gapSearchStart - 2 * max(interval, Self.silence))
+        return earlier == nil || earlier == .value
     }
 
     private func missingOfSender() async throws -> MissingSamples? {

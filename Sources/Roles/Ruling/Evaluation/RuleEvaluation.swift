@@ -22,8 +22,8 @@ struct RuleEvaluation {
     var slot: Int64
     /// The evaluation time minus the query offset; the query runs at this time, and written samples have it.
     var sampleTime: Int64
-    /// The rule's ``RuleState/completeAt`` before this evaluation.
-    let lastComplete: Int64
+    /// The rule's ``RuleState/gapSearchStart`` before this evaluation.
+    let gapSearchStart: Int64
 
     func run(_ state: inout RuleState) async throws(EvaluationPostponed) {
         let start = context.clock()
@@ -38,7 +38,7 @@ struct RuleEvaluation {
                 )
             }
             let result = try await result(of: rule.expression, at: sampleTime)
-            state.completeAt = sampleTime
+            state.gapSearchStart = nextGapSearchStart
             state.samplesRead = result.samplesRead ?? 0
             state.warning =
                 result.warning ?? (rule.kind == .recording ? result.recordingWarning : nil)
@@ -59,7 +59,7 @@ struct RuleEvaluation {
         } catch {
             state.lastError = try fail(with: error, &state)
             state.isQueryFailed = true
-            state.completeAt = lastComplete
+            state.gapSearchStart = gapSearchStart
         }
         state.health = state.lastError.isEmpty ? .good : .failed
         if state.health == .failed { state.failureCount += 1 }

@@ -37,8 +37,10 @@ package struct RuleState: Sendable, Equatable, Codable {
     var written: [Labels] = []
     /// The first evaluation time that a recording rule has left out, and has to catch up on.
     var waitingSince: Int64?
-    /// The time of the last query that succeeded and whose samples were not found to be missing.
-    var completeAt: Int64?
+    /// The query time from which the next evaluation searches for recordings that an outage has stopped.
+    ///
+    /// It is the time of the last result before the outage, and does not advance while the rule fails or is held.
+    var gapSearchStart: Int64?
     /// Whether the last evaluation failed with a transient error.
     var wasUnavailable: Bool?
 
