@@ -27,8 +27,8 @@ struct TrafficCounts: Sendable {
     private var doubtedHours: [ByteString: Coverage] = [:]
     /// Whether the first value of a series was left out, because it may be old.
     var hasUnexplainedBirths = false
-    /// Whether the buckets of a histogram have changed, so that an exact count needs all buckets with all samples.
-    var hasChangedBuckets = false
+    /// Whether an exact count needs all buckets and no summaries, as when the buckets of a histogram have changed.
+    var needsAllSamples = false
     /// The times at which a count had to end among samples that a block summary omits, so that it is too low.
     var missedCutoffs: Set<Int64> = []
     var newTargets = NewTargets()

@@ -51,11 +51,11 @@ struct CounterIndicator: Sendable {
         }
         try await counts.addInParts(slots.range, from: storage, sources: sources) { slots, memory in
             if case let quick = try await count(slots, readsAll: false, memory.part()),
-                !quick.hasChangedBuckets
+                !quick.needsAllSamples
             {
                 return quick
             }
-            // All buckets need more memory, so these days are divided again.
+            // All samples need more memory, so these days are divided again.
             var counts = TrafficCounts(slots, in: memory)
             try await counts.addInParts(slots.range, from: storage) {
                 try await count($0, readsAll: true, $1)

@@ -83,8 +83,17 @@ struct EventCounting {
         } else if isGood, parts.isEmpty, !all.isEmpty {
             counts.doubts.insert(Self.noGoodSeries)
         } else if isGood, indicator.partFilter == nil {
-            for span in MissingGoodCounters(totals: all, good: parts, births, times).spans {
-                counts.addDoubt(MissingGoodCounters.warning, in: span)
+            let missing = MissingGoodCounters(
+                totals: all,
+                good: parts,
+                births: births,
+                times: times
+            )
+            if missing.hasTargetWithoutCounter { counts.doubts.insert(MissingGoodCounters.absent) }
+            for span in try missing.spansAfterEnds(check: check) {
+                counts.addDoubt(MissingGoodCounters.ended, in: span)
+                // A summary does not show when a counter became idle.
+                counts.needsAllSamples = true
             }
         }
         for entry in entries {
@@ -162,7 +171,7 @@ struct EventCounting {
         }
         let entries = try pairing.pair(totals: totals, buckets: buckets, check: check)
         counts.doubts.formUnion(pairing.doubts)
-        counts.hasChangedBuckets = pairing.hasChanges
+        counts.needsAllSamples = pairing.hasChanges
         return entries
     }
 

@@ -50,7 +50,7 @@ import Traffic
             let seconds = 7200 - (series.compactMap { delays[$0] }.max() ?? 0)
             #expect(budget["events"]?.number == 10 * seconds, "\(fields), \(delays)")
             #expect(budget["bad"]?.number == 4 * seconds, "\(fields), \(delays)")
-            #expect(!budget.text(of: "warnings").contains("could not be read"))
+            #expect(!budget.text(of: "warnings").contains(/could not be read|Late samples/))
         }
     }
 
@@ -122,25 +122,57 @@ import Traffic
     }
 
     /// The series of one handler expire while they are idle, the good one first.
-    @Test(arguments: ["", "a"])
-    func `an idle good counter expires without a warning`(extra: String) async throws {
+    @Test(arguments: ["", "a"], [false, true])
+    func `an idle good counter expires without a warning`(
+        extra: String,
+        isFlushed: Bool
+    ) async throws {
         let node = MeshNode()
         try await node.write(
-            [("all", "", -3000.0), ("good", extra, -3300)].flatMap { name, extra, end in
+            [("all", "", -4200.0), ("good", extra, -4500)].flatMap { name, extra, end in
                 [
                     Input.series(["__name__": name, "handler": "busy", "cache": extra]) {
                         $0 + 7200
                     },
                     Input.series(["__name__": name, "handler": "idle", "cache": extra]) {
-                        $0 > end ? nil : min($0, -3600) + 7200
+                        $0 > end ? nil : min($0, -5400) + 7200
                     },
                 ]
             }
         )
+        if isFlushed { _ = await node.node.ingester.flushAll() }
         let objective = try MeshNode.objective("total: all, good: good, period: 12h")
         let budget = try await node.budget(of: objective, isLive: true)
-        #expect(budget["events"]?.number == 10_800 && budget["bad"]?.number == 0)
+        #expect(budget["events"]?.number == 9000 && budget["bad"]?.number == 0)
         #expect(!budget.text(of: "warnings").contains("late"))
+    }
+
+    /// The good counter of the second series ends after 20 minutes; its sender may be down for the next 20.
+    @Test(
+        arguments: [
+            (label: "handler", period: "12h", warning: "late or dropped"),
+            ("instance", "12h", "late or dropped"), ("instance", "1h", "no counter of good events"),
+        ],
+        [0.0, 1200]
+    )
+    func `a dropped good counter is noticed beside an idle series`(
+        input: (label: String, period: String, warning: String),
+        outage: Double
+    ) async throws {
+        let node = MeshNode()
+        func labels(_ name: String, _ value: String) -> Labels {
+            Labels([("__name__", name), (input.label, value), ("cache", name == "good" ? "a" : "")])
+        }
+        try await node.write([
+            Input.series(labels("all", "1")) { _ in 0 },
+            Input.series(labels("good", "1")) { _ in 0 },
+            Input.series(labels("all", "2")) { $0 > -6000 && $0 < outage - 6000 ? nil : $0 + 7200 },
+            Input.series(labels("good", "2")) { $0 > -6000 ? nil : $0 + 7200 },
+        ])
+        let objective = try MeshNode.objective("total: all, good: good, period: \(input.period)")
+        let budget = try await node.budget(of: objective, isLive: true)
+        #expect(budget["bad"]?.number == (input.period == "1h" ? 3600 : 6000))
+        #expect(budget.text(of: "warnings").contains(input.warning))
     }
 
     @Test(arguments: [(delay: 60.0, hasMarker: false), (300, false), (300, true)])
