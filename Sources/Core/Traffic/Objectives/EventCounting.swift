@@ -66,13 +66,15 @@ struct EventCounting {
             ?? survey(part, indicator.part, as: indicator.partKind, check: check)
         for index in parts.indices { parts[index].kind = indicator.partKind }
         births.finish(scrapes: times.scrapes)
-        if isGood || indicator.hasBucket {
+        if isGood || indicator.partFilter == nil {
             try memory.charge(
                 [all, parts].joined().reduce(0) {
-                    $0 + Self.pairingSize + $1.instrument.labels.key.count
+                    $0 + Self.pairingSize + 4 * $1.instrument.labels.key.count
                 }
             )
-            let cutoffs = ScrapeCutoffs(of: all + parts, in: indicator, births, times)
+        }
+        if isGood || indicator.hasBucket {
+            let cutoffs = ScrapeCutoffs(totals: all, parts: parts, in: indicator, births, times)
             for index in all.indices { all[index].end = cutoffs.end(of: all[index]) }
             for index in parts.indices { parts[index].end = cutoffs.end(of: parts[index]) }
             if cutoffs.hasLateSeries { counts.doubts.insert(ScrapeCutoffs.warning) }
@@ -82,19 +84,8 @@ struct EventCounting {
             entries = try pair(totals: all, buckets: parts, check: check)
         } else if isGood, parts.isEmpty, !all.isEmpty {
             counts.doubts.insert(Self.noGoodSeries)
-        } else if isGood, indicator.partFilter == nil {
-            let missing = MissingGoodCounters(
-                totals: all,
-                good: parts,
-                births: births,
-                times: times
-            )
-            if missing.hasTargetWithoutCounter { counts.doubts.insert(MissingGoodCounters.absent) }
-            for span in try missing.spansAfterEnds(check: check) {
-                counts.addDoubt(MissingGoodCounters.ended, in: span)
-                // A summary does not show when a counter became idle.
-                counts.needsAllSamples = true
-            }
+        } else if indicator.partFilter == nil, !parts.isEmpty {
+            try noteMissingCounters(totals: all, parts: parts, check: check)
         }
         for entry in entries {
             try check()
@@ -175,11 +166,42 @@ struct EventCounting {
         return entries
     }
 
-    private mutating func count(_ entry: Entry) throws {
-        let (life, parts, bound) = (entry.life, entry.instrument.parts, entry.bound)
+    /// Warns about the times in which totals have events while a separate counter of good or bad events is missing.
+    private mutating func noteMissingCounters(
+        totals: [Entry],
+        parts: [Entry],
+        check: () throws -> Void
+    ) throws {
+        let pairing = try CounterPairing(
+            totals: totals,
+            parts: parts,
+            of: indicator,
+            births,
+            times,
+            check: check
+        )
+        for span in try pairing.spansAfterEnds(beside: totals, check: check) {
+            counts.addDoubt(CounterPairing.ended, in: span)
+        }
+        for var total in totals where indicator.partKind == .good {
+            try check()
+            total.measured = pairing.timesWithoutCounter(of: total)
+            guard total.measured?.overlaps(times.slots.range) == true else { continue }
+            try fillRow(total, total.part, growth(of: total)) { _ in true }
+            for slot in row.indices where row[slot] > 0 {
+                counts.addDoubt(CounterPairing.withoutGood, in: times.slots[slot])
+            }
+        }
+        // A long count reads summaries, which do not show exactly when a counter had its last event.
+        counts.needsAllSamples =
+            times.slots.range.length > TrafficCounter.shortRange
+            && !counts.doubts.isDisjoint(with: [CounterPairing.ended, CounterPairing.withoutGood])
+    }
+
+    private func growth(of entry: Entry) -> Growth {
         var growth = Growth(
             entry.instrument.isOfDeltas ? .delta : .counter,
-            of: life,
+            of: entry.life,
             part: entry.part,
             of: entry.instrument,
             births,
@@ -187,6 +209,12 @@ struct EventCounting {
         )
         growth.end = entry.end
         growth.limit(to: entry.measured)
+        return growth
+    }
+
+    private mutating func count(_ entry: Entry) throws {
+        let (life, parts, bound) = (entry.life, entry.instrument.parts, entry.bound)
+        var growth = growth(of: entry)
         let (budget, coverage) = (
             entry.instrument.labels.keeping(grouping), life.coverage(interval: growth.interval)
         )

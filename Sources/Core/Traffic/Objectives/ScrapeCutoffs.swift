@@ -8,6 +8,8 @@ struct ScrapeCutoffs {
 
     /// Whether one series of a pair is further behind than the other series of its target wait for.
     private(set) var hasLateSeries = false
+    /// Whether the totals come from other targets than the good or bad events; all targets then wait for each other.
+    private let joinsTargets: Bool
     private let ofTargets: [Labels: Int64]
     /// The cutoffs of a total and its series of good or bad events, by their common labels.
     private var ofPairs: [Labels: Int64] = [:]
@@ -20,22 +22,27 @@ struct ScrapeCutoffs {
     private static let longestWait = 5 * Slots.minute
 
     init(
-        of entries: [Entry],
+        totals: [Entry],
+        parts: [Entry],
         in indicator: CounterIndicator,
         _ births: Births,
         _ times: CountingTimes
     ) {
-        let recent = entries.filter {
+        let recent = (totals + parts).filter {
             !$0.instrument.isOfDeltas && times.mayBeInTransit($0.life.span.upperBound)
         }
-        ofTargets = Dictionary(grouping: recent, by: \.target).compactMapValues {
-            Self.lastWholeScrape(of: $0, interval: births.interval(of: $0[0].target))
-        }
+        let joinsTargets =
+            !parts.isEmpty && Set(totals.map(\.target)).isDisjoint(with: parts.lazy.map(\.target))
+        self.joinsTargets = joinsTargets
+        ofTargets = Dictionary(grouping: recent) { joinsTargets ? .empty : $0.target }
+            .compactMapValues {
+                Self.lastWholeScrape(of: $0, interval: births.interval(of: $0[0].target))
+            }
         guard indicator.partFilter == nil else { return }
         for (labels, pair) in Dictionary(grouping: recent, by: \.pairLabels) {
             guard let lag = Self.lag(in: pair) else { continue }
             if lag.length <= Self.longestWait { ofPairs[labels] = lag.lowerBound }
-            let ofTarget = ofTargets[pair[0].target] ?? .max
+            let ofTarget = cutoffOfTarget(of: pair[0])
             if lag.lowerBound < min(ofTarget, times.slots.range.upperBound) { hasLateSeries = true }
         }
     }
@@ -43,7 +50,11 @@ struct ScrapeCutoffs {
     /// The time after which the samples of an entry do not count yet; `.max` if all count.
     func end(of entry: Entry) -> Int64 {
         let ofPair = ofPairs.isEmpty ? nil : ofPairs[entry.pairLabels]
-        return min(ofTargets[entry.target] ?? .max, ofPair ?? .max)
+        return min(cutoffOfTarget(of: entry), ofPair ?? .max)
+    }
+
+    private func cutoffOfTarget(of entry: Entry) -> Int64 {
+        ofTargets[joinsTargets ? .empty : entry.target] ?? .max
     }
 
     /// Waits for any series of a target, but only briefly, because the series may have ended.

@@ -86,39 +86,45 @@ import Traffic
         #expect(budget.text(of: "warnings").contains("one is late") == (delay > 60))
     }
 
-    @Test(arguments: Effort.seeds(0..<100 as Range<UInt64>), [false, true])
-    func `a late good counter never invents bad events without a warning`(
+    /// The labels that the counter of good or bad events has in addition to, or instead of, those of its total.
+    private static let layouts: [(name: String, value: String)] = [
+        ("cache", ""), ("cache", "a"), ("pod", "other"),
+    ]
+
+    @Test(arguments: Effort.seeds(0..<240 as Range<UInt64>), ["good", "bad"])
+    func `a counter that is more than a minute late is waited for, or has a warning`(
         seed: UInt64,
-        isFlushed: Bool
+        kind: String
     ) async throws {
         var random = SeededGenerator(seed: seed)
         // From no delay to more than an hour, in whole scrapes.
-        let delay =
-            5
-            * Double(
-                Int.random(in: 0...1 << Int.random(in: 2...10, using: &random), using: &random)
-            )
-        let (extra, replicas) = (seed % 2 == 0 ? "" : "a", seed % 4 < 2 ? [""] : ["0", "1"])
+        let longest = 1 << Int.random(in: 2...10, using: &random)
+        let delay = 5 * Double(Int.random(in: 0...longest, using: &random))
+        let layout = Self.layouts[Int(seed % 3)]
         let node = MeshNode()
         try await node.write(
-            replicas.flatMap { replica in
+            (Bool.random(using: &random) ? [""] : ["0", "1"]).flatMap { replica in
                 [
                     Input.series(["__name__": "all", "prometheus_replica": replica], every: 5) {
                         10 * ($0 + 7200)
                     },
                     Input.series(
-                        ["__name__": "good", "prometheus_replica": replica, "cache": extra],
+                        Labels([("__name__", "part"), ("prometheus_replica", replica), layout]),
                         every: 5
-                    ) { -$0 < delay ? nil : 10 * ($0 + 7200) },
+                    ) { -$0 < delay ? nil : 5 * ($0 + 7200) },
                 ]
             }
         )
-        if isFlushed { _ = await node.node.ingester.flushAll() }
-        let objective = try MeshNode.objective("total: all, good: good, period: 12h")
+        if Bool.random(using: &random) { _ = await node.node.ingester.flushAll() }
+        let objective = try MeshNode.objective("total: all, \(kind): part, period: 12h")
         let budget = try await node.budget(of: objective, isLive: true)
-        let waits = delay <= (extra.isEmpty ? 300 : 60)
-        #expect(budget["bad"]?.number == (waits ? 0 : 10 * delay), "\(delay) s")
-        #expect(budget.text(of: "warnings").contains("late or dropped") == !waits, "\(delay) s")
+        // A late bad counter invents nothing, so the total does not wait for it.
+        let waits = kind == "good" && delay <= (layout.value.isEmpty ? 300 : 60)
+        let (all, part) = (10 * (7200 - (waits ? delay : 0)), 5 * (7200 - delay))
+        #expect(budget["events"]?.number == all, "\(delay) s")
+        #expect(budget["bad"]?.number == (kind == "good" ? all - part : part), "\(delay) s")
+        let isWarned = budget.text(of: "warnings").contains("late or dropped")
+        #expect(isWarned == (!waits && delay > 60), "\(delay) s")
     }
 
     /// The series of one handler expire while they are idle, the good one first.
@@ -147,32 +153,35 @@ import Traffic
         #expect(!budget.text(of: "warnings").contains("late"))
     }
 
-    /// The good counter of the second series ends after 20 minutes; its sender may be down for the next 20.
+    /// The good counter of the second series ends at `end`, perhaps before its first sample.
     @Test(
-        arguments: [
-            (label: "handler", period: "12h", warning: "late or dropped"),
-            ("instance", "12h", "late or dropped"), ("instance", "1h", "no counter of good events"),
-        ],
-        [0.0, 1200]
+        arguments: ["handler", "instance"],
+        [(end: -9000.0, hasMarker: false), (-6000, false), (-6000, true), (-600, true)]
     )
     func `a dropped good counter is noticed beside an idle series`(
-        input: (label: String, period: String, warning: String),
-        outage: Double
+        label: String,
+        drop: (end: Double, hasMarker: Bool)
     ) async throws {
         let node = MeshNode()
         func labels(_ name: String, _ value: String) -> Labels {
-            Labels([("__name__", name), (input.label, value), ("cache", name == "good" ? "a" : "")])
+            Labels([("__name__", name), (label, value), ("cache", name == "good" ? "a" : "")])
         }
-        try await node.write([
+        let series = [
             Input.series(labels("all", "1")) { _ in 0 },
             Input.series(labels("good", "1")) { _ in 0 },
-            Input.series(labels("all", "2")) { $0 > -6000 && $0 < outage - 6000 ? nil : $0 + 7200 },
-            Input.series(labels("good", "2")) { $0 > -6000 ? nil : $0 + 7200 },
-        ])
-        let objective = try MeshNode.objective("total: all, good: good, period: \(input.period)")
-        let budget = try await node.budget(of: objective, isLive: true)
-        #expect(budget["bad"]?.number == (input.period == "1h" ? 3600 : 6000))
-        #expect(budget.text(of: "warnings").contains(input.warning))
+            Input.series(labels("all", "2")) { $0 + 7200 },
+            Input.series(labels("good", "2")) {
+                $0 <= drop.end
+                    ? $0 + 7200 : drop.hasMarker && $0 == drop.end + 30 ? StaleMarker.value : nil
+            },
+        ]
+        try await node.write(series.filter { !$0.samples.isEmpty })
+        for (period, seconds) in [("12h", 7200.0), ("1h", 3600)] {
+            let objective = try MeshNode.objective("total: all, good: good, period: \(period)")
+            let budget = try await node.budget(of: objective, isLive: true)
+            #expect(budget["bad"]?.number == min(seconds, -drop.end))
+            #expect(budget.text(of: "warnings").contains("no counter of good events"))
+        }
     }
 
     @Test(arguments: [(delay: 60.0, hasMarker: false), (300, false), (300, true)])
@@ -208,6 +217,7 @@ import Traffic
         ])
         let objective = try MeshNode.objective("total: all, good: good, period: 12h")
         let budget = try await node.budget(of: objective, isLive: true)
-        #expect(budget["bad"]?.number == 300 && !budget.text(of: "warnings").contains("late"))
+        #expect(budget["bad"]?.number == 300)
+        #expect(budget.text(of: "warnings").contains("no counter of good events"))
     }
 }
