@@ -27,8 +27,9 @@ package final class MemberLifecycle: Sendable {
         var passage = Passage.before
         /// Whether it had samples to store when it began to leave.
         var needsStore = true
-        /// The time by which all processes know that the ingester has started; nil before it is on the ring,
-        /// `Int64.max` once reported.
+        /// The uptime by which all processes will have seen that the ingester has started.
+        ///
+        /// The value is nil until the ingester is on the ring, and `Int64.max` after `noteKnown()` has been called.
         var knownAt: Int64?
         /// The time since which all calls to the store have failed; nil if the last call succeeded.
         var failingSince: Int64?

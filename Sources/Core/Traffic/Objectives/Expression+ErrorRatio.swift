@@ -35,7 +35,7 @@ extension Expression {
             filter.left = try filter.left.completed(inUnions: inUnions)
             return .binary(filter)
         case .binary(let union) where union.operation == .or && inUnions && mayHaveLabels:
-            // Give each `absent` its own default, because its labels may make it a separate budget.
+            // Each `absent` gets its own default, because operands with different labels belong to different budgets.
             return try withZeros(
                 labelledLike: try alternatives.compactMap { try $0.duringOutage() }
             )

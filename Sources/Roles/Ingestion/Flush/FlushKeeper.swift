@@ -117,7 +117,8 @@ public final class FlushKeeper: BlockStore {
         let (term, seen) = (history.currentTerm, state.withLock { $0.deletionsSeen })
         let isNew = try await store.publish(block)
         var kept = block
-        // Record the deletions seen so far, so that pending and later ones apply if the block is stored again.
+        // The copy records the newest deletion that does not apply to it. If the block is stored again, all deletions
+        // with higher numbers are applied to it.
         kept.deletionsSeen = block.deletionsSeen ?? seen
         let (entry, evicted) = state.withLock { $0.journal.add(block.record, in: term) }
         notKept.increment(by: evicted.count)

@@ -26,7 +26,7 @@ struct BatchAppend {
     /// The samples of all slices that were stored, and those that were there already.
     private(set) var storedCount = 0
     private(set) var duplicates = 0
-    /// The last record of each slice that has written any.
+    /// The ticket of each slice's last log record; the ingester waits for these before it acknowledges the batch.
     var tickets: [LogTicket] = []
     /// The samples that the last slice has stored.
     private(set) var stored: NewSamples

@@ -79,7 +79,10 @@ extension Fetcher {
         }
     }
 
-    /// Asks all members; their answers are charged while they arrive, and the caller charges for what it keeps.
+    /// Sends a request to every ingester of the read set.
+    ///
+    /// The responses count towards the query's memory only until this function returns, so the caller must charge the
+    /// memory of the data that it keeps.
     func ask<Answer: Sendable>(
         _ readers: ReadSet,
         within range: TimeRange?,

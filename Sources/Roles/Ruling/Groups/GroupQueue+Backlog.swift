@@ -61,7 +61,9 @@ extension GroupQueue {
         }.min()
     }
 
-    /// The evaluation times that can run now; if some have to wait, the group is retried after a second.
+    /// Returns the due evaluation times that need not wait for delayed samples or recordings.
+    ///
+    /// While the group waits for such a backlog, the queue checks it again every second.
     mutating func admit(
         _ due: DueGroup,
         _ arrival: SampleArrival?,
