@@ -61,7 +61,7 @@ struct BirthCheck {
         for series in returns.series.values where !returns.targets.contains(series.gap.upperBound) {
             counts.addDoubt(series.warning, at: series.gap.upperBound)
         }
-        if !counts.missedCutoffs.isEmpty { counts.doubts.insert(Self.movedCutoffs) }
+        if !counts.missedCutoffs.isEmpty { counts.addDoubt(Self.movedCutoffs) }
         return returns.isComplete && hasAllRemovals ? counts : unchecked(counts)
     }
 
@@ -90,7 +90,7 @@ struct BirthCheck {
 
     private func unchecked(_ counts: TrafficCounts) -> TrafficCounts {
         var counts = counts
-        counts.doubts.insert(TrafficCounts.unreadPast)
+        counts.addDoubt(TrafficCounts.unreadPast)
         return counts
     }
 }

@@ -50,14 +50,14 @@ struct SeriesCounting {
         if [.requests, .durations, .connections].contains(selection.measure),
             let flow = survey.undercounted.first
         {
-            counts.doubts.insert(
+            counts.addDoubt(
                 ByteString(
                     "\(flow.callee.name) reports more \(selection.measure == .connections ? "connections" : "requests") than its caller \(flow.caller.name), and some of them are not counted. Check that all pods of the caller are scraped."
                 )
             )
         }
         if reading.hasSkippedValues || survey.reading.hasSkippedValues {
-            counts.doubts.insert(CounterReading.skippedValues)
+            counts.addDoubt(CounterReading.skippedValues)
         }
         var input = InputCheck()
         for entry in survey.entries where selection.measure == .requests && selection.kind == .istio
@@ -65,7 +65,7 @@ struct SeriesCounting {
             try check()
             input.add(entry.report, entry.instrument.labels, entry.life)
         }
-        counts.doubts.formUnion(input.doubts.map { ByteString($0) })
+        for doubt in input.doubts { counts.addDoubt(ByteString(doubt)) }
         return counts
     }
 
@@ -101,7 +101,7 @@ struct SeriesCounting {
         for run in life.runs { counts.sampled.add(run) }
         // Ignore the sample interval of deltas, because their senders omit the intervals without events.
         if growth.form != .delta { counts.interval = max(counts.interval, life.interval ?? 0) }
-        if let doubt = entry.report.doubt { counts.doubts.insert(ByteString(doubt)) }
+        if let doubt = entry.report.doubt { counts.addDoubt(ByteString(doubt)) }
         func isOnlyReporter(before time: Int64) -> Bool {
             !survey.hasOtherReporter(than: entry, at: time - CounterReading.longestPause)
         }
@@ -171,7 +171,7 @@ struct SeriesCounting {
                 + "Send Istio's own series by remote_write, and set limits.recordServices."
             : "Some counters fall without a restart, as if several pods or replicas shared a series, so their counts are wrong. "
                 + "Keep the labels pod and instance, and give each Prometheus its prometheus_replica."
-        counts.doubts.insert(ByteString(doubt))
+        counts.addDoubt(ByteString(doubt))
     }
 
     private mutating func countFailedPart(
@@ -240,7 +240,7 @@ struct SeriesCounting {
     }
 
     private mutating func noteMissingBuckets(of entry: Entry) {
-        if !times.mayBeInTransit(entry.life) { counts.doubts.insert(Self.missingBuckets) }
+        if !times.mayBeInTransit(entry.life) { counts.addDoubt(Self.missingBuckets) }
     }
 
     private mutating func countNativeBuckets(_ entry: Entry, _ growth: Growth, _ flow: Int) throws {

@@ -53,7 +53,7 @@ struct TrafficCounter: Sendable {
         let reader = RecordingReader(recording: recording, storage: storage)
         if var sent, sent.sampled.contains(range.lowerBound) {
             let removals = try? await reader.removals(around: range)
-            if removals == nil { sent.doubts.insert(TrafficCounts.unreadPast) }
+            if removals == nil { sent.addDoubt(TrafficCounts.unreadPast) }
             if removals?.concern(range) != true { return sent }
         }
         let recorded = try await reader.times(within: range)
@@ -105,7 +105,7 @@ struct TrafficCounter: Sendable {
                 CountingTimes(slots, lookback: Self.alert.lookback, now: storage.now),
                 memory
             )
-            counts.doubts.insert(TrafficCounts.unreadPast)
+            counts.addDoubt(TrafficCounts.unreadPast)
             return counts
         }
     }

@@ -31,7 +31,7 @@ extension TrafficCounts {
             let affected = expired.lowerBound...expired.upperBound + effect
             addDoubt(Self.partlyExpired, in: affected.clamped(to: span))
         } catch {
-            doubts.insert(Self.unreadPast)
+            addDoubt(Self.unreadPast)
         }
     }
 }

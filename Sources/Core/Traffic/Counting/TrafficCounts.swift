@@ -21,9 +21,7 @@ struct TrafficCounts: Sendable {
     var sampled = Coverage()
     /// The longest scrape interval, in milliseconds.
     var interval: Int64 = 0
-    /// Sentences that say why numbers may be wrong.
-    var doubts: Set<ByteString> = []
-    /// The affected hours, for those ``doubts`` that do not concern all slots.
+    /// The hours that each of the ``doubts`` concerns.
     private var doubtedHours: [ByteString: Coverage] = [:]
     /// Whether the first value of a series was left out, because it may be old.
     var hasUnexplainedBirths = false
@@ -49,6 +47,9 @@ struct TrafficCounts: Sendable {
     init(_ slots: Slots, in memory: MemoryAccount) {
         (self.slots, self.memory) = (slots, memory.part())
     }
+
+    /// Sentences that say why numbers may be wrong.
+    var doubts: Set<ByteString> { Set(doubtedHours.keys) }
 
     subscript(labels: Labels) -> FlowCounts? { indexes[labels].map { flows[$0] } }
 
@@ -102,6 +103,9 @@ struct TrafficCounts: Sendable {
         addDoubts(of: part)
     }
 
+    /// Adds a doubt about all slots; it does not spread to the other hours of a count that these become a part of.
+    mutating func addDoubt(_ text: ByteString) { addDoubt(text, in: slots.range) }
+
     /// Adds a doubt about the events that count at one time.
     mutating func addDoubt(_ text: ByteString, at time: Int64) {
         addDoubt(text, in: time - 1...time)
@@ -111,21 +115,19 @@ struct TrafficCounts: Sendable {
     mutating func addDoubt(_ text: ByteString, in span: ClosedRange<Int64>) {
         guard span.length > 0 else { return }
         let end = (span.upperBound - 1).roundedDown(to: Slots.hour) + Slots.hour
-        doubts.insert(text)
         doubtedHours[text, default: Coverage()].add(
             span.lowerBound.roundedDown(to: Slots.hour)...end
         )
     }
 
     mutating func addDoubts(of other: TrafficCounts) {
-        doubts.formUnion(other.doubts)
         for (text, hours) in other.doubtedHours {
             doubtedHours[text, default: Coverage()].add(hours)
         }
     }
 
     func hasDoubt(_ text: ByteString, in hour: ClosedRange<Int64>) -> Bool {
-        doubtedHours[text].map { $0.length(within: hour) > 0 } ?? doubts.contains(text)
+        doubtedHours[text]?.length(within: hour) ?? 0 > 0
     }
 }
 

@@ -8,8 +8,8 @@ internal import PromQL
 struct BucketPairing {
     typealias Entry = EventCounting.Entry
 
-    /// The reasons why events are left out.
-    private(set) var doubts: Set<ByteString> = []
+    /// The reasons why events are left out, each with the times that it concerns.
+    private(set) var doubts: [ByteString: Coverage] = [:]
     /// Whether a bucket and its total have samples at different times.
     private(set) var hasChanges = false
     private let indicator: CounterIndicator
@@ -73,7 +73,7 @@ struct BucketPairing {
             if !needsTotal(bucket) {
                 entries.append(bucket)
             } else if !covers(Coverage(), bucket), !times.mayBeInTransit(bucket.life) {
-                doubts.insert(Self.missingTotal)
+                addDoubt(Self.missingTotal, about: bucket, outside: Coverage())
             }
         }
         return entries
@@ -104,7 +104,7 @@ struct BucketPairing {
             if indicator.partKind == .good, !covers(explained, total),
                 !times.mayBeInTransit(total.life)
             {
-                doubts.insert(EventCounting.noGoodSeries)
+                addDoubt(EventCounting.noGoodSeries, about: total, outside: explained)
             }
             entries.append(limit(total, to: otherTimes))
         }
@@ -124,7 +124,7 @@ struct BucketPairing {
         guard !covers(measured, total) else { return total }
         if !times.mayBeInTransit(total.life) {
             hasChanges = true
-            doubts.insert(Self.missingBuckets)
+            addDoubt(Self.missingBuckets, about: total, outside: measured)
         }
         var total = total
         total.measured = measured
@@ -140,7 +140,7 @@ struct BucketPairing {
     ) throws -> [Entry] {
         if !covers(total.life.sampled, nearest) {
             hasChanges = true
-            doubts.insert(Self.missingTotal)
+            addDoubt(Self.missingTotal, about: nearest, outside: total.life.sampled)
         }
         let parts = nearest.instrument.parts
         let lower = parts.indices.reversed().filter { parts[$0].bound < nearest.bound }
@@ -189,6 +189,19 @@ struct BucketPairing {
             hasChanges = true
         }
         return chosen
+    }
+
+    /// Adds a doubt about the samples of an entry that `covered` does not include.
+    private mutating func addDoubt(
+        _ text: ByteString,
+        about entry: Entry,
+        outside covered: Coverage
+    ) {
+        for run in entry.life.runs {
+            for gap in covered.gaps(within: run.lowerBound - 1...run.upperBound) {
+                doubts[text, default: Coverage()].add(entry.life.scrapes(in: gap))
+            }
+        }
     }
 
     /// Whether `times` include all samples of an entry that are counted.

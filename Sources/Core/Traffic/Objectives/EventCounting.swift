@@ -77,13 +77,13 @@ struct EventCounting {
             let cutoffs = ScrapeCutoffs(totals: all, parts: parts, in: indicator, births, times)
             for index in all.indices { all[index].end = cutoffs.end(of: all[index]) }
             for index in parts.indices { parts[index].end = cutoffs.end(of: parts[index]) }
-            if cutoffs.hasLateSeries { counts.doubts.insert(ScrapeCutoffs.warning) }
+            if cutoffs.hasLateSeries { counts.addDoubt(ScrapeCutoffs.warning) }
         }
         var entries = all + parts
         if indicator.hasBucket {
             entries = try pair(totals: all, buckets: parts, check: check)
         } else if isGood, parts.isEmpty, !all.isEmpty {
-            counts.doubts.insert(Self.noGoodSeries)
+            counts.addDoubt(Self.noGoodSeries)
         } else if indicator.partFilter == nil, !parts.isEmpty {
             try noteMissingCounters(totals: all, parts: parts, check: check)
         }
@@ -91,7 +91,7 @@ struct EventCounting {
             try check()
             try count(entry)
         }
-        if reading.hasSkippedValues { counts.doubts.insert(CounterReading.skippedValues) }
+        if reading.hasSkippedValues { counts.addDoubt(CounterReading.skippedValues) }
         return counts
     }
 
@@ -119,13 +119,13 @@ struct EventCounting {
             if indicator.hasBucket { try life.findPauses(in: reading, memory) }
             births.add(life, of: target)
             if selector.bound == nil, parts.count > 1, kind == indicator.partKind {
-                counts.doubts.insert(Self.severalBuckets)
+                counts.addDoubt(Self.severalBuckets)
             }
             if bound == .infinity, selector.bound != nil, parts[part].bound < bound {
                 if !times.mayBeInTransit(life),
                     life.runs.contains(where: times.slots.range.overlaps)
                 {
-                    counts.doubts.insert(BucketPairing.missingTotal)
+                    counts.addDoubt(BucketPairing.missingTotal)
                 }
                 return nil
             }
@@ -161,7 +161,11 @@ struct EventCounting {
             return life
         }
         let entries = try pairing.pair(totals: totals, buckets: buckets, check: check)
-        counts.doubts.formUnion(pairing.doubts)
+        for (text, doubted) in pairing.doubts {
+            for span in doubted.spans {
+                counts.addDoubt(text, in: span.clamped(to: times.slots.range))
+            }
+        }
         counts.needsAllSamples = pairing.hasChanges
         return entries
     }
@@ -296,7 +300,7 @@ struct EventCounting {
             counts.addDoubt(HiddenResets.warning, at: time)
         }
         if isErratic {
-            counts.doubts.insert(
+            counts.addDoubt(
                 "Some series fall without a restart, as gauges or series that several pods share do, so their counts are wrong."
             )
         }

@@ -168,7 +168,7 @@ extension TrafficCounts {
         let texts = [bound, bucket.lower, bucket.upper].map {
             $0.isFinite ? TrafficText.number($0, digits: 5) : FloatText.api($0)
         }
-        doubts.insert(
+        addDoubt(
             ByteString(
                 "The bound \(texts[0]) lies between the buckets \(texts[1]) and \(texts[2]), so the events between these may be good or bad."
             )

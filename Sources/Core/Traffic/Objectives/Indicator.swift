@@ -238,7 +238,7 @@ package struct Indicator: Sendable {
             from: storage,
             usesMeshRecordings: false
         )
-        if removals == nil { counts.doubts.insert(TrafficCounts.unreadPast) }
+        if removals == nil { counts.addDoubt(TrafficCounts.unreadPast) }
         return try EventCounts(counts, in: storage.memory)
     }
 

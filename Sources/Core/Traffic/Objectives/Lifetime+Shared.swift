@@ -9,6 +9,13 @@ extension Lifetime {
         Coverage(runs.map { $0.lowerBound - margin...$0.upperBound + margin })
     }
 
+    /// Shortens a span that begins with a scrape to the times of its later scrapes.
+    ///
+    /// A warning about missing samples must not concern the hour before them, which their arrival does not record again.
+    func scrapes(in span: ClosedRange<Int64>) -> ClosedRange<Int64> {
+        min(span.lowerBound + (interval ?? 0) * 9 / 10, span.upperBound - 1)...span.upperBound
+    }
+
     /// The times at which both series have samples.
     ///
     /// If one series begins or returns while the other continues, that sample is excluded, because it may hold older

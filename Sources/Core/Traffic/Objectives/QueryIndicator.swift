@@ -116,12 +116,12 @@ struct QueryIndicator: Sendable {
                 if !series.histograms.isEmpty
                     || series.values.contains(where: { $0 < -1e-6 || $0.isInfinite })
                 {
-                    counts.doubts.insert(
+                    counts.addDoubt(
                         "A query gives histograms, or negative or infinite numbers. These are left out."
                     )
                 }
                 if total == nil, events.values.contains(where: { $0 > 1.001 }) {
-                    counts.doubts.insert(
+                    counts.addDoubt(
                         "At times the ratio is above 1, so it is not a share, and the number of bad events is too high."
                     )
                 }
@@ -134,10 +134,10 @@ struct QueryIndicator: Sendable {
         }
         try gaps?.addOutages(to: &counts)
         guard !counts.flows.isEmpty else { return counts }
-        counts.doubts.formUnion(warnings)
+        for warning in warnings { counts.addDoubt(warning) }
         // The total of a ratio is the elapsed time, which is exact.
         if abs(estimated.bad) > 1e-9 * max(1, estimated.all) || total != nil && estimated.all > 0 {
-            counts.doubts.insert(OpenInterval.warning)
+            counts.addDoubt(OpenInterval.warning)
         }
         return counts
     }

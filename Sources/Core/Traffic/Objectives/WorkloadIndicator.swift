@@ -39,7 +39,7 @@ struct WorkloadIndicator: Sendable {
         let traffic = try await count(selection, slots)
         var (flows, events) = (traffic.flows, TrafficCounts(slots, in: storage.memory))
         events.addDoubts(of: traffic)
-        if let remark = kind.remark { events.doubts.insert(ByteString(remark)) }
+        if let remark = kind.remark { events.addDoubt(ByteString(remark)) }
         if let unrouted = try unrouted(to: flows.map { $0.labels.first(of: "host") }) {
             let lost = try await count(unrouted, slots)
             for flow in lost.flows {
@@ -49,7 +49,7 @@ struct WorkloadIndicator: Sendable {
                     flow.values.sum > 0
                 {
                     try events.add(flow.values, as: .uncertain)
-                    events.doubts.insert(Self.unattributed)
+                    events.addDoubt(Self.unattributed)
                 }
             }
             events.addDoubts(of: lost)

@@ -34,7 +34,7 @@ struct RecordingReader: Sendable {
             start = span.upperBound
         }
         if try await RecordingCheck(reader: self).mayBeOutdated(recorded) {
-            counts.doubts.insert(
+            counts.addDoubt(
                 "Samples of this time were imported or have changed. The numbers may be too high or too low until the recordings are updated."
             )
         }
@@ -187,7 +187,8 @@ struct RecordingReader: Sendable {
         )
         return try await storage.compute { check in
             var (counts, columns) = (TrafficCounts(slots, in: memory), SampleColumns())
-            (counts.interval, counts.doubts) = (Recording.interval, doubts)
+            counts.interval = Recording.interval
+            for doubt in doubts { counts.addDoubt(doubt) }
             for series in 0..<source.count {
                 try check()
                 try source.read(series, into: &columns)
