@@ -33,6 +33,8 @@ struct EventCounting {
     private var reading: CounterReading
     private var births = Births()
     private var row: [Double]
+    /// Whether events are spread over the time between two scrapes; see ``SeparateScrapes``.
+    private var spreadsEvents = false
 
     static let unscraped: ByteString =
         "Some targets were not scraped from their start, across a restart, or for more than a day. The events of their next sample may be old, so the counts may be wrong."
@@ -73,8 +75,16 @@ struct EventCounting {
                 }
             )
         }
+        spreadsEvents = isGood && SeparateScrapes.exist(totals: all, good: parts, births)
+        if spreadsEvents { counts.addDoubt(SeparateScrapes.warning) }
         if isGood || indicator.hasBucket {
-            let cutoffs = ScrapeCutoffs(totals: all, parts: parts, in: indicator, births, times)
+            let cutoffs = ScrapeCutoffs(
+                of: all + parts,
+                joinsTargets: spreadsEvents,
+                in: indicator,
+                births,
+                times
+            )
             for index in all.indices { all[index].end = cutoffs.end(of: all[index]) }
             for index in parts.indices { parts[index].end = cutoffs.end(of: parts[index]) }
             if cutoffs.hasLateSeries { counts.addDoubt(ScrapeCutoffs.warning) }
@@ -211,7 +221,8 @@ struct EventCounting {
             births,
             times
         )
-        growth.end = entry.end
+        growth.end =
+            entry.end == .max || spreadsEvents ? entry.end : entry.end + entry.life.timeTolerance
         growth.limit(to: entry.measured)
         return growth
     }
@@ -285,13 +296,17 @@ struct EventCounting {
             guard point.histogram >= 0, entry.bound.isFinite else { return point.value }
             return selected(reading.histograms[Int(point.histogram)])
         }
-        let isErratic = growth.forEachStep(of: reading, in: times.slots) { slot, step in
+        func add(to slot: Int, _ step: Growth.Step) {
             if let events = reading.eventsAcrossLayouts(of: step) {
                 row[slot] += step.weight * (entry.bound.isFinite ? selected(events) : events.count)
             } else {
                 row[slot] += step.weight * (value(step.point) - (step.base.map(value) ?? 0))
             }
         }
+        let isErratic =
+            spreadsEvents
+            ? growth.forEachSpreadStep(of: reading, in: times.slots, add)
+            : growth.forEachStep(of: reading, in: times.slots, add)
         self.row = row
         if growth.endsAmongOmittedSamples(of: reading, in: times.slots) {
             counts.missedCutoffs.insert(growth.end)

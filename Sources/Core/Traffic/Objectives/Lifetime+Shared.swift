@@ -5,6 +5,11 @@ extension Lifetime {
     /// The tolerance for the time of a scrape, in milliseconds.
     private var margin: Int64 { (interval ?? Slots.minute) / 2 }
 
+    /// The milliseconds by which the timestamps of one scrape may differ.
+    ///
+    /// Some OpenTelemetry SDKs read the clock again for each metric of an export.
+    var timeTolerance: Int64 { min(1000, margin / 2) }
+
     var sampled: Coverage {
         Coverage(runs.map { $0.lowerBound - margin...$0.upperBound + margin })
     }

@@ -8,7 +8,7 @@ struct ScrapeCutoffs {
 
     /// Whether one series of a pair is further behind than the other series of its target wait for.
     private(set) var hasLateSeries = false
-    /// Whether the totals come from other targets than the good or bad events; all targets then wait for each other.
+    /// Whether all targets wait for each other, because the totals are scraped apart from the good events.
     private let joinsTargets: Bool
     private let ofTargets: [Labels: Int64]
     /// The cutoffs of a total and its series of good or bad events, by their common labels.
@@ -22,21 +22,21 @@ struct ScrapeCutoffs {
     private static let longestWait = 5 * Slots.minute
 
     init(
-        totals: [Entry],
-        parts: [Entry],
+        of entries: [Entry],
+        joinsTargets: Bool,
         in indicator: CounterIndicator,
         _ births: Births,
         _ times: CountingTimes
     ) {
-        let recent = (totals + parts).filter {
-            !$0.instrument.isOfDeltas && times.mayBeInTransit($0.life.span.upperBound)
+        let recent = entries.filter {
+            (joinsTargets || !$0.instrument.isOfDeltas)
+                && times.mayBeInTransit($0.life.span.upperBound)
         }
-        let joinsTargets =
-            !parts.isEmpty && Set(totals.map(\.target)).isDisjoint(with: parts.lazy.map(\.target))
         self.joinsTargets = joinsTargets
         ofTargets = Dictionary(grouping: recent) { joinsTargets ? .empty : $0.target }
-            .compactMapValues {
-                Self.lastWholeScrape(of: $0, interval: births.interval(of: $0[0].target))
+            .compactMapValues { entries in
+                let intervals = entries.lazy.map { births.interval(of: $0.target) }
+                return Self.lastWholeScrape(of: entries, interval: intervals.max() ?? 0)
             }
         guard indicator.partFilter == nil else { return }
         for (labels, pair) in Dictionary(grouping: recent, by: \.pairLabels) {
@@ -69,7 +69,7 @@ struct ScrapeCutoffs {
         let lives = pair.map(\.life).sorted { $0.span.upperBound < $1.span.upperBound }
         let (late, other) = (lives[0], lives[lives.count - 1])
         let end = late.span.upperBound
-        guard end < other.span.upperBound, !late.endsWithMarker,
+        guard end + late.timeTolerance < other.span.upperBound, !late.endsWithMarker,
             other.interruptions.last?.span.upperBound ?? .min <= end
         else { return nil }
         return end...other.span.upperBound
