@@ -199,7 +199,8 @@ struct BucketPairing {
     ) {
         for run in entry.life.runs {
             for gap in covered.gaps(within: run.lowerBound - 1...run.upperBound) {
-                doubts[text, default: Coverage()].add(entry.life.scrapes(in: gap))
+                let span = gap.lowerBound < run.lowerBound ? gap : entry.life.scrapes(in: gap)
+                doubts[text, default: Coverage()].add(span)
             }
         }
     }

@@ -75,7 +75,9 @@ struct EventCounting {
                 }
             )
         }
-        spreadsEvents = isGood && SeparateScrapes.exist(totals: all, good: parts, births)
+        spreadsEvents =
+            isGood && indicator.partFilter == nil
+            && SeparateScrapes.exist(totals: all, good: parts, births)
         if spreadsEvents { counts.addDoubt(SeparateScrapes.warning) }
         if isGood || indicator.hasBucket {
             let cutoffs = ScrapeCutoffs(
@@ -180,36 +182,47 @@ struct EventCounting {
         return entries
     }
 
-    /// Warns about the times in which totals have events while a separate counter of good or bad events is missing.
+    /// Warns about the times in which one side of the indicator has events while the other side lacks a counter.
     private mutating func noteMissingCounters(
         totals: [Entry],
         parts: [Entry],
         check: () throws -> Void
     ) throws {
-        let pairing = try CounterPairing(
-            totals: totals,
-            parts: parts,
-            of: indicator,
-            births,
-            times,
-            check: check
-        )
-        for span in try pairing.spansAfterEnds(beside: totals, check: check) {
-            counts.addDoubt(CounterPairing.ended, in: span)
-        }
-        for var total in totals where indicator.partKind == .good {
-            try check()
-            total.measured = pairing.timesWithoutCounter(of: total)
-            guard total.measured?.overlaps(times.slots.range) == true else { continue }
-            try fillRow(total, total.part, growth(of: total)) { _ in true }
-            for slot in row.indices where row[slot] > 0 {
-                counts.addDoubt(CounterPairing.withoutGood, in: times.slots[slot])
+        let names = try CounterPairing.sharedNames(totals, parts, check: check)
+        // A healthy service may have no counter of bad events.
+        let withoutPart = indicator.partKind == .good ? CounterPairing.withoutGood : nil
+        for (counters, others, matchers, warning) in [
+            (parts, totals, indicator.part.matchers, withoutPart),
+            (totals, parts, [], CounterPairing.withoutTotal),
+        ] {
+            let pairing = try CounterPairing(
+                counters,
+                by: names,
+                matching: matchers,
+                births,
+                times,
+                check: check
+            )
+            for span in try pairing.spansAfterEnds(beside: others, check: check) {
+                counts.addDoubt(CounterPairing.ended, in: span)
+            }
+            guard let warning else { continue }
+            for var other in others {
+                try check()
+                other.measured = pairing.timesWithoutCounter(of: other)
+                guard other.measured?.overlaps(times.slots.range) == true else { continue }
+                try fillRow(other, other.part, growth(of: other)) { _ in true }
+                for slot in row.indices where row[slot] > 0 {
+                    counts.addDoubt(warning, in: times.slots[slot])
+                }
             }
         }
         // A long count reads summaries, which do not show exactly when a counter had its last event.
         counts.needsAllSamples =
             times.slots.range.length > TrafficCounter.shortRange
-            && !counts.doubts.isDisjoint(with: [CounterPairing.ended, CounterPairing.withoutGood])
+            && !counts.doubts.isDisjoint(with: [
+                CounterPairing.ended, CounterPairing.withoutGood, CounterPairing.withoutTotal,
+            ])
     }
 
     private func growth(of entry: Entry) -> Growth {

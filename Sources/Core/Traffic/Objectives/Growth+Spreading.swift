@@ -28,7 +28,7 @@ extension Growth {
 
     /// The time over which the events of a step are spread.
     ///
-    /// A first value or a long gap counts at its sample, because the count of the earlier times may not see that sample.
+    /// A first value or a long gap counts at its sample, because a count of earlier times may not read that sample.
     private func spreadTime(of step: Step) -> ClosedRange<Int64> {
         let time = step.point.time
         let length =

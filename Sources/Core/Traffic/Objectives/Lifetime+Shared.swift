@@ -16,7 +16,7 @@ extension Lifetime {
 
     /// Shortens a span that begins with a scrape to the times of its later scrapes.
     ///
-    /// A warning about missing samples must not concern the hour before them, which their arrival does not record again.
+    /// When missing samples arrive, the hour before them is not recorded again, so it would keep their warning.
     func scrapes(in span: ClosedRange<Int64>) -> ClosedRange<Int64> {
         min(span.lowerBound + (interval ?? 0) * 9 / 10, span.upperBound - 1)...span.upperBound
     }

@@ -1,0 +1,119 @@
+import Ingestion
+import JSONCoding
+import MetricsModel
+import TestSupport
+import Testing
+import Traffic
+
+@testable import NetworkFixtures
+
+/// One counter of an indicator ends while the others continue.
+@Suite struct MissingCounterTests {
+    private typealias Input = ServiceReportTests
+
+    /// What precedes the end of a counter.
+    enum Ending: CaseIterable {
+        case nothing, marker, failedScrape, restart
+    }
+
+    /// Both sides have two counters, of which one ends.
+    @Test(arguments: Effort.seeds(0..<96 as Range<UInt64>))
+    func `a busy counter ends with a warning, unless its target has restarted`(
+        seed: UInt64
+    ) async throws {
+        var random = SeededGenerator(seed: seed)
+        let ending = Ending.allCases[Int(seed % 4)]
+        let (kind, ended) = (seed / 4 % 2 == 0 ? "good" : "bad", seed / 8 % 2 == 0 ? "all" : "part")
+        let end = -30 * Double(Int.random(in: 12...100, using: &random))
+        let node = MeshNode()
+        try await node.write(
+            [("all", "method", 10.0), ("part", "cache", 1)].flatMap { name, label, rate in
+                ["a", "b"].map { value in
+                    Input.series(Labels([("__name__", name), (label, value)])) { second in
+                        let ends = name == ended && value == "a"
+                        guard second > end else { return rate * (second + 7200) }
+                        let isStale = ending == .marker ? ends : ending != .nothing
+                        if second == end + 30, isStale { return StaleMarker.value }
+                        return ends ? nil : rate * (second + (ending == .restart ? -end : 7200))
+                    }
+                }
+            }
+        )
+        if Bool.random(using: &random) { _ = await node.node.ingester.flushAll() }
+        for period in ["1h", "12h"] {
+            let objective = try MeshNode.objective("total: all, \(kind): part, period: \(period)")
+            let budget = try await node.budget(of: objective, isLive: Bool.random(using: &random))
+            #expect(budget.text(of: "warnings").contains("late or dropped") == (ending != .restart))
+        }
+    }
+
+    /// The counter of bad events has its only event at its start, and expires at any later time.
+    @Test(arguments: Array(stride(from: -6600.0, to: -1000, by: 210)), [false, true])
+    func `an idle counter expires without a warning`(end: Double, hasMarker: Bool) async throws {
+        let node = MeshNode()
+        try await node.write([
+            Input.series(["__name__": "all"]) { $0 + 7200 },
+            Input.series(["__name__": "bad"]) {
+                $0 <= end ? 1 : hasMarker && $0 == end + 30 ? StaleMarker.value : nil
+            },
+        ])
+        let objective = try MeshNode.objective("total: all, bad: bad, period: 1h")
+        #expect(
+            try await !node.budget(of: objective, isLive: true).text(of: "warnings").contains(
+                "late"
+            )
+        )
+    }
+
+    @Test(arguments: ["good", "bad"], [-9000.0, -600])
+    func `events without a total have a warning`(kind: String, end: Double) async throws {
+        let node = MeshNode()
+        let series = [
+            Input.series(["__name__": "all", "handler": "a"]) { 10 * ($0 + 7200) },
+            Input.series(["__name__": "part", "handler": "a"]) { $0 + 7200 },
+            Input.series(["__name__": "all", "handler": "b"]) { $0 > end ? nil : 10 * ($0 + 7200) },
+            Input.series(["__name__": "part", "handler": "b"]) { $0 + 7200 },
+        ]
+        try await node.write(series.filter { !$0.samples.isEmpty })
+        let objective = try MeshNode.objective("total: all, \(kind): part, period: 30d")
+        #expect(
+            try await node.budget(of: objective).text(of: "warnings").contains("no total for them")
+        )
+    }
+
+    /// Two days are recorded at once, while the good series lacks its last hours.
+    @Test(arguments: ["", "1"], [2, 13, 30] as [Int64])
+    func `a recorded warning disappears when the late samples are recorded`(
+        le: String,
+        hours: Int64
+    ) async throws {
+        func counter(
+            _ labels: Labels,
+            _ isSent: (Int64) -> Bool
+        ) -> (labels: Labels, samples: SampleColumns) {
+            let times = stride(from: -48 * MeshNode.hour + 90_000, to: 0, by: 120_000).filter(
+                isSent
+            )
+            return (
+                labels,
+                SampleColumns(
+                    timestamps: times.map { MeshNode.end + $0 },
+                    values: times.map { 1e9 + Double($0) }
+                )
+            )
+        }
+        let (node, onlyRecordings) = (MeshNode(), MeshNode())
+        let good = le.isEmpty ? "good" : "'good{le=\"1\"}'"
+        let objective = try MeshNode.objective("total: all, good: \(good), period: 30d")
+        try await node.write([counter(["__name__": "all"]) { _ in true }])
+        for isLate in [false, true] {
+            try await node.write([
+                counter(["__name__": "good", "le": le]) { ($0 > -hours * MeshNode.hour) == isLate }
+            ])
+            try await node.record([objective.indicator.recording], alsoIn: onlyRecordings)
+            let warnings = try await onlyRecordings.budget(of: objective).text(of: "warnings")
+            #expect(warnings.contains(/At times|late/) == !isLate, "\(warnings)")
+        }
+        #expect(try await onlyRecordings.budget(of: objective)["bad"]?.number == 0)
+    }
+}
