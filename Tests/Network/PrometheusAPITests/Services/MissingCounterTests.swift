@@ -81,6 +81,31 @@ import Traffic
         )
     }
 
+    /// One series of the second pod ends at `end`; it is complete if that is 0.
+    @Test(arguments: ["all", "time_bucket"], [-9000.0, -1800, 0])
+    func `a bucket and a total of another metric are compared for each pod`(
+        ended: String,
+        end: Double
+    ) async throws {
+        let node = MeshNode()
+        let series = [("all", "", 10.0), ("time_bucket", "1", 9)].flatMap { name, le, rate in
+            ["a", "b"].map { pod in
+                Input.series(["__name__": name, "le": le, "pod": pod]) {
+                    name == ended && pod == "b" && $0 > end ? nil : rate * ($0 + 7200)
+                }
+            }
+        }
+        try await node.write(series.filter { !$0.samples.isEmpty })
+        for period in ["1h", "30d"] {
+            let objective = try MeshNode.objective(
+                "total: all, good: 'time_bucket{le=\"1\"}', period: \(period)"
+            )
+            let warnings = try await node.budget(of: objective, isLive: true).text(of: "warnings")
+            let expected = ended == "all" ? "no total for them" : "no counter of good events"
+            #expect(warnings.contains(expected) == (end < 0), "\(warnings)")
+        }
+    }
+
     /// Two days are recorded at once, while the good series lacks its last hours.
     @Test(arguments: ["", "1"], [2, 13, 30] as [Int64])
     func `a recorded warning disappears when the late samples are recorded`(

@@ -12,6 +12,8 @@ struct BucketPairing {
     private(set) var doubts: [ByteString: Coverage] = [:]
     /// Whether a bucket and its total have samples at different times.
     private(set) var hasChanges = false
+    /// Whether a bucket counts against a total of another metric, so that it has no pair here; see ``CounterPairing``.
+    private(set) var hasSeparateTotal = false
     private let indicator: CounterIndicator
     private let times: CountingTimes
     private let memory: MemoryAccount
@@ -71,6 +73,7 @@ struct BucketPairing {
         for bucket in buckets where unpaired[bucket.instrument.labels] != nil {
             try check()
             if !needsTotal(bucket) {
+                hasSeparateTotal = true
                 entries.append(bucket)
             } else if !covers(Coverage(), bucket), !times.mayBeInTransit(bucket.life) {
                 addDoubt(Self.missingTotal, about: bucket, outside: Coverage())

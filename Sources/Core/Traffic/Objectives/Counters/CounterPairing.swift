@@ -10,7 +10,7 @@ struct CounterPairing {
 
     /// The labels by which series are paired; see ``sharedNames(_:_:check:)``.
     private let names: LabelNameSet
-    /// A series of the other side needs a counter only if it matches these; the total of failed requests does not.
+    /// Only the series of the other side that match need a counter; a total of failed requests needs no good counter.
     private let filter: [LabelMatcher]
     private let counters: [Entry]
     private let births: Births

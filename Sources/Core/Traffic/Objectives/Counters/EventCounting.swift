@@ -179,6 +179,10 @@ struct EventCounting {
             }
         }
         counts.needsAllSamples = pairing.hasChanges
+        if pairing.hasSeparateTotal {
+            let totals = entries.filter { $0.kind != indicator.partKind }
+            try noteMissingCounters(totals: totals, parts: buckets, check: check)
+        }
         return entries
     }
 
@@ -209,7 +213,10 @@ struct EventCounting {
             guard let warning else { continue }
             for var other in others {
                 try check()
-                other.measured = pairing.timesWithoutCounter(of: other)
+                let leftOut = Coverage(other.measured?.gaps(within: .min ... .max) ?? [])
+                other.measured = Coverage(
+                    pairing.timesWithoutCounter(of: other).spans.flatMap(leftOut.gaps)
+                )
                 guard other.measured?.overlaps(times.slots.range) == true else { continue }
                 try fillRow(other, other.part, growth(of: other)) { _ in true }
                 for slot in row.indices where row[slot] > 0 {
@@ -218,11 +225,14 @@ struct EventCounting {
             }
         }
         // A long count reads summaries, which do not show exactly when a counter had its last event.
-        counts.needsAllSamples =
-            times.slots.range.length > TrafficCounter.shortRange
-            && !counts.doubts.isDisjoint(with: [
-                CounterPairing.ended, CounterPairing.withoutGood, CounterPairing.withoutTotal,
-            ])
+        let warnings = [
+            CounterPairing.ended, CounterPairing.withoutGood, CounterPairing.withoutTotal,
+        ]
+        if times.slots.range.length > TrafficCounter.shortRange,
+            !counts.doubts.isDisjoint(with: warnings)
+        {
+            counts.needsAllSamples = true
+        }
     }
 
     private func growth(of entry: Entry) -> Growth {
