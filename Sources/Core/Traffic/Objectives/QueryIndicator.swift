@@ -12,12 +12,21 @@ struct QueryIndicator: Sendable {
     /// Results such as those of `absent` or `min_over_time` depend on where the intervals end.
     var origin: Int64 = 0
     let inputs: [QueryInput]
+    /// Whether ``part`` or a filter reads series that the total lacks, so that a late one invents or hides bad events.
+    private let readsSeparateSeries: Bool
 
     static let counterFunctions: [Function] = [.rate, .irate, .increase]
 
     init(total: Expression?, part: Expression, partKind: EventKind) throws {
         (self.total, self.part, self.partKind) = (total, part, partKind)
-        inputs = try [total, part].compactMap(\.self).flatMap(QueryInput.all(of:))
+        let ofTotal = try total.map(QueryInput.all(of:))
+        inputs = try (ofTotal ?? []) + QueryInput.all(of: part)
+        // A ratio does not name its total, so the selector with the fewest matchers stands for it.
+        let widest = inputs.filter { !$0.isFilter }.min { $0.matcherCount < $1.matcherCount }
+        let totals = Set(ofTotal?.filter { !$0.isFilter } ?? [widest].compactMap(\.self))
+        readsSeparateSeries = !Set(inputs).subtracting(totals).allSatisfy { own in
+            totals.contains { $0.includes(own) }
+        }
     }
 
     var sources: [[LabelMatcher]] { inputs.flatMap(\.sources) }
@@ -180,6 +189,11 @@ struct QueryIndicator: Sendable {
         if queries.contains(where: \.addsMissingSeries) {
             texts.append(
                 "A query adds two vectors. If one of them lacks a series, as after a failed scrape, that term counts as 0."
+            )
+        }
+        if readsSeparateSeries {
+            texts.append(
+                "The queries compare different series, and do not wait for late ones. If one of them is late or dropped, the share of bad events is wrong."
             )
         }
         if queries.contains(where: \.hasSparseSubquery) {

@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 
 /// The stored samples that one selector of an indicator's query reads.
-struct QueryInput: Sendable {
+struct QueryInput: Sendable, Hashable {
     let sources: [[LabelMatcher]]
     /// How many milliseconds before the evaluation time the selector's range ends.
     private(set) var offset: Int64 = 0
@@ -27,6 +27,13 @@ struct QueryInput: Sendable {
             "count(last_over_time(\(source.selectorText)[5m]\(shift)))",
             features: .standard
         )
+    }
+
+    var matcherCount: Int { sources.map(\.count).min() ?? 0 }
+
+    /// Whether this input certainly reads every series that another input reads.
+    func includes(_ other: QueryInput) -> Bool {
+        other.sources.allSatisfy { own in sources.contains { $0.allSatisfy(own.contains) } }
     }
 
     private static func all(in expression: Expression) throws -> [QueryInput] {

@@ -205,6 +205,36 @@ import Traffic
         )
     }
 
+    /// Each series has one event in each sample, and the series `ok` of one pod is 30 minutes late.
+    @Test(arguments: [
+        ("total: 'sum(S(all))', good: 'sum(S(ok))'", true),
+        ("total: 'sum(S(all))', bad: 'sum(S(ok))'", true),
+        ("total: 'sum(S(ok))', bad: 'sum(S(all))'", true),
+        ("total: 'sum(S(all))', bad: 'sum(S(all)) - sum(S(ok))'", true),
+        ("total: 'sum(S(all{pod=\"a\"}))', good: 'sum(S(all{pod=\"b\"}))'", true),
+        ("total: 'sum(S(all) and on(pod) ok)', bad: 'sum(S(all{pod=\"b\"}))'", true),
+        ("error_ratio: '1 - sum(S(ok)) / sum(S(all))'", true),
+        ("total: 'sum(S(ok))', good: 'sum(S(ok{pod=\"b\"}))'", false),
+        ("total: 'sum(S(all)) + sum(S(ok))', good: 'sum(S(ok))'", false),
+        ("error_ratio: 'sum(S(ok{pod=\"b\"})) / sum(S(ok))'", false),
+    ])
+    func `queries have a warning if a late series can invent or hide bad events`(
+        fields: String,
+        isWarned: Bool
+    ) async throws {
+        let node = MeshNode()
+        try await node.write(
+            [("all", "a"), ("all", "b"), ("ok", "a"), ("ok", "b")].map { name, pod in
+                Input.series(["__name__": name, "pod": pod]) {
+                    name == "ok" && pod == "b" && $0 > -1800 ? nil : 1
+                }
+            }
+        )
+        let queries = fields.replacing(/S\(([^)]*)\)/) { "sum_over_time(\($0.1)[{{.window}}])" }
+        let budget = try await node.budget(of: try MeshNode.objective(queries + ", period: 1h"))
+        #expect(budget.text(of: "warnings").contains("do not wait for late") == isWarned)
+    }
+
     /// All events of the last five minutes fail, and the good counter has no samples in that time.
     @Test(arguments: [false, true])
     func `a total does not wait for a good counter that has ended`(restarts: Bool) async throws {
