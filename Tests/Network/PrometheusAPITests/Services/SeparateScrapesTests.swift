@@ -78,6 +78,21 @@ import Traffic
         #expect(budget.text(of: "warnings").contains("scraped apart"))
     }
 
+    @Test func `a target with both counters does not hide that others are scraped apart`()
+        async throws
+    {
+        let node = MeshNode()
+        try await node.write(
+            [("all", "a", 0), ("good", "a", 0), ("all", "b", 5000), ("good", "c", 25_000)].map {
+                counter(["__name__": $0, "pod": $1], every: 60_000, offset: $2) { 100 * $0 }
+            }
+        )
+        let objective = try MeshNode.objective("total: all, good: good, period: 1h")
+        let budget = try await node.budget(of: objective, isLive: true)
+        #expect(abs(try #require(budget["bad"]?.number)) < 0.1)
+        #expect(budget.text(of: "warnings").contains("scraped apart"))
+    }
+
     /// The good counter is read a few milliseconds after or before the total, which may lack its last scrape.
     @Test(arguments: [-3, 3] as [Int64], [0, 60_000] as [Int64])
     func `timestamps that differ by milliseconds belong to one scrape`(

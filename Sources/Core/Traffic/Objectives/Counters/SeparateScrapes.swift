@@ -10,11 +10,16 @@ enum SeparateScrapes {
     static let warning: ByteString =
         "The good events are scraped apart from their total, so the bad events are an estimate. Good events that Engram has not received count as bad. If possible, use a counter of bad events instead."
 
-    /// Whether both sides have series, but no series of good events is scraped together with a total.
+    /// Whether each side has a series that is not scraped together with a series of the other side.
     static func exist(totals: [Entry], good: [Entry], _ births: Births) -> Bool {
         let spans = Dictionary(totals.lazy.map { ($0.target, $0.life.span) }) {
             min($0.lowerBound, $1.lowerBound)...max($0.upperBound, $1.upperBound)
         }
+        let goodTargets = Set(good.lazy.map(\.target))
+        if !goodTargets.isSubset(of: spans.keys), !goodTargets.isSuperset(of: spans.keys) {
+            return true
+        }
+        // One target with regular scrapes is enough, because the timestamps of the others may merely be irregular.
         let isTogether = good.contains { entry in
             guard let total = spans[entry.target] else { return false }
             let (own, interval) = (entry.life.span, max(1, births.interval(of: entry.target)))
