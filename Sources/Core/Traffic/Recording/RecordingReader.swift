@@ -227,13 +227,18 @@ struct RecordingReader: Sendable {
         let hours = try await samples(of: Recording.hoursName, in: ends)
         return try await storage.compute { check in
             var (doubts, columns) = (Set<ByteString>(), SampleColumns())
-            for series in 0..<source.count where doubts.count < Self.maximumDoubts {
+            for series in 0..<source.count {
                 try check()
                 try source.read(series, into: &columns)
                 if zip(columns.timestamps, columns.values).contains(where: {
                     times.contains($0) && $1 >= hours[$0] ?? 0
                 }) {
-                    doubts.insert(ByteString(source.labels(at: series).first(of: label)))
+                    let text = ByteString(source.labels(at: series).first(of: label))
+                    guard doubts.count < Self.maximumDoubts || doubts.contains(text) else {
+                        return doubts.union(["This time has further warnings, which are not shown."]
+                        )
+                    }
+                    doubts.insert(text)
                 }
             }
             return doubts
