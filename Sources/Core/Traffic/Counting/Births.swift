@@ -53,6 +53,11 @@ struct Births {
     /// The scrape interval of a target in milliseconds; one minute if it is unknown.
     func interval(of labels: Labels) -> Int64 { targets[labels]?.interval ?? Slots.minute }
 
+    func series(of target: Labels) -> [Lifetime] { targets[target]?.series ?? [] }
+
+    /// The time of a target's last sample.
+    func end(of target: Labels) -> Int64 { targets[target]?.end ?? .min }
+
     /// Whether any target was already being scraped at `time`.
     func isWatched(at time: Int64) -> Bool { watched.contains(time) }
 

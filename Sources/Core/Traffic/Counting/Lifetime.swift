@@ -19,6 +19,7 @@ struct Lifetime {
         let wasGrowing: Bool
 
         var isReset: Bool { after < before }
+        var isRestart: Bool { isReset || hasNewStart }
         var middle: Int64 { span.lowerBound + span.length / 2 }
     }
 

@@ -43,9 +43,17 @@ struct SeriesCounting {
         for (number, (metric, parts)) in sources.enumerated() {
             for source in parts { try survey.add(source, of: metric, number, check: check) }
         }
-        for (entry, growth) in try survey.decide(check: check) {
+        let decided = try survey.decide(check: check)
+        var stalled = StalledSeries(survey.births, times, in: memory)
+        for (entry, growth) in decided {
             try check()
             try count(entry, growth, survey, check: check)
+            if growth.form == .counter,
+                let span = try stalled.missingTimes(of: entry.life, on: entry.instrument.target),
+                selection.matchers.allMatch(entry.report.flow.labels)
+            {
+                counts.addDoubt(StalledSeries.warning, in: span)
+            }
         }
         if [.requests, .durations, .connections].contains(selection.measure),
             let flow = survey.undercounted.first

@@ -65,7 +65,7 @@ struct BucketPairing {
                 measured = indicator.partKind == .good ? ofAnyBucket : total.life.sampled
             }
             let hasEvents = total.life.segments.contains { $0.last > 0 }
-            let limited = hasEvents ? limit(total, to: measured) : total
+            let limited = hasEvents ? try limit(total, to: measured) : total
             if limited.measured != nil { leftOut += total.life.runs.flatMap(measured.gaps) }
             entries.append(limited)
         }
@@ -76,7 +76,7 @@ struct BucketPairing {
                 hasSeparateTotal = true
                 entries.append(bucket)
             } else if !covers(Coverage(), bucket), !times.mayBeInTransit(bucket.life) {
-                addDoubt(Self.missingTotal, about: bucket, outside: Coverage())
+                try addDoubt(Self.missingTotal, about: bucket, outside: Coverage())
             }
         }
         return entries
@@ -107,9 +107,9 @@ struct BucketPairing {
             if indicator.partKind == .good, !covers(explained, total),
                 !times.mayBeInTransit(total.life)
             {
-                addDoubt(EventCounting.noGoodSeries, about: total, outside: explained)
+                try addDoubt(EventCounting.noGoodSeries, about: total, outside: explained)
             }
-            entries.append(limit(total, to: otherTimes))
+            entries.append(try limit(total, to: otherTimes))
         }
         return entries
     }
@@ -123,11 +123,11 @@ struct BucketPairing {
     }
 
     /// Returns the total with only the events of the `measured` times.
-    private mutating func limit(_ total: Entry, to measured: Coverage) -> Entry {
+    private mutating func limit(_ total: Entry, to measured: Coverage) throws -> Entry {
         guard !covers(measured, total) else { return total }
         if !times.mayBeInTransit(total.life) {
             hasChanges = true
-            addDoubt(Self.missingBuckets, about: total, outside: measured)
+            try addDoubt(Self.missingBuckets, about: total, outside: measured)
         }
         var total = total
         total.measured = measured
@@ -143,7 +143,7 @@ struct BucketPairing {
     ) throws -> [Entry] {
         if !covers(total.life.sampled, nearest) {
             hasChanges = true
-            addDoubt(Self.missingTotal, about: nearest, outside: total.life.sampled)
+            try addDoubt(Self.missingTotal, about: nearest, outside: total.life.sampled)
         }
         let parts = nearest.instrument.parts
         let lower = parts.indices.reversed().filter { parts[$0].bound < nearest.bound }
@@ -199,9 +199,10 @@ struct BucketPairing {
         _ text: ByteString,
         about entry: Entry,
         outside covered: Coverage
-    ) {
+    ) throws {
         for run in entry.life.runs {
             for gap in covered.gaps(within: run.lowerBound - 1...run.upperBound) {
+                try memory.charge(32)
                 let span = gap.lowerBound < run.lowerBound ? gap : entry.life.scrapes(in: gap)
                 doubts[text, default: Coverage()].add(span)
             }

@@ -18,15 +18,6 @@ struct CounterPairing {
     /// The times in which any counter has samples, is yet to begin or may be in transit, by the labels in ``names``.
     private var sampled: [Labels: Coverage] = [:]
 
-    static let withoutGood: ByteString =
-        "At times a total has events but no counter of good events. These events count as bad, which is wrong if the counter is late or dropped."
-    static let withoutTotal: ByteString =
-        "At times there are good or bad events but no total for them. If the total is late or dropped, the share of bad events is wrong."
-    static let ended: ByteString =
-        "A total, or a counter of good or bad events, ends while the other one continues. If it is late or dropped, its later events are missing."
-    /// Senders remove an idle series after five minutes or more, so it has no event in this time before its end.
-    private static let shortestExpiry = 4 * Slots.minute
-
     /// - Parameter matchers: The selector of the counters.
     init(
         _ counters: [Entry],
@@ -82,26 +73,34 @@ struct CounterPairing {
     /// The expiry of an idle series, a restart, and the removal of the counter's target each explain it.
     func spansAfterEnds(
         beside others: [Entry],
+        _ memory: MemoryAccount,
         check: () throws -> Void
     ) throws -> [ClosedRange<Int64>] {
         let counted = times.slots.range
-        let groups = Dictionary(grouping: others, by: key)
-        let ofTargets = groups.mapValues { Dictionary(grouping: $0, by: \.target) }
-        let lastTimes = groups.compactMapValues { $0.lazy.map(\.life.span.upperBound).max() }
+        let members = Dictionary(grouping: others, by: key)
+        let ofTargets = members.mapValues { Dictionary(grouping: $0, by: \.target) }
+        let lastTimes = members.compactMapValues { $0.lazy.map(\.life.span.upperBound).max() }
+        var groups: [[Labels]: SiblingSeries] = [:]
+        func group(_ name: [Labels], of entries: [Entry]?) throws -> SiblingSeries {
+            let group =
+                try groups[name]
+                ?? SiblingSeries(entries?.map { ($0.life, $0.end) } ?? [], in: memory)
+            groups[name] = group
+            return group
+        }
         var spans: [ClosedRange<Int64>] = []
         for counter in counters where !counter.instrument.isOfDeltas {
             try check()
             let (end, key) = (counter.life.span.upperBound, key(of: counter))
             let delay = CountingTimes.usualDelay(interval: births.interval(of: counter.target))
-            let own = ofTargets[key]?[counter.target] ?? []
-            guard end < counted.upperBound, lastTimes[key] ?? .min > end + delay,
-                !isEndExplained(of: counter, beside: own)
-            else { continue }
+            guard end < counted.upperBound, lastTimes[key] ?? .min > end + delay else { continue }
+            let own = try group([key, counter.target], of: ofTargets[key]?[counter.target])
+            guard !isEndExplained(of: counter, beside: own) else { continue }
             // A target that is removed ends with markers too, so only its own series show that it still exists.
-            let events = (counter.life.endsWithMarker ? own : groups[key] ?? []).lazy.compactMap {
-                Self.lastEvent(of: $0, continuing: end...end + delay)
-            }
-            guard let last = events.max(), last > max(end, counted.lowerBound) else { continue }
+            let compared = counter.life.endsWithMarker ? own : try group([key], of: members[key])
+            guard let last = compared.reach(beyond: end...end + delay)?.lastEvent,
+                last > max(end, counted.lowerBound)
+            else { continue }
             spans.append(counter.life.scrapes(in: end...last).clamped(to: counted))
         }
         return spans
@@ -112,30 +111,11 @@ struct CounterPairing {
     /// Whether a counter has probably ended because it was idle, or because its target has restarted.
     ///
     /// - Parameter own: The series of the other side that have the counter's target and labels.
-    private func isEndExplained(of counter: Entry, beside own: [Entry]) -> Bool {
-        let (life, end) = (counter.life, counter.life.span.upperBound)
-        let breaks = own.flatMap { other in
-            other.life.interruptions.filter { $0.span.contains(end + life.timeTolerance) }
-        }
-        if breaks.contains(where: { $0.isReset || $0.hasNewStart }) { return true }
-        // The first sample that was read is an event only if the series began with it.
-        let isNew = life.start - times.samples.start > 2 * births.interval(of: counter.target)
-        if max(isNew ? life.start : .min, life.lastChange) > end - Self.shortestExpiry {
-            return false
-        }
-        // A failed scrape gives markers to all series of the target, so such a marker does not show an expiry.
-        let hasExpired = life.endsWithMarker && !breaks.contains(where: \.hasMarker)
-        return hasExpired || !times.mayBeInTransit(end)
-    }
-
-    /// The latest time at which a series may have an event before it restarts; nil unless it counts throughout `span`.
-    private static func lastEvent(of entry: Entry, continuing span: ClosedRange<Int64>) -> Int64? {
-        let restart = entry.life.interruptions.first {
-            $0.span.upperBound > span.lowerBound && ($0.isReset || $0.hasNewStart)
-        }
-        let last = min(restart?.span.lowerBound ?? entry.life.span.upperBound, entry.end)
-        guard entry.life.start <= span.lowerBound, last > span.upperBound else { return nil }
-        return min(last, entry.life.lastChange)
+    private func isEndExplained(of counter: Entry, beside own: SiblingSeries) -> Bool {
+        let life = counter.life
+        if own.restarts(after: life) { return true }
+        if life.isBusyAtEnd(interval: births.interval(of: counter.target), times) { return false }
+        return own.hasDeclaredEnd(life) || !times.mayBeInTransit(life.span.upperBound)
     }
 
     /// The name and value of each label of the entries, without the metric names.

@@ -89,15 +89,22 @@ struct EventCounting {
             )
             for index in all.indices { all[index].end = cutoffs.end(of: all[index]) }
             for index in parts.indices { parts[index].end = cutoffs.end(of: parts[index]) }
-            if cutoffs.hasLateSeries { counts.addDoubt(ScrapeCutoffs.warning) }
+            addDoubt(ScrapeCutoffs.warning, in: cutoffs.lags)
         }
         var entries = all + parts
         if indicator.hasBucket {
             entries = try pair(totals: all, buckets: parts, check: check)
         } else if isGood, parts.isEmpty, !all.isEmpty {
-            counts.addDoubt(Self.noGoodSeries)
+            addDoubt(Self.noGoodSeries, in: all.flatMap(\.life.scrapedSpans))
         } else if indicator.partFilter == nil, !parts.isEmpty {
             try noteMissingCounters(totals: all, parts: parts, check: check)
+        }
+        var stalled = StalledSeries(births, times, in: memory)
+        for total in all where !total.instrument.isOfDeltas {
+            try check()
+            if let span = try stalled.missingTimes(of: total.life, on: total.target) {
+                counts.addDoubt(StalledSeries.warning, in: span)
+            }
         }
         for entry in entries {
             try check()
@@ -134,10 +141,8 @@ struct EventCounting {
                 counts.addDoubt(Self.severalBuckets)
             }
             if bound == .infinity, selector.bound != nil, parts[part].bound < bound {
-                if !times.mayBeInTransit(life),
-                    life.runs.contains(where: times.slots.range.overlaps)
-                {
-                    counts.addDoubt(BucketPairing.missingTotal)
+                if !times.mayBeInTransit(life) {
+                    addDoubt(BucketPairing.missingTotal, in: life.scrapedSpans)
                 }
                 return nil
             }
@@ -173,11 +178,7 @@ struct EventCounting {
             return life
         }
         let entries = try pairing.pair(totals: totals, buckets: buckets, check: check)
-        for (text, doubted) in pairing.doubts {
-            for span in doubted.spans {
-                counts.addDoubt(text, in: span.clamped(to: times.slots.range))
-            }
-        }
+        for (text, doubted) in pairing.doubts { addDoubt(text, in: doubted.spans) }
         counts.needsAllSamples = pairing.hasChanges
         if pairing.hasSeparateTotal {
             let totals = entries.filter { $0.kind != indicator.partKind }
@@ -192,47 +193,33 @@ struct EventCounting {
         parts: [Entry],
         check: () throws -> Void
     ) throws {
-        let names = try CounterPairing.sharedNames(totals, parts, check: check)
-        // A healthy service may have no counter of bad events.
-        let withoutPart = indicator.partKind == .good ? CounterPairing.withoutGood : nil
-        for (counters, others, matchers, warning) in [
-            (parts, totals, indicator.part.matchers, withoutPart),
-            (totals, parts, [], CounterPairing.withoutTotal),
-        ] {
-            let pairing = try CounterPairing(
-                counters,
-                by: names,
-                matching: matchers,
-                births,
-                times,
-                check: check
-            )
-            for span in try pairing.spansAfterEnds(beside: others, check: check) {
-                counts.addDoubt(CounterPairing.ended, in: span)
-            }
-            guard let warning else { continue }
-            for var other in others {
-                try check()
-                let leftOut = Coverage(other.measured?.gaps(within: .min ... .max) ?? [])
-                other.measured = Coverage(
-                    pairing.timesWithoutCounter(of: other).spans.flatMap(leftOut.gaps)
-                )
-                guard other.measured?.overlaps(times.slots.range) == true else { continue }
-                try fillRow(other, other.part, growth(of: other)) { _ in true }
-                for slot in row.indices where row[slot] > 0 {
-                    counts.addDoubt(warning, in: times.slots[slot])
-                }
+        let missing = try MissingCounters(
+            totals: totals,
+            parts: parts,
+            of: indicator,
+            births,
+            times,
+            memory,
+            check: check
+        )
+        for span in missing.afterEnds { counts.addDoubt(MissingCounters.ended, in: span) }
+        for (entry, warning) in missing.unpaired {
+            try check()
+            try fillRow(entry, entry.part, growth(of: entry)) { _ in true }
+            for slot in row.indices where row[slot] > 0 {
+                counts.addDoubt(warning, in: times.slots[slot])
             }
         }
         // A long count reads summaries, which do not show exactly when a counter had its last event.
-        let warnings = [
-            CounterPairing.ended, CounterPairing.withoutGood, CounterPairing.withoutTotal,
-        ]
         if times.slots.range.length > TrafficCounter.shortRange,
-            !counts.doubts.isDisjoint(with: warnings)
+            !counts.doubts.isDisjoint(with: MissingCounters.warnings)
         {
             counts.needsAllSamples = true
         }
+    }
+
+    private mutating func addDoubt(_ text: ByteString, in spans: [ClosedRange<Int64>]) {
+        for span in spans { counts.addDoubt(text, in: span.clamped(to: times.slots.range)) }
     }
 
     private func growth(of entry: Entry) -> Growth {

@@ -2,24 +2,12 @@ internal import MetricsModel
 
 /// Compares the times of two series that are scraped together, such as the total and a bucket of a histogram.
 extension Lifetime {
-    /// The tolerance for the time of a scrape, in milliseconds.
-    private var margin: Int64 { (interval ?? Slots.minute) / 2 }
-
-    /// The milliseconds by which the timestamps of one scrape may differ.
-    ///
-    /// Some OpenTelemetry SDKs read the clock again for each metric of an export.
-    var timeTolerance: Int64 { min(1000, margin / 2) }
-
     var sampled: Coverage {
         Coverage(runs.map { $0.lowerBound - margin...$0.upperBound + margin })
     }
 
-    /// Shortens a span that begins with a scrape to the times of its later scrapes.
-    ///
-    /// When missing samples arrive, the hour before them is not recorded again, so it would keep their warning.
-    func scrapes(in span: ClosedRange<Int64>) -> ClosedRange<Int64> {
-        min(span.lowerBound + (interval ?? 0) * 9 / 10, span.upperBound - 1)...span.upperBound
-    }
+    /// The runs as spans that exclude their start, so that each span includes the first sample of its run.
+    var scrapedSpans: [ClosedRange<Int64>] { runs.map { $0.lowerBound - 1...$0.upperBound } }
 
     /// The times at which both series have samples.
     ///

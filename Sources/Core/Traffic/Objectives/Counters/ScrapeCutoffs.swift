@@ -6,8 +6,8 @@ internal import MetricsModel
 struct ScrapeCutoffs {
     typealias Entry = EventCounting.Entry
 
-    /// Whether one series of a pair is further behind than the other series of its target wait for.
-    private(set) var hasLateSeries = false
+    /// The times that one series of a pair lacks, if it is further behind than the other series of its target wait for.
+    private(set) var lags: [ClosedRange<Int64>] = []
     /// Whether all targets wait for each other, because the totals are scraped apart from the good events.
     private let joinsTargets: Bool
     private let ofTargets: [Labels: Int64]
@@ -43,7 +43,9 @@ struct ScrapeCutoffs {
             guard let lag = Self.lag(in: pair) else { continue }
             if lag.length <= Self.longestWait { ofPairs[labels] = lag.lowerBound }
             let ofTarget = cutoffOfTarget(of: pair[0])
-            if lag.lowerBound < min(ofTarget, times.slots.range.upperBound) { hasLateSeries = true }
+            if lag.lowerBound < min(ofTarget, times.slots.range.upperBound) {
+                lags.append(pair[0].life.scrapes(in: lag))
+            }
         }
     }
 

@@ -1,0 +1,62 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Tells how a group of series continued when another series ended; each look-up takes logarithmic time.
+struct SiblingSeries {
+    /// How far the series reach without a restart.
+    struct Reach {
+        let lastSample: Int64
+        /// The latest time at which they may have an event.
+        let lastEvent: Int64
+    }
+
+    private let restarts: Coverage
+    /// The gaps with a staleness marker after which a series has returned.
+    private let failedScrapes: Coverage
+    /// The times at which a series begins or restarts, ascending, with the highest reach of this and all earlier starts.
+    private var starts: [(time: Int64, reach: Reach)] = []
+
+    /// - Parameter series: Each lifetime with the time after which its samples are ignored.
+    init(_ series: [(life: Lifetime, end: Int64)], in memory: MemoryAccount) throws {
+        try memory.charge(series.reduce(128) { $0 + 96 * (1 + $1.life.interruptions.count) })
+        let interruptions = series.lazy.flatMap(\.life.interruptions)
+        restarts = Coverage(interruptions.filter(\.isRestart).map(\.span))
+        failedScrapes = Coverage(interruptions.filter(\.hasMarker).map(\.span))
+        var runs: [(start: Int64, stop: Int64, lastChange: Int64)] = []
+        for (life, end) in series {
+            var start = life.start
+            for gap in life.interruptions where gap.isRestart {
+                runs.append((start, min(gap.span.lowerBound, end), life.lastChange))
+                start = gap.span.upperBound
+            }
+            runs.append((start, min(life.span.upperBound, end), life.lastChange))
+        }
+        var reach = Reach(lastSample: .min, lastEvent: .min)
+        for run in runs.sorted(by: { $0.start < $1.start }) {
+            reach = Reach(
+                lastSample: max(reach.lastSample, run.stop),
+                lastEvent: max(reach.lastEvent, min(run.stop, run.lastChange))
+            )
+            starts.append((run.start, reach))
+        }
+    }
+
+    /// Whether a series of the group restarts directly after the last sample of `life`.
+    func restarts(after life: Lifetime) -> Bool {
+        restarts.contains(life.span.upperBound + life.timeTolerance)
+    }
+
+    /// Whether the sender has declared the end of `life`.
+    ///
+    /// A failed scrape gives staleness markers to all series of a target, so such a marker does not declare an end.
+    func hasDeclaredEnd(_ life: Lifetime) -> Bool {
+        life.endsWithMarker && !failedScrapes.contains(life.span.upperBound + life.timeTolerance)
+    }
+
+    /// The reach of the series that exist at the start of a span; nil if all of them end or restart within it.
+    func reach(beyond span: ClosedRange<Int64>) -> Reach? {
+        let next = starts.partitioningIndex(where: { $0.time > span.lowerBound })
+        guard next > 0, starts[next - 1].reach.lastSample > span.upperBound else { return nil }
+        return starts[next - 1].reach
+    }
+}

@@ -1,0 +1,58 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Compares the totals of an indicator with its good or bad counters in both directions; see ``CounterPairing``.
+struct MissingCounters {
+    typealias Entry = EventCounting.Entry
+
+    /// The times after the unexplained end of a counter.
+    private(set) var afterEnds: [ClosedRange<Int64>] = []
+    /// The series that lack a counter on the other side, each limited to those times; their events need the warning.
+    private(set) var unpaired: [(entry: Entry, warning: ByteString)] = []
+
+    static let withoutGood: ByteString =
+        "At times a total has events but no counter of good events. These events count as bad, which is wrong if the counter is late or dropped."
+    static let withoutTotal: ByteString =
+        "At times there are good or bad events but no total for them. If the total is late or dropped, the share of bad events is wrong."
+    static let ended: ByteString =
+        "A total, or a counter of good or bad events, ends while the other one continues. If it is late or dropped, its later events are missing."
+    static let warnings = [withoutGood, withoutTotal, ended]
+
+    init(
+        totals: [Entry],
+        parts: [Entry],
+        of indicator: CounterIndicator,
+        _ births: Births,
+        _ times: CountingTimes,
+        _ memory: MemoryAccount,
+        check: () throws -> Void
+    ) throws {
+        let names = try CounterPairing.sharedNames(totals, parts, check: check)
+        // A healthy service may have no counter of bad events.
+        let withoutPart = indicator.partKind == .good ? Self.withoutGood : nil
+        for (counters, others, matchers, warning) in [
+            (parts, totals, indicator.part.matchers, withoutPart),
+            (totals, parts, [], Self.withoutTotal),
+        ] {
+            let pairing = try CounterPairing(
+                counters,
+                by: names,
+                matching: matchers,
+                births,
+                times,
+                check: check
+            )
+            afterEnds += try pairing.spansAfterEnds(beside: others, memory, check: check)
+            guard let warning else { continue }
+            for var other in others {
+                try check()
+                let leftOut = Coverage(other.measured?.gaps(within: .min ... .max) ?? [])
+                let alone = pairing.timesWithoutCounter(of: other).spans.flatMap(leftOut.gaps)
+                guard alone.contains(where: times.slots.range.overlaps) else { continue }
+                try memory.charge(2 * MemoryLayout<Entry>.stride + 16 * alone.count)
+                other.measured = Coverage(alone)
+                unpaired.append((other, warning))
+            }
+        }
+    }
+}

@@ -1,0 +1,74 @@
+import Ingestion
+import JSONCoding
+import MetricsModel
+import TestSupport
+import Testing
+import Traffic
+
+@testable import NetworkFixtures
+
+/// The counter of failures stops, while the counter of successes continues.
+@Suite struct StalledSeriesTests {
+    private typealias Input = ServiceReportTests
+
+    enum Cause: CaseIterable {
+        case late, lateAfterFailedScrape, declaredEnd, restart, expiry, otherPod
+
+        var isLate: Bool { self == .late || self == .lateAfterFailedScrape }
+    }
+
+    private static let indicators = [
+        "workload: shop/cart",
+        "total: istio_requests_total, bad: 'istio_requests_total{response_code=\"500\"}'",
+        "total: istio_requests_total, good: 'istio_requests_total{response_code=\"200\"}'",
+    ]
+
+    private static func failures(_ cause: Cause, until end: Double) -> Input.Series {
+        Input.series(["response_code": "500", "pod": cause == .otherPod ? "web-2" : "web-1"]) {
+            if $0 <= end { return min($0, cause == .expiry ? end - 600 : end) + 7200 }
+            let hasMarker = cause == .declaredEnd || cause == .lateAfterFailedScrape
+            return hasMarker && $0 == end + 30 ? StaleMarker.value : nil
+        }
+    }
+
+    @Test(arguments: Effort.seeds(0..<72 as Range<UInt64>))
+    func `only a counter that may be late has a warning`(seed: UInt64) async throws {
+        var random = SeededGenerator(seed: seed)
+        let cause = Cause.allCases[Int(seed % 6)]
+        let end = -30 * Double(Int.random(in: 3...110, using: &random))
+        let node = MeshNode()
+        try await node.write([
+            Self.failures(cause, until: end),
+            Input.series { second in
+                if cause == .lateAfterFailedScrape, second == end + 30 { return StaleMarker.value }
+                return 10 * (second + (cause == .restart && second > end ? -end : 7200))
+            },
+        ])
+        // A summary does not show when a counter became idle, so an expiry without a marker may have the warning.
+        if cause != .expiry, Bool.random(using: &random) { _ = await node.node.ingester.flushAll() }
+        for fields in Self.indicators {
+            for period in ["1h", "12h"] {
+                let objective = try MeshNode.objective(fields + ", period: \(period)")
+                let warnings = try await node.budget(of: objective, isLive: true).text(
+                    of: "warnings"
+                )
+                #expect(
+                    warnings.contains("busy series stop") == cause.isLate,
+                    "\(fields), \(end) s"
+                )
+            }
+        }
+    }
+
+    @Test(arguments: indicators)
+    func `the warning disappears when the samples arrive`(fields: String) async throws {
+        let (node, objective) = (MeshNode(), try MeshNode.objective(fields + ", period: 1h"))
+        try await node.write([Input.series { 10 * ($0 + 7200) }])
+        for end in [-1800.0, 0] {
+            try await node.write([Self.failures(.late, until: end)])
+            let budget = try await node.budget(of: objective, isLive: true)
+            #expect(budget["bad"]?.number == 3600 + end)
+            #expect(budget.text(of: "warnings").contains("busy series stop") == (end < 0))
+        }
+    }
+}
