@@ -78,12 +78,15 @@ import Traffic
         #expect(budget.text(of: "warnings").contains("scraped apart"))
     }
 
-    @Test func `a target with both counters does not hide that others are scraped apart`()
+    @Test(arguments: ["b", "c"])
+    func `a target with both counters does not hide that others are scraped apart`(
+        pod: String
+    )
         async throws
     {
         let node = MeshNode()
         try await node.write(
-            [("all", "a", 0), ("good", "a", 0), ("all", "b", 5000), ("good", "c", 25_000)].map {
+            [("all", "a", 0), ("good", "a", 0), ("all", "b", 5000), ("good", pod, 25_000)].map {
                 counter(["__name__": $0, "pod": $1], every: 60_000, offset: $2) { 100 * $0 }
             }
         )

@@ -15,23 +15,29 @@ enum SeparateScrapes {
         let spans = Dictionary(totals.lazy.map { ($0.target, $0.life.span) }) {
             min($0.lowerBound, $1.lowerBound)...max($0.upperBound, $1.upperBound)
         }
-        let goodTargets = Set(good.lazy.map(\.target))
-        if !goodTargets.isSubset(of: spans.keys), !goodTargets.isSuperset(of: spans.keys) {
-            return true
+        let ofTargets = Dictionary(grouping: good, by: \.target)
+        let hasTotalAlone = spans.keys.contains { ofTargets[$0] == nil }
+        return ofTargets.contains { target, entries in
+            guard let total = spans[target] else { return hasTotalAlone }
+            let interval = max(1, births.interval(of: target))
+            // One series that matches is enough, because the timestamps of the others may merely be irregular.
+            return !entries.contains { isTogether($0, with: total, interval: interval) }
         }
-        // One target with regular scrapes is enough, because the timestamps of the others may merely be irregular.
-        let isTogether = good.contains { entry in
-            guard let total = spans[entry.target] else { return false }
-            let (own, interval) = (entry.life.span, max(1, births.interval(of: entry.target)))
-            func isWholeIntervals(_ distance: Int64) -> Bool {
-                let rest = abs(distance) % interval
-                return min(rest, interval - rest) <= entry.life.timeTolerance
-            }
-            // A series of deltas pauses while it has no events, so its samples do not show the interval.
-            return entry.instrument.isOfDeltas
-                || isWholeIntervals(own.lowerBound - total.lowerBound)
-                || isWholeIntervals(own.upperBound - total.upperBound)
+    }
+
+    /// Whether the first or the last sample of a series is a whole number of scrapes away from that of the totals.
+    private static func isTogether(
+        _ entry: Entry,
+        with total: ClosedRange<Int64>,
+        interval: Int64
+    ) -> Bool {
+        func isWholeIntervals(_ distance: Int64) -> Bool {
+            let rest = abs(distance) % interval
+            return min(rest, interval - rest) <= entry.life.timeTolerance
         }
-        return !isTogether && !totals.isEmpty && !good.isEmpty
+        // A series of deltas pauses while it has no events, so its samples do not show the interval.
+        return entry.instrument.isOfDeltas
+            || isWholeIntervals(entry.life.start - total.lowerBound)
+            || isWholeIntervals(entry.life.span.upperBound - total.upperBound)
     }
 }
