@@ -155,6 +155,9 @@ struct BudgetWarnings {
         _ span: ClosedRange<Int64>,
         _ storage: any TrafficStorage
     ) async throws -> [String] {
+        if counters.partKind == .good, counters.partFilter?.isEmpty == true {
+            return ["No event can be bad, because good selects the same series as total."]
+        }
         let metric = counters.part.matchers.filter { $0.name == Labels.metricName }
         guard try await storage.hasSamples([counters.total.matchers], in: span) else { return [] }
         let matchers =

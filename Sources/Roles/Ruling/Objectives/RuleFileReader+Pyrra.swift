@@ -123,7 +123,10 @@ extension RuleFileReader {
                 features: features
             )
         else {
-            report("metric must be a selector", at: node)
+            report(
+                "metric must be a selector; for other queries, write the objective in Engram's own form",
+                at: node
+            )
             return []
         }
         return selector.matchers

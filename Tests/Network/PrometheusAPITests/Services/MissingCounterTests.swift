@@ -81,6 +81,13 @@ import Traffic
         )
     }
 
+    @Test func `a good selector that equals the total has a warning`() async throws {
+        let node = MeshNode()
+        try await node.write([Input.steady(1, ["__name__": "all"])])
+        let objective = try MeshNode.objective("total: all, good: all, period: 1h")
+        #expect(try await node.budget(of: objective).text(of: "warnings").contains("can be bad"))
+    }
+
     /// One series of the second pod ends at `end`; it is complete if that is 0.
     @Test(arguments: ["all", "time_bucket"], [-9000.0, -1800, 0])
     func `a bucket and a total of another metric are compared for each pod`(
