@@ -55,6 +55,7 @@ struct SeriesCounting {
                 counts.addDoubt(StalledSeries.warning, in: span)
             }
         }
+        counts.vanishedTargets.formUnion(stalled.silentTargets)
         if [.requests, .durations, .connections].contains(selection.measure),
             let flow = survey.undercounted.first
         {

@@ -31,7 +31,7 @@ struct TrafficCounts: Sendable {
     var missedCutoffs: Set<Int64> = []
     var newTargets = NewTargets()
     var newSeries = NewSeries()
-    /// The targets whose series were all stale at once, because of either an expiry or a failed scrape.
+    /// The targets whose series all stopped at once, so that only their series `up` shows whether they were scraped.
     var vanishedTargets: Set<Labels> = []
     private var indexes: [Labels: Int] = [:]
     private let memory: MemoryAccount

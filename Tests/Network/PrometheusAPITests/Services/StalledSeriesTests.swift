@@ -60,6 +60,20 @@ import Traffic
         }
     }
 
+    @Test(arguments: indicators, [-1800.0, 0])
+    func `the series up shows whether the only counter of a pod is late`(
+        fields: String,
+        lastScrape: Double
+    ) async throws {
+        let node = MeshNode()
+        let up = Input.series { $0 <= lastScrape ? 1 : nil }.samples
+        try await node.write([
+            Self.failures(.late, until: -1800), (["__name__": "up", "pod": "web-1"], up),
+        ])
+        let budget = try await node.budget(of: try MeshNode.objective(fields + ", period: 1h"))
+        #expect(budget.text(of: "warnings").contains("busy series stop") == (lastScrape == 0))
+    }
+
     @Test(arguments: indicators)
     func `the warning disappears when the samples arrive`(fields: String) async throws {
         let (node, objective) = (MeshNode(), try MeshNode.objective(fields + ", period: 1h"))

@@ -5,6 +5,8 @@ internal import PromQL
 ///
 /// This happens if some shards of a sender are behind. The events of such a counter are missing until it catches up.
 struct StalledSeries {
+    /// The targets whose counters have all stopped without a staleness marker; only `up` shows whether they still run.
+    private(set) var silentTargets: Set<Labels> = []
     private let births: Births
     private let times: CountingTimes
     private let memory: MemoryAccount
@@ -22,18 +24,32 @@ struct StalledSeries {
         let (end, interval) = (life.span.upperBound, births.interval(of: target))
         let usual =
             end...end + CountingTimes.usualDelay(interval: max(interval, life.interval ?? 0))
-        // Without these labels, the other series may belong to another process.
-        guard end < times.slots.range.upperBound, births.end(of: target) > usual.upperBound,
-            life.isBusyAtEnd(interval: interval, times),
-            target.value(of: "instance") != nil || target.value(of: "pod") != nil
+        // Without `instance` and `pod`, the other series may belong to another process.
+        guard end < times.slots.range.upperBound, life.isBusyAtEnd(interval: interval, times),
+            target.value(of: "instance") != nil || target.value(of: "pod") != nil,
+            let last = try lastScrape(of: target, without: life, beyond: usual)
         else { return nil }
-        let group =
+        return life.scrapes(in: end...last).clamped(to: times.slots.range)
+    }
+
+    /// The last scrape that shows a target running after `span`; nil if there is none, or if `life` has ended for good.
+    private mutating func lastScrape(
+        of target: Labels,
+        without life: Lifetime,
+        beyond span: ClosedRange<Int64>
+    ) throws -> Int64? {
+        guard births.end(of: target) > span.upperBound else {
+            guard !life.endsWithMarker, span.upperBound < times.slots.range.upperBound else {
+                return nil
+            }
+            silentTargets.insert(target)
+            return times.scrapes[target]?.last.flatMap { $0 > span.upperBound ? $0 : nil }
+        }
+        let siblings =
             try targets[target]
             ?? SiblingSeries(births.series(of: target).map { ($0, .max) }, in: memory)
-        targets[target] = group
-        guard !group.hasDeclaredEnd(life), !group.restarts(after: life),
-            let reach = group.reach(beyond: usual)
-        else { return nil }
-        return life.scrapes(in: end...reach.lastSample).clamped(to: times.slots.range)
+        targets[target] = siblings
+        guard !siblings.hasDeclaredEnd(life), !siblings.restarts(after: life) else { return nil }
+        return siblings.reach(beyond: span)?.lastSample
     }
 }

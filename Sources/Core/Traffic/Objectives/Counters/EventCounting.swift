@@ -99,13 +99,7 @@ struct EventCounting {
         } else if indicator.partFilter == nil, !parts.isEmpty {
             try noteMissingCounters(totals: all, parts: parts, check: check)
         }
-        var stalled = StalledSeries(births, times, in: memory)
-        for total in all where !total.instrument.isOfDeltas {
-            try check()
-            if let span = try stalled.missingTimes(of: total.life, on: total.target) {
-                counts.addDoubt(StalledSeries.warning, in: span)
-            }
-        }
+        try noteStalledSeries(among: all, check: check)
         for entry in entries {
             try check()
             try count(entry)
@@ -216,6 +210,18 @@ struct EventCounting {
         {
             counts.needsAllSamples = true
         }
+    }
+
+    private mutating func noteStalledSeries(among totals: [Entry], check: () throws -> Void) throws
+    {
+        var stalled = StalledSeries(births, times, in: memory)
+        for total in totals where !total.instrument.isOfDeltas {
+            try check()
+            if let span = try stalled.missingTimes(of: total.life, on: total.target) {
+                counts.addDoubt(StalledSeries.warning, in: span)
+            }
+        }
+        counts.vanishedTargets.formUnion(stalled.silentTargets)
     }
 
     private mutating func addDoubt(_ text: ByteString, in spans: [ClosedRange<Int64>]) {
