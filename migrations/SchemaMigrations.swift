@@ -42,6 +42,7 @@ public enum SchemaMigrations {
         ("removals", Files._026_removals_postgres_sql, Files._026_removals_sqlite_sql),
         ("marks", Files._027_marks_postgres_sql, Files._027_marks_sqlite_sql),
         ("imports", Files._028_imports_postgres_sql, Files._028_imports_sqlite_sql),
+        ("zones", Files._029_zones_postgres_sql, Files._029_zones_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

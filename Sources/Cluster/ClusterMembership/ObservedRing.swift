@@ -65,9 +65,10 @@ package struct ObservedRing: Sendable {
         )
     }
 
-    /// Records the time of the last departure that an earlier run has seen.
-    mutating func take(lastDeparture: Int64, wallClock: Int64) {
-        departures.add([], others: lastDeparture, at: wallClock)
+    /// Records what an earlier run knew about the ring's past.
+    mutating func takePast(of copy: RingCopy, wallClock: Int64) {
+        departures.add([], others: copy.lastDeparture, at: wallClock)
+        if copy.countsByZone == false { zones.update([], hasZones: false, at: 0) }
     }
 
     /// Updates the ring with the members that were read from the store.

@@ -21,6 +21,8 @@ struct RingCopy: Codable, Equatable {
     let settings: SharedSettings
     /// See `ReadSet.knownSince`.
     let lastDeparture: Int64
+    /// See `ZoneHistory.countsByZone`; nil in the copies of earlier versions.
+    let countsByZone: Bool?
 
     init(_ ring: ObservedRing, settings: SharedSettings) {
         all = ring.shownMembers.map { shown in
@@ -40,6 +42,7 @@ struct RingCopy: Codable, Equatable {
         }
         self.settings = settings
         lastDeparture = ring.allReaders.knownSince
+        countsByZone = ring.countsByZone
     }
 
     /// - Parameter heartbeatTimeout: In milliseconds; silent members get a heartbeat age just above it.

@@ -223,7 +223,7 @@ package final class RingWatch: IngesterDirectory {
             }
             work.saved = copy
             guard copy.settings == settings.shared else { return }
-            work.observed.take(lastDeparture: copy.lastDeparture, wallClock: clock.wallClock)
+            work.observed.takePast(of: copy, wallClock: clock.wallClock)
             // Mark the restored ring as old enough that each query tries to refresh it.
             _ = take(
                 copy.members(heartbeatTimeout: settings.heartbeatTimeout.milliseconds),

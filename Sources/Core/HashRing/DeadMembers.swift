@@ -91,9 +91,10 @@ public struct DeadMembers: Sendable {
         let gaps = holders.compactMap { other in
             (isDead(other) ? other.gapWithoutLog : other.gap).map { (other, $0) }
         }
-        let byZone = HashRing(members: holders) { _ in true }.hasZones(
+        let hasZones = HashRing(members: holders) { _ in true }.hasZones(
             for: quorum.replicationFactor
         )
+        let byZone = ZoneHistory(of: holders, hasZones: hasZones).countsByZone
         return member.gapWithoutLog.lostPart(among: gaps, quorum: quorum, byZone: byZone)
     }
 }

@@ -9,7 +9,7 @@ package struct FailureMargin: Sendable, Equatable {
 
     /// - Parameters:
     ///   - unreachable: The names of members to which no connection can be made, whatever their heartbeats say.
-    ///   - readsByZone: See ``ZoneHistory/countsByZone``; nil if the earlier rings are not known.
+    ///   - readsByZone: See ``ZoneHistory/countsByZone``; nil if the earlier rings were not watched.
     package init(
         _ members: [ShownMember],
         unreachable: Set<String> = [],
@@ -21,7 +21,8 @@ package struct FailureMargin: Sendable, Equatable {
         }
         let quorum = Quorum(replicationFactor: replicationFactor)
         let hasZones = domainCount(byZone: true) { !$0.member.tokens.isEmpty } >= replicationFactor
-        let byZone = readsByZone ?? hasZones
+        let byZone =
+            readsByZone ?? ZoneHistory(of: members.map(\.member), hasZones: hasZones).countsByZone
         let writing = domainCount(byZone: hasZones) {
             $0.takesWrites && !unreachable.contains($0.member.instance)
         }

@@ -84,6 +84,7 @@ public struct RingChanges: Sendable, Equatable {
             }
             steady[index].registeredAge = steady[index].registeredAge.map { $0 + elapsed }
             steady[index].placedAge = steady[index].placedAge.map { $0 + elapsed }
+            steady[index].zoneAge = steady[index].zoneAge.map { $0 + elapsed }
         }
         guard !members.isEmpty else { return steady }
         return (steady + members).sorted {

@@ -61,6 +61,10 @@ public struct RingMember: Sendable, Equatable {
     /// How long the member has been eligible for tenant shards without a break, in milliseconds; nil if it is not
     /// known.
     package var placedAge: Int64?
+    /// The milliseconds since the member's zone joined the ring, or got a member from another zone; nil if not known.
+    package var zoneAge: Int64?
+    /// An upper bound for ``unstoredAge`` while that is nil, from an earlier heartbeat or the registration.
+    package var formerUnstoredAge: Int64?
     /// The member's shared settings; nil if an earlier version registered it.
     package var settings: SharedSettings?
 
@@ -103,6 +107,8 @@ public struct RingMember: Sendable, Equatable {
         other.logStamp = logStamp
         other.registeredAge = registeredAge
         other.placedAge = placedAge
+        other.zoneAge = zoneAge
+        other.formerUnstoredAge = formerUnstoredAge
         return self == other
     }
 }

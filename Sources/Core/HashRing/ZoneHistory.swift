@@ -1,13 +1,12 @@
 /// Decides whether missing answers are counted by zone or by member.
 ///
 /// Acknowledgements are counted by zone if the ring has as many zones as copies, else by member. In the second case
-/// one zone may hold all copies of a sample. After the ring gets enough zones, answers are counted by member until
-/// all samples from before are in blocks.
+/// one zone may hold all copies of a sample, and so it may after a member has moved to another zone. So after a change
+/// of the zones, answers are counted by member until all samples from before are in blocks.
 ///
-/// A ring that has enough zones at the first read is treated as if it always had them, because its past is unknown. The
-/// first seconds of a cluster, in which its members join one by one, are ignored too.
+/// The first seconds of a cluster, in which its members join one by one, are ignored.
 public struct ZoneHistory: Sendable {
-    /// The time since which the ring has had enough zones, in milliseconds; nil if it has too few.
+    /// The time since which the ring has had its zones, in milliseconds; nil if it has too few.
     private var since: Int64?
     private var isFirst = true
     /// Whether missing answers are counted by zone now.
@@ -15,10 +14,15 @@ public struct ZoneHistory: Sendable {
 
     /// How long other processes may still use an older snapshot of the ring, in milliseconds.
     static let margin: Int64 = 60_000
-    /// If no member has unstored samples older than this, in milliseconds, the cluster has just started.
+    /// For how many milliseconds a cluster counts as just started.
     static let beginning: Int64 = 30_000
+    /// The milliseconds by which two reads may differ about the time of one change.
+    private static let tolerance: Int64 = 10_000
 
     public init() {}
+
+    /// The history as far as one snapshot shows it.
+    init(of members: [RingMember], hasZones: Bool) { update(members, hasZones: hasZones, at: 0) }
 
     /// Processes a new snapshot of the ring.
     ///
@@ -32,17 +36,29 @@ public struct ZoneHistory: Sendable {
             countsByZone = false
             return
         }
-        let since = since ?? now
+        let holders = members.filter(\.mayHoldSamples)
+        let changeAge = holders.lazy.compactMap(\.zoneAge).min()
+        // Earlier versions and saved copies give no ages, so such a first ring is treated as if it always had its zones.
+        if isFirst, changeAge == nil { (self.since, countsByZone) = (.min / 2, true) }
+        var since = since ?? now - (isFirst ? changeAge ?? 0 : 0)
+        if let changeAge, now - changeAge > since + Self.tolerance {
+            (since, countsByZone) = (now - changeAge, false)
+        }
         self.since = since
-        countsByZone = countsByZone || isFirst || Self.haveStored(members, for: now - since)
+        countsByZone =
+            countsByZone || changeAge.map { Self.began(holders, before: $0) } == true
+            || Self.haveStored(holders, for: now - since)
+    }
+
+    /// Whether the cluster began only shortly before a change that is `age` milliseconds old.
+    private static func began(_ members: [RingMember], before age: Int64) -> Bool {
+        members.allSatisfy { max($0.zoneAge ?? .max, $0.registeredAge ?? 0) - age < beginning }
     }
 
     /// Whether all members have flushed every sample that they accepted more than `time` milliseconds ago.
     private static func haveStored(_ members: [RingMember], for time: Int64) -> Bool {
-        members.allSatisfy { member in
-            guard member.mayHoldSamples else { return true }
-            guard let age = member.unstoredAge else { return false }
-            return age < max(time - margin, beginning)
+        members.allSatisfy {
+            $0.unstoredAge ?? $0.formerUnstoredAge ?? .max < max(time - margin, beginning)
         }
     }
 }

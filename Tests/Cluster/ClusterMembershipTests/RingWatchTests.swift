@@ -1,4 +1,5 @@
 import ClusterInterface
+import Foundation
 import HashRing
 import MetricsModel
 import Synchronization
@@ -82,6 +83,41 @@ import Testing
         #expect(failures.withLock { $0 } == 1)
         #expect(watch.ring.healthyCount == 6)
         #expect(watch.readers().members.count == 6)
+    }
+
+    /// Keeps the last saved value in memory.
+    private final class Copies: StoreCopies {
+        private let bytes = Mutex<Data?>(nil)
+
+        func save(_ value: (some Encodable)?, as name: StoreCopyName) {
+            let encoded = try? JSONEncoder().encode(value)
+            bytes.withLock { $0 = encoded }
+        }
+
+        func load<Value: Decodable>(_ type: Value.Type, from name: StoreCopyName) -> Value? {
+            bytes.withLock { $0 }.flatMap { try? JSONDecoder().decode(type, from: $0) }
+        }
+    }
+
+    /// The members have the samples of an hour, and the third zone joined `minutes` ago.
+    @Test(arguments: [30, 90] as [Int64])
+    func `a new process knows when the zones changed, also while the store is away`(
+        minutes: Int64
+    ) async throws {
+        for number in 0..<6 {
+            var member = Self.member(number)
+            (member.zone, member.unstoredAge) = ("zone-\(number % 3)", 3_600_000)
+            member.zoneAge = (number % 3 == 2 ? minutes : 900) * 60_000
+            store.set(member)
+        }
+        let copies = Copies()
+        for isAway in [false, true] {
+            store.setAway(isAway)
+            let watch = watch()
+            watch.keep(in: copies)
+            await watch.run()
+            #expect(Set(watch.readers().members.map(\.domain)).count == (minutes < 60 ? 6 : 3))
+        }
     }
 
     @Test func `after an outage members get writes before their next heartbeat`() async throws {

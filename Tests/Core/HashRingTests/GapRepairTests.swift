@@ -187,6 +187,20 @@ import Testing
         #expect(Self.update(&repair, [], at: 20_000) == [.recordLoss(lost)])
     }
 
+    @Test(arguments: [300_000, 9_000_000] as [Int64])
+    func `a dead zone may have all copies of the samples from before the last zone joined`(
+        age: Int64
+    ) {
+        let rule = DeadMembers(heartbeatTimeout: 60_000, quorum: Quorum(replicationFactor: 3))
+        let members = ["a", "a", "b", "c"].enumerated().map { number, zone in
+            var member = Self.member("i\(number)", zone: zone, silent: zone == "a" ? 100_000 : 0)
+            member.tokens = [UInt32(number)]
+            member.zoneAge = zone == "c" ? age : 90_000_000
+            return member
+        }
+        #expect((rule.loss(byRemoving: members[0], among: members) != nil) == (age < 600_000))
+    }
+
     @Test func `a dead member stays while it may have the last copy, and forcing it out is a loss`()
     {
         let rule = DeadMembers(heartbeatTimeout: 60_000, quorum: Quorum(replicationFactor: 3))

@@ -15,7 +15,7 @@ import Testing
         }
     }
 
-    @Test func `a ring with enough zones at the first reading counts by zone`() {
+    @Test func `a ring whose zones have no known age counts by zone at the first reading`() {
         var history = ZoneHistory()
         history.update(Self.members([nil, nil, nil]), hasZones: true, at: 5)
         #expect(history.countsByZone)
@@ -50,6 +50,55 @@ import Testing
         #expect(!history.countsByZone)
         history.update(Self.members([7000, 0, 5000]), hasZones: true, at: 6000)
         #expect(history.countsByZone)
+    }
+
+    /// Three members whose zones joined the given minutes ago, and which have unflushed samples of `unstored` minutes.
+    private static func ring(zones: [Double], unstored: Double) -> [RingMember] {
+        zip(members([0, 0, 0]), zones).map { member, age in
+            var member = member
+            (member.zoneAge, member.registeredAge) = (Int64(age * 60_000), 1000)
+            member.unstoredAge = Int64(unstored * 60_000)
+            return member
+        }
+    }
+
+    @Test(arguments: [
+        (zones: [900.0, 900, 30], unstored: 100.0, expected: false),
+        ([900, 900, 30], 29.5, false),
+        ([900, 900, 30], 28, true),
+        ([900, 900, 900], 100, true),
+        ([30.2, 30.1, 30], 30.2, true),
+        ([31, 31, 30], 31, false),
+    ])
+    func `a new process counts by zone only if the samples from before the last zone are stored`(
+        zones: [Double],
+        unstored: Double,
+        expected: Bool
+    ) {
+        var history = ZoneHistory()
+        history.update(Self.ring(zones: zones, unstored: unstored), hasZones: true, at: 0)
+        #expect(history.countsByZone == expected)
+    }
+
+    @Test(arguments: [20, 100] as [Int64])
+    func `a member that replays its log is judged by its earlier heartbeat`(minutes: Int64) {
+        var members = Self.ring(zones: [900, 900, 30], unstored: 10)
+        (members[0].unstoredAge, members[0].formerUnstoredAge) = (nil, minutes * 60_000)
+        var history = ZoneHistory()
+        history.update(members, hasZones: true, at: 0)
+        #expect(history.countsByZone == (minutes < 30))
+    }
+
+    @Test func `a change of zones between two readings is noticed`() {
+        var history = ZoneHistory()
+        func isZoned(_ zones: [Double], unstored: Double, minute: Int64) -> Bool {
+            let members = Self.ring(zones: zones, unstored: unstored)
+            history.update(members, hasZones: true, at: minute * 60_000)
+            return history.countsByZone
+        }
+        #expect(isZoned([900, 900, 900], unstored: 60, minute: 0))
+        #expect(!isZoned([910, 910, 5], unstored: 70, minute: 10))
+        #expect(isZoned([920, 920, 15], unstored: 5, minute: 20))
     }
 
     @Test func `a pending member without tokens does not matter`() {

@@ -30,6 +30,8 @@ import Testing
             member.unstoredAge = nil
             member.registeredAge = nil
             member.placedAge = nil
+            member.zoneAge = nil
+            member.formerUnstoredAge = nil
             member.cluster = ""
             return member
         }
@@ -82,6 +84,59 @@ import Testing
                 try #require(row.placedAge), try #require(row.registeredAge)
             )
             #expect((placed < registered) == (between != .active))
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `a zone keeps its age while its members are replaced, until one comes from another zone`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store in
+            func join(_ name: String, _ zone: String, token: UInt32) async throws -> RingMember {
+                var new = member(name, tokens: [])
+                (new.zone, new.state) = (zone, .pending)
+                var row = try await store.register(new)
+                (row.state, row.tokens) = (.active, [token])
+                try await store.heartbeat(row)
+                return row
+            }
+            /// The members whose zone is older than their row, and those whose zone is younger.
+            func compare() async throws -> [[String]] {
+                // SQLite reads its clock again for each row, so only the ages of one row are compared.
+                let rows = try await store.members().map {
+                    ($0.instance, try #require($0.zoneAge) - (try #require($0.registeredAge)))
+                }
+                return [rows.filter { $0.1 > 10 }.map(\.0), rows.filter { $0.1 < -10 }.map(\.0)]
+            }
+            func wait() async throws {
+                while try await store.members().contains(where: { $0.heartbeatAge < 30 }) {}
+            }
+            let first = try await join("a1", "a", token: 1)
+            try await wait()
+            _ = try await join("a2", "a", token: 2)
+            try await store.unregister(first)
+            _ = try await join("a3", "a", token: 3)
+            _ = try await join("b1", "b", token: 4)
+            #expect(try await compare()[0] == ["a2", "a3"])
+            try await wait()
+            _ = try await join("a2", "a", token: 2)
+            _ = try await join("a3", "b", token: 3)
+            let moved = try await compare()
+            #expect(moved[0] == ["a2"] && moved[1].contains("a3"))
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `the last known age of unstored samples outlives restarts`(kind: StoreKind) async throws {
+        try await kind.withStore { store in
+            var current = try await store.register(member())
+            #expect((0..<600_000).contains(try #require(current.formerUnstoredAge)))
+            current.unstoredAge = 7_200_000
+            try await store.heartbeat(current)
+            for _ in 0..<2 { try await store.heartbeat(try await store.register(member())) }
+            let row = try #require(try await store.members().first)
+            #expect(row.unstoredAge == nil)
+            #expect((7_200_000..<7_800_000).contains(try #require(row.formerUnstoredAge)))
         }
     }
 

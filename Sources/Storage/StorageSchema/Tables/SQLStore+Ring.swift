@@ -20,14 +20,14 @@ extension SQLStore {
                 """
                 insert into ring_members (instance, address, http_address, zone, state, tokens,
                     epoch, deletions_seen, heartbeat_at, registered_at, stored_through, log_id, log_stamp,
-                    gap_start, gap_end, replication_factor, poll_interval, heartbeat_interval)
+                    gap_start, gap_end, replication_factor, poll_interval, heartbeat_interval, zone_since)
                 values (\(member.instance), \(member.address), \(member.httpAddress),
                     \(member.zone), \(member.state.rawValue), \(.tokens(member.tokens)),
                     \(epochs[0]), \(deletionsSeen), \(.now), \(.now),
                     \(.ago(milliseconds: member.unstoredAge)), \(member.logID), \(member.logStamp),
                     \(.ago(milliseconds: member.gap?.startAge)), \(.ago(milliseconds: member.gap?.endAge)),
                     \(member.settings.map { Int64($0.replicationFactor) }), \(member.settings?.pollInterval),
-                    \(member.settings?.heartbeatInterval))
+                    \(member.settings?.heartbeatInterval), \(Self.zoneStart(of: member)))
                 on conflict (instance) do update set address = excluded.address,
                     http_address = excluded.http_address, zone = excluded.zone, \(newTokens)
                     state = excluded.state, epoch = excluded.epoch,
@@ -35,13 +35,13 @@ extension SQLStore {
                     log_id = excluded.log_id, log_stamp = excluded.log_stamp,
                     replication_factor = excluded.replication_factor, poll_interval = excluded.poll_interval,
                     heartbeat_interval = excluded.heartbeat_interval,
-                    gap_start = excluded.gap_start, gap_end = excluded.gap_end, \(Self.placing)
+                    gap_start = excluded.gap_start, gap_end = excluded.gap_end, \(Self.history(of: member))
                 returning \(RingMember.columns), tokens, deletions_seen
                 """
             ) { row in
                 var member = try RingMember(row)
-                member.tokens = try row.tokens(18)
-                member.deletionsSeen = try row.optionalInteger(19)
+                member.tokens = try row.tokens(20)
+                member.deletionsSeen = try row.optionalInteger(21)
                 return member
             }
             return rows[0]
@@ -80,18 +80,32 @@ extension SQLStore {
                 heartbeat_at = \(.now), deletions_seen = \(member.deletionsSeen),
                 stored_through = \(.ago(milliseconds: member.unstoredAge)), log_stamp = \(member.logStamp),
                 gap_start = \(.ago(milliseconds: member.gap?.startAge)),
-                gap_end = \(.ago(milliseconds: member.gap?.endAge)), \(placing)
+                gap_end = \(.ago(milliseconds: member.gap?.endAge)), \(history(of: member))
             where instance = \(member.instance) and epoch = \(member.epoch) \(condition)
             """
         ) > 0
     }
 
-    /// The SQL assignment that sets `placed_at` to now while the stored row is not eligible for tenant shards.
-    private static var placing: SQLStatement {
+    /// The SQL assignments that keep the member's past for the processes that have not watched it.
+    ///
+    /// `placed_at` is now while the stored row is not eligible for tenant shards. `zone_since` is settled when the row
+    /// gets its tokens, and changes only if the member moves to another zone with them.
+    private static func history(of member: RingMember) -> SQLStatement {
         """
         placed_at = case when ring_members.state in ('LEAVING', 'READONLY')
             or (ring_members.state = 'PENDING' and ring_members.tokens = \(.tokens([])))
-            then \(.now) else ring_members.placed_at end
+            then \(.now) else ring_members.placed_at end,
+        zone_since = case when ring_members.tokens = \(.tokens([])) then \(zoneStart(of: member))
+            when ring_members.zone <> \(member.zone) then \(.now) else ring_members.zone_since end,
+        was_stored_through = coalesce(ring_members.stored_through, ring_members.was_stored_through)
+        """
+    }
+
+    /// The SQL value of `zone_since` for a new member: that of its zone, or now if it is the first member of the zone.
+    private static func zoneStart(of member: RingMember) -> SQLStatement {
+        """
+        (select case when count(*) = 0 then \(.now) else max(other.zone_since) end from ring_members other
+            where other.zone = \(member.zone) and other.zone <> '' and other.tokens <> \(.tokens([])))
         """
     }
 
@@ -193,10 +207,10 @@ extension SQLStore {
                 """
             ) { row -> (member: RingMember?, rest: RingChanges.Rest) in
                 var rest = RingChanges.Rest()
-                rest.count = try row.count(18)
-                rest.epochSum = try row.integer(19)
-                rest.heartbeatAge = try row.age(20)
-                rest.unstoredAge = try row.age(21)
+                rest.count = try row.count(20)
+                rest.epochSum = try row.integer(21)
+                rest.heartbeatAge = try row.age(22)
+                rest.unstoredAge = try row.age(23)
                 return (try row.optionalInteger(5) == nil ? nil : try RingMember(row), rest)
             }
             var members = rows.compactMap(\.member)
@@ -282,7 +296,8 @@ extension RingMember {
         instance, address, http_address, zone, state, epoch, \(.age(of: "heartbeat_at")),
         \(.age(of: "stored_through")), (select id from cluster), coalesce(log_id, ''),
         \(.age(of: "registered_at")), \(.age(of: "gap_start")), \(.age(of: "gap_end")), log_stamp,
-        \(.age(of: "coalesce(placed_at, registered_at)")), replication_factor, poll_interval, heartbeat_interval
+        \(.age(of: "coalesce(placed_at, registered_at)")), replication_factor, poll_interval, heartbeat_interval,
+        \(.age(of: "zone_since")), \(.age(of: "coalesce(was_stored_through, registered_at)"))
         """
 
     fileprivate init(_ row: any SQLRow) throws {
@@ -307,6 +322,8 @@ extension RingMember {
         logStamp = try row.integer(13)
         registeredAge = try row.age(10)
         placedAge = try row.age(14)
+        zoneAge = try row.optionalInteger(18).map { max(0, $0) }
+        if unstoredAge == nil { formerUnstoredAge = try row.age(19) }
         if try row.optionalInteger(15) != nil {
             settings = SharedSettings(
                 replicationFactor: try row.count(15),

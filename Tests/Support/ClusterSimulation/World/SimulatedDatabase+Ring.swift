@@ -16,12 +16,14 @@ extension SimulatedDatabase {
         }
         departed[member.instance] = nil
         member.cluster = "simulated"
-        let placedAt = placedAt(member.instance)
+        let (placedAt, former) = (placedAt(member.instance), members[member.instance])
         members[member.instance] = MemberRow(
             member: member,
             heartbeatAt: now,
-            registeredAt: members[member.instance]?.registeredAt ?? now,
-            placedAt: placedAt
+            registeredAt: former?.registeredAt ?? now,
+            placedAt: placedAt,
+            zoneSince: zoneSince(member),
+            wasStoredThrough: former?.storedThrough ?? former?.wasStoredThrough ?? now
         )
         members[member.instance]?.storedThrough = member.unstoredAge.map { now - $0 }
         return member
@@ -29,11 +31,13 @@ extension SimulatedDatabase {
 
     func heartbeat(_ member: RingMember) throws {
         try requireEpoch(of: member)
-        guard members[member.instance] != nil else {
+        guard let former = members[member.instance] else {
             throw StoreError.missing("ring member \"\(member.instance)\"")
         }
-        let placedAt = placedAt(member.instance)
+        let (placedAt, zoneSince) = (placedAt(member.instance), zoneSince(member))
         members[member.instance]?.placedAt = placedAt
+        members[member.instance]?.zoneSince = zoneSince
+        members[member.instance]?.wasStoredThrough = former.storedThrough ?? former.wasStoredThrough
         members[member.instance]?.member.state = member.state
         members[member.instance]?.member.tokens = member.tokens
         members[member.instance]?.member.deletionsSeen = member.deletionsSeen
@@ -64,6 +68,16 @@ extension SimulatedDatabase {
         return row.placedAt
     }
 
+    /// When the member's zone joined the ring, or got a member from another zone.
+    private func zoneSince(_ member: RingMember) -> Int64 {
+        if let row = members[member.instance], !row.member.tokens.isEmpty {
+            return row.member.zone == member.zone ? row.zoneSince : now
+        }
+        return members.values.filter {
+            !member.zone.isEmpty && $0.member.zone == member.zone && !$0.member.tokens.isEmpty
+        }.map(\.zoneSince).max() ?? now
+    }
+
     private func requireEpoch(of member: RingMember) throws {
         guard let row = members[member.instance], row.member.epoch != member.epoch else { return }
         throw StoreError.fenced(instance: member.instance, epoch: row.member.epoch)
@@ -77,6 +91,9 @@ extension SimulatedDatabase {
             member.unstoredAge = row.storedThrough.map { max(0, now - $0) }
             member.registeredAge = max(0, now - row.registeredAt)
             member.placedAge = max(0, now - row.placedAt)
+            member.zoneAge = max(0, now - row.zoneSince)
+            member.formerUnstoredAge =
+                row.storedThrough == nil ? max(0, now - row.wasStoredThrough) : nil
             member.gap?.startAge += silence
             member.gap?.endAge += silence
             return member

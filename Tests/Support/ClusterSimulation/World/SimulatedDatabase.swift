@@ -42,6 +42,9 @@ final class SimulatedDatabase: @unchecked Sendable {
         var storedThrough: Int64?
         var registeredAt: Int64
         var placedAt: Int64
+        var zoneSince: Int64
+        /// The last ``storedThrough`` that was known, or else the time of the registration.
+        var wasStoredThrough: Int64
     }
 
     let endpoint = Endpoint<SimulatedDatabase>("database")
