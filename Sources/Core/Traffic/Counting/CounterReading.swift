@@ -8,7 +8,7 @@ struct CounterReading {
     struct Point {
         let time: Int64
         /// The value of a float, or the count of a histogram.
-        let value: Double
+        var value: Double
         /// When the counter began, according to its sender; 0 if that is unknown.
         let start: Int64
         /// The index in ``histograms``; −1 for a float.
@@ -72,6 +72,11 @@ struct CounterReading {
         points.sort { $0.time < $1.time }
         extendOmittedRuns(replicaCount: replicas.count)
         joinReplicas()
+    }
+
+    /// Replaces the values with those of a counter that grows by one at each point.
+    mutating func numberSamples() {
+        for index in points.indices { points[index].value = Double(index + 1) }
     }
 
     /// Whether the point begins the series, or follows a pause.

@@ -26,7 +26,7 @@ struct OpenInterval {
                     at: time...time,
                     storage,
                     memory
-                )
+                ).series
                 try memory.charge(64 * matrix.count)
                 return Dictionary(matrix.map { ($0.labels, $0.values.first ?? .nan) }) { first, _ in
                     first

@@ -3,6 +3,8 @@ internal import PromQL
 
 /// Counts events with any two queries, by evaluating them for each five minutes and adding up the results.
 struct QueryIndicator: Sendable {
+    typealias Results = (series: [QueryResult.ResultSeries], warnings: [String])
+
     /// nil if ``part`` is the share of bad events.
     let total: Expression?
     let part: Expression
@@ -13,7 +15,7 @@ struct QueryIndicator: Sendable {
     var origin: Int64 = 0
     let inputs: [QueryInput]
     /// Whether ``part`` or a filter reads series that the total lacks, so that a late one invents or hides bad events.
-    private let readsSeparateSeries: Bool
+    let readsSeparateSeries: Bool
 
     static let counterFunctions: [Function] = [.rate, .irate, .increase]
 
@@ -40,7 +42,7 @@ struct QueryIndicator: Sendable {
     /// Whether a query may have results while no series exists.
     var hasDefault: Bool { queries.contains { $0.calls([.vector, .absent, .absentOverTime]) } }
 
-    private var queries: [Expression] { [total, part].compactMap(\.self) }
+    var queries: [Expression] { [total, part].compactMap(\.self) }
 
     /// - Parameter recorded: Selects the recorded counts, which prove that samples existed even after they expire.
     func count(
@@ -111,13 +113,17 @@ struct QueryIndicator: Sendable {
         let scale = total?.calls([.rate, .irate]) == true ? Double(Recording.interval / 1000) : 1
         let totalKind: EventKind = partKind == .good ? .tested : .all
         for (index, kind) in [totalKind, partKind].suffix(queries.count).enumerated() {
-            for series in try await evaluate(
+            let result = try await evaluate(
                 queries[index],
                 in: slots,
                 open: exact?[index],
                 storage,
                 memory
-            ) {
+            )
+            for warning in result.warnings {
+                counts.addDoubt(ByteString(String(warning.prefix(300))))
+            }
+            for series in result.series {
                 var events = SampleColumns()
                 for (time, value) in zip(series.timestamps, series.values) where value.isFinite {
                     events.append(timestamp: time, value: max(0, value) * scale, start: 0)
@@ -143,7 +149,14 @@ struct QueryIndicator: Sendable {
         }
         try gaps?.addOutages(to: &counts)
         guard !counts.flows.isEmpty else { return counts }
+        let warnings = warnings
         for warning in warnings { counts.addDoubt(warning) }
+        // Only counts that claim to be exact are worth a second read.
+        if warnings.isEmpty {
+            let stalled = try? await timesOfStalledSeries(in: slots, storage, memory.part())
+            for span in stalled ?? [] { counts.addDoubt(StalledSeries.warning, in: span) }
+            if stalled == nil { counts.addDoubt(TrafficCounts.unreadPast) }
+        }
         // The total of a ratio is the elapsed time, which is exact.
         if abs(estimated.bad) > 1e-9 * max(1, estimated.all) || total != nil && estimated.all > 0 {
             counts.addDoubt(OpenInterval.warning)
@@ -166,64 +179,6 @@ struct QueryIndicator: Sendable {
         return try await OpenInterval(span: start...end).results(of: queries, from: storage, memory)
     }
 
-    /// The reasons why the results of the queries may differ from the numbers of real events.
-    private var warnings: [ByteString] {
-        var texts: [ByteString] = []
-        if queries.contains(where: {
-            $0.calls(Self.counterFunctions) && $0.selectors.contains { TrafficMetric($0) == nil }
-        }) {
-            texts.append(
-                "The queries are not plain sums of counters, so PromQL computes them. It extrapolates, it misses the first value of a new series, and an empty result counts as no events."
-            )
-        }
-        if total != nil, queries.contains(where: \.dropsUnmatchedSeries) {
-            texts.append(
-                "A query combines two vectors. If one of them lacks a series and has no default, the events of the other do not count."
-            )
-        }
-        if queries.contains(where: \.subtractsMissingSeries) {
-            texts.append(
-                "A query subtracts a count. If the series of that count are missing, as after a failed scrape, nothing is subtracted."
-            )
-        }
-        if queries.contains(where: \.addsMissingSeries) {
-            texts.append(
-                "A query adds two vectors. If one of them lacks a series, as after a failed scrape, that term counts as 0."
-            )
-        }
-        if readsSeparateSeries {
-            texts.append(
-                "The queries compare different series, and do not wait for late ones. If one of them is late or dropped, the share of bad events is wrong."
-            )
-        }
-        if queries.contains(where: \.hasSparseSubquery) {
-            texts.append(
-                "A subquery has a longer step than its range, so it misses some intervals."
-            )
-        }
-        let replacesShare = part.contains { expression in
-            guard total == nil, case .binary(let node) = expression else { return false }
-            if node.operation == .divide {
-                return node.left.hasNonzeroDefault || node.right.calls([.clampMin])
-            }
-            return node.operation == .or && node.left.dropsUnmatchedSeries
-                && node.right.calls([.vector])
-        }
-        if replacesShare, part.calls(Self.counterFunctions) {
-            texts.append(
-                "A default or clamp_min may replace the true ratio, and so hide failures. Use total with bad or good instead."
-            )
-        }
-        if total == nil {
-            texts.append(
-                "A ratio does not tell the number of events, so each five minutes with a result count as one event."
-            )
-        } else if queries.contains(where: \.hasNonzeroDefault) {
-            texts.append("A query has a default value, which counts as events whenever it applies.")
-        }
-        return texts
-    }
-
     /// The ends of the intervals in which any selector other than a filter has samples.
     private func sampledTimes(
         in slots: Slots,
@@ -235,7 +190,7 @@ struct QueryIndicator: Sendable {
         for query in try inputs.filter({ !$0.isFilter }).flatMap({ try $0.sources.map($0.presence) }
         )
         where evaluated.insert(ByteString(query.description)).inserted {
-            for series in try await evaluate(query, in: slots, storage, memory) {
+            for series in try await evaluate(query, in: slots, storage, memory).series {
                 times.formUnion(series.timestamps)
             }
         }
@@ -254,24 +209,24 @@ struct QueryIndicator: Sendable {
         open: [Labels: Double]? = nil,
         _ storage: any TrafficStorage,
         _ memory: MemoryAccount
-    ) async throws -> [QueryResult.ResultSeries] {
+    ) async throws -> Results {
         let (end, step) = (slots.range.upperBound, Recording.interval)
         let first = (slots.range.lowerBound - origin).roundedDown(to: step) + origin + step
         let last = (end - origin).roundedDown(to: step) + origin
-        let whole =
-            first > last ? [] : try await Self.evaluate(query, at: first...last, storage, memory)
+        let whole: Results =
+            first > last
+            ? ([], []) : try await Self.evaluate(query, at: first...last, storage, memory)
         guard last < end else { return whole }
-        return whole
-            + (try await Self.evaluate(query, at: end...end, storage, memory)).map {
-                var series = $0
-                series.timestamps = series.timestamps.map { _ in last + step }
-                if let value = open.map({ $0[series.labels] ?? 0 }) {
-                    series.values = series.values.map { _ in
-                        value * Double(step) / Double(end - last)
-                    }
-                }
-                return series
+        let rest = try await Self.evaluate(query, at: end...end, storage, memory)
+        let scaled = rest.series.map {
+            var series = $0
+            series.timestamps = series.timestamps.map { _ in last + step }
+            if let value = open.map({ $0[series.labels] ?? 0 }) {
+                series.values = series.values.map { _ in value * Double(step) / Double(end - last) }
             }
+            return series
+        }
+        return (whole.series + scaled, whole.warnings + rest.warnings)
     }
 
     static func evaluate(
@@ -279,7 +234,7 @@ struct QueryIndicator: Sendable {
         at times: ClosedRange<Int64>,
         _ storage: any TrafficStorage,
         _ memory: MemoryAccount
-    ) async throws -> [QueryResult.ResultSeries] {
+    ) async throws -> Results {
         let steps = QueryParameters(
             start: times.lowerBound,
             end: times.upperBound,
@@ -289,7 +244,7 @@ struct QueryIndicator: Sendable {
             try QueryPlan(expression: query, text: query.description, parameters: steps),
             memory: memory
         )
-        guard case .matrix(let matrix) = result.value else { return [] }
-        return matrix
+        guard case .matrix(let matrix) = result.value else { return ([], result.warnings) }
+        return (matrix, result.warnings)
     }
 }

@@ -4,6 +4,8 @@ internal import PromQL
 /// The stored samples that one selector of an indicator's query reads.
 struct QueryInput: Sendable, Hashable {
     let sources: [[LabelMatcher]]
+    /// Whether it is a ``TrafficMetric``, whose counting has warnings of its own.
+    let isCounted: Bool
     /// How many milliseconds before the evaluation time the selector's range ends.
     private(set) var offset: Int64 = 0
     /// How many milliseconds before the evaluation time the selector's range begins.
@@ -63,9 +65,9 @@ struct QueryInput: Sendable, Hashable {
     }
 
     private static func input(_ selector: VectorSelector, range: Int64) throws -> QueryInput {
-        let sources =
-            try TrafficMetric(selector.matchers)?.selection().sources() ?? [selector.matchers]
-        return try QueryInput(sources: sources).shifted(selector.shift, range: range)
+        let counted = try TrafficMetric(selector.matchers)?.selection().sources()
+        let input = QueryInput(sources: counted ?? [selector.matchers], isCounted: counted != nil)
+        return try input.shifted(selector.shift, range: range)
     }
 
     private func shifted(_ shift: TimeShift, range: Int64) throws -> QueryInput {

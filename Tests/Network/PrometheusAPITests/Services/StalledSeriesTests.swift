@@ -74,6 +74,42 @@ import Traffic
         #expect(budget.text(of: "warnings").contains("busy series stop") == (lastScrape == 0))
     }
 
+    /// A probe that changes its value all the time stops, while `up` or another probe of its pod continues.
+    @Test(arguments: ["up", "probe"], [Cause.late, .declaredEnd, .otherPod])
+    func `a query of one metric has the warning too`(witness: String, cause: Cause) async throws {
+        let node = MeshNode()
+        let probe = Input.series {
+            $0 <= -1800
+                ? Double(-Int($0) / 30 % 2)
+                : $0 == -1770 && cause == .declaredEnd ? StaleMarker.value : nil
+        }
+        let other: Labels = ["__name__": witness, "pod": cause == .otherPod ? "b" : "a"]
+        try await node.write([
+            (["__name__": "probe", "pod": "a", "module": "http"], probe.samples),
+            (other, Input.series { _ in 1 }.samples),
+        ])
+        let objective = try MeshNode.objective(
+            "total: 'sum(count_over_time(probe[{{.window}}]))', good: 'sum(sum_over_time(probe[{{.window}}]))', period: 1h"
+        )
+        for isFlushed in [false, true] {
+            if isFlushed { _ = await node.node.ingester.flushAll() }
+            let warnings = try await node.budget(of: objective).text(of: "warnings")
+            #expect(warnings.contains("busy series stop") == cause.isLate)
+        }
+    }
+
+    @Test func `a query passes on the warnings of the metrics that Engram counts`() async throws {
+        let node = MeshNode()
+        try await node.write([Self.failures(.late, until: -1800), Input.steady(10)])
+        let objective = try MeshNode.objective(
+            "total: 'sum(increase(engram:requests[{{.window}}]))', period: 1h, "
+                + "bad: 'sum(increase(engram:requests{outcome=\"failure\"}[{{.window}}]))'"
+        )
+        #expect(
+            try await node.budget(of: objective).text(of: "warnings").contains("busy series stop")
+        )
+    }
+
     @Test(arguments: indicators)
     func `the warning disappears when the samples arrive`(fields: String) async throws {
         let (node, objective) = (MeshNode(), try MeshNode.objective(fields + ", period: 1h"))
