@@ -1,5 +1,5 @@
--- Why: before a ring has enough zones, one zone may get all copies of a sample. A querier that starts later has to learn
--- when the zones last changed, or it would tolerate the failure of that zone and omit the sample.
+-- Why: before a ring has enough zones, one zone may get all copies of a sample. A querier that starts later has to
+-- learn when the zones last changed, or it would tolerate the failure of that zone and omit the sample.
 
 -- When the ingester's zone joined the ring, or when one of its ingesters came from another zone. Null: it is not known.
 alter table ring_members add column zone_since timestamptz;

@@ -38,7 +38,7 @@ public struct ZoneHistory: Sendable {
         }
         let holders = members.filter(\.mayHoldSamples)
         let changeAge = holders.lazy.compactMap(\.zoneAge).min()
-        // Earlier versions and saved copies give no ages, so such a first ring is treated as if it always had its zones.
+        // Earlier versions and saved copies give no ages, so assume that such a ring always had its zones.
         if isFirst, changeAge == nil { (self.since, countsByZone) = (.min / 2, true) }
         var since = since ?? now - (isFirst ? changeAge ?? 0 : 0)
         if let changeAge, now - changeAge > since + Self.tolerance {

@@ -13,7 +13,7 @@ struct SiblingSeries {
     private let restarts: Coverage
     /// The gaps with a staleness marker after which a series has returned.
     private let failedScrapes: Coverage
-    /// The times at which a series begins or restarts, ascending, with the highest reach of this and all earlier starts.
+    /// The ascending times at which a series begins or restarts, each with the highest reach of the starts so far.
     private var starts: [(time: Int64, reach: Reach)] = []
 
     /// - Parameter series: Each lifetime with the time after which its samples are ignored.
