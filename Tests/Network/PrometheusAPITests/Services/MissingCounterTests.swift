@@ -3,9 +3,9 @@ import JSONCoding
 import MetricsModel
 import TestSupport
 import Testing
-import Traffic
 
 @testable import NetworkFixtures
+@testable import Traffic
 
 /// One counter of an indicator ends while the others continue.
 @Suite struct MissingCounterTests {
@@ -113,27 +113,29 @@ import Traffic
         }
     }
 
+    /// A counter with those samples of the last two days for which `isSent` is true.
+    private func counter(
+        _ labels: Labels,
+        _ isSent: (Int64) -> Bool
+    ) -> (labels: Labels, samples: SampleColumns) {
+        let times = stride(from: -48 * MeshNode.hour + 90_000, to: 0, by: 120_000).filter(
+            isSent
+        )
+        return (
+            labels,
+            SampleColumns(
+                timestamps: times.map { MeshNode.end + $0 },
+                values: times.map { 1e9 + Double($0) }
+            )
+        )
+    }
+
     /// Two days are recorded at once, while the good series lacks its last hours.
     @Test(arguments: ["", "1"], [2, 13, 30] as [Int64])
     func `a recorded warning disappears when the late samples are recorded`(
         le: String,
         hours: Int64
     ) async throws {
-        func counter(
-            _ labels: Labels,
-            _ isSent: (Int64) -> Bool
-        ) -> (labels: Labels, samples: SampleColumns) {
-            let times = stride(from: -48 * MeshNode.hour + 90_000, to: 0, by: 120_000).filter(
-                isSent
-            )
-            return (
-                labels,
-                SampleColumns(
-                    timestamps: times.map { MeshNode.end + $0 },
-                    values: times.map { 1e9 + Double($0) }
-                )
-            )
-        }
         let (node, onlyRecordings) = (MeshNode(), MeshNode())
         let good = le.isEmpty ? "good" : "'good{le=\"1\"}'"
         let objective = try MeshNode.objective("total: all, good: \(good), period: 30d")
@@ -147,5 +149,51 @@ import Traffic
             #expect(warnings.contains(/At times|late/) == !isLate, "\(warnings)")
         }
         #expect(try await onlyRecordings.budget(of: objective)["bad"]?.number == 0)
+    }
+
+    /// Two days are recorded at once, while the second series lacks all samples of its last `hours`.
+    @Test(
+        arguments: [
+            ("total: n, bad: 'n{code=\"500\"}'", "code", "200", "500"),
+            ("histogram: n, at_most: 1", "le", "1", "+Inf"),
+        ],
+        [2, 13] as [Int64]
+    )
+    func `a recorded warning about a series of the same metric disappears too`(
+        input: (fields: String, label: String, first: String, second: String),
+        hours: Int64
+    ) async throws {
+        func labels(_ value: String) -> Labels {
+            Labels([("__name__", "n"), ("pod", "a"), (input.label, value)])
+        }
+        let (node, onlyRecordings) = (MeshNode(), MeshNode())
+        let objective = try MeshNode.objective(input.fields + ", period: 30d")
+        try await node.write([counter(labels(input.first)) { _ in true }])
+        for isLate in [false, true] {
+            try await node.write([
+                counter(labels(input.second)) { ($0 > -hours * MeshNode.hour) == isLate }
+            ])
+            try await node.record([objective.indicator.recording], alsoIn: onlyRecordings)
+            let warnings = try await onlyRecordings.budget(of: objective).text(of: "warnings")
+            #expect(warnings.contains(/At times|series stop/) == !isLate, "\(warnings)")
+        }
+    }
+
+    @Test(arguments: [20, 21])
+    func `a report says that it leaves out recorded warnings`(count: Int) async throws {
+        let (node, onlyRecordings) = (MeshNode(), MeshNode())
+        let objective = try MeshNode.objective("total: n, bad: 'n{code=\"500\"}', period: 30d")
+        let recording = objective.indicator.recording
+        try await node.write([counter(["__name__": "n", "code": "500"]) { _ in true }])
+        try await node.record([recording], alsoIn: onlyRecordings)
+        let sample = SampleColumns(timestamps: [MeshNode.end - 5 * MeshNode.hour], values: [1e9])
+        let doubts = (0..<count).map { number in
+            let own = [("__name__", Recording.doubts.name), (Recording.idLabel, recording.id)]
+            return (Labels(own + [(Recording.doubts.label, "Reason \(number).")]), sample)
+        }
+        try #require(try await onlyRecordings.offer(doubts, isRecording: true))
+        let warnings = try await onlyRecordings.budget(of: objective).text(of: "warnings")
+        #expect(warnings.ranges(of: "Reason").count == 20)
+        #expect(warnings.contains("further warnings") == (count > 20))
     }
 }
