@@ -155,11 +155,21 @@ def test_a_workload_whose_pods_are_gone_stays_and_knows_its_host(meshes, open_pa
     traffic.write(meshes.base, [Flow("web", "cart", 5)], now - 900, "gone")
     page = loaded(open_page(meshes.base + "/ui/services", {"tenant": "gone"}))
     assert page.locator("h1").inner_text().startswith("There are no samples since")
-    traffic.write(meshes.base, [Flow("web", "?cart.example", 5, "503", "UH", "S")], now, "gone")
+    # The caller has a new pod too. Its old pod would still report the counter of the earlier requests.
+    refused = Flow("web", "?cart.example", 5, "503", "UH", "S", more={"pod": "new"})
+    traffic.write(meshes.base, [refused], now, "gone")
     page.reload()
     loaded(page).locator("tr", has_text="no more samples").get_by_role("link", name="cart", exact=True).click()
     page.get_by_text("before they reached a workload with 503 UH").get_by_role("link").click()
     page.get_by_text("The host belongs to cart.").wait_for()
+
+
+def test_a_busy_counter_that_is_behind_its_pod_has_a_warning(meshes, open_page):
+    traffic.write(meshes.base, [Flow("web", "cart", 8)], meshes.end, "behind")
+    traffic.write(meshes.base, [Flow("web", "cart", 2, "500")], meshes.end - 240, "behind", 660)
+    opened(open_page, meshes, "behind", warning="Some busy series stop while other series of their target continue.")
+    traffic.write(meshes.base, [Flow("web", "cart", 2, "500")], meshes.end, "behind")
+    assert table(opened(open_page, meshes, "behind"), "Workload")[0] == ("cart", "10/s", "80 %")
 
 
 def test_a_fixed_range_counts_all_of_its_time_and_none_of_the_future(meshes, open_page):
