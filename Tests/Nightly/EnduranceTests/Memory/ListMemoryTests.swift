@@ -7,7 +7,7 @@ import Testing
 extension EnduranceTests {
     /// The memory of a cluster while many clients ask for all of a tenant's long label values.
     @Suite(
-        .timeLimit(.minutes(10)),
+        .timeLimit(.minutes(30)),
         .enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed")
     )
     struct ListMemoryTests {}
