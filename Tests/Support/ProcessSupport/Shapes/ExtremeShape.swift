@@ -34,7 +34,9 @@ package struct ExtremeShape {
     private(set) var metadataCount = 0
     /// Selects all series.
     private(set) var selector = "m"
-    /// The steps of a subquery.
+    /// The range of a subquery, in seconds.
+    private(set) var subqueryRange = 60
+    /// The steps of the subquery; their number divides its range.
     private(set) var stepCount = 60
     /// The time of the newest samples, in milliseconds.
     let now = Moment.now
@@ -77,7 +79,9 @@ package struct ExtremeShape {
         case .exemplars: addExemplars()
         case .metadata: addMetadata()
         case .alerts: for number in 0..<size { addFloats([("n", "\(number)")]) }
-        case .steps: stepCount = size
+        case .steps:
+            // The range is the same for all sizes, because a range that reaches no sample takes a shortcut.
+            (subqueryRange, stepCount) = (dimension.largeSize, size)
         case .matchers:
             let matchers = (0..<size).map { "\($0 % 2 == 0 ? "n" : "l\($0)")!~\"\(text(6)).+\"" }
             selector = "m{\(matchers.joined(separator: ","))}"

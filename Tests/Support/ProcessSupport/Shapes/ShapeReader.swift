@@ -18,7 +18,8 @@ struct ShapeReader {
         let (selector, steps) = (shape.selector, shape.stepCount)
         try expect(shape.sampleCount, of: "sum(count_over_time(\(selector)[4d]))")
         try expect(shape.seriesCount, of: "count(count without (l0) (\(selector)))")
-        try expect(steps, of: "count_over_time((count(\(selector)) or vector(0))[\(steps)s:1s])")
+        let subquery = "[\(shape.subqueryRange)s:\(shape.subqueryRange / steps)s]"
+        try expect(steps, of: "count_over_time((count(\(selector)) or vector(0))\(subquery))")
         for query in ["sum(rate(\(selector)[4d]))", "histogram_quantile(0.9, \(selector))"] {
             try ask("query_range", [("query", query), ("step", "1d")] + range)
         }
