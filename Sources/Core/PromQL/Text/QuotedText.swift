@@ -41,6 +41,18 @@ package enum QuotedText {
         return result
     }
 
+    /// The text as a string literal that the parser accepts.
+    ///
+    /// The lexer takes an unescaped U+FFFD for invalid UTF-8, so this character is escaped as well.
+    package static func literal(_ text: String) -> String {
+        escapingReplacementCharacter(in: quote(text))
+    }
+
+    /// The bytes as a string literal that the parser accepts.
+    static func literal(bytes: [UInt8]) -> String {
+        escapingReplacementCharacter(in: quote(bytes: bytes))
+    }
+
     /// `{a="x", "b.c"="y"}`.
     static func labels(_ labels: Labels) -> String {
         let pairs = labels.pairs.map { name, value in labelName(name) + "=" + quote(value) }
@@ -52,7 +64,7 @@ package enum QuotedText {
         let bytes = name.utf8
         guard let first = bytes.first, Lexer.isLetter(first),
             bytes.allSatisfy(Lexer.isLetterOrDigit)
-        else { return quote(name) }
+        else { return literal(name) }
         return name
     }
 
@@ -95,6 +107,11 @@ package enum QuotedText {
             result.append("\\u" + hexadecimal(scalar.value, width: 4))
         default: result.append("\\U" + hexadecimal(scalar.value, width: 8))
         }
+    }
+
+    private static func escapingReplacementCharacter(in text: String) -> String {
+        text.unicodeScalars.split(separator: "\u{FFFD}", omittingEmptySubsequences: false)
+            .map { String($0) }.joined(separator: "\\ufffd")
     }
 
     /// Letters, marks, numbers, punctuation, symbols and the ASCII space.

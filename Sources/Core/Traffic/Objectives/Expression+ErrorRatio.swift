@@ -105,7 +105,7 @@ extension Expression {
         let text = labels.pairs.reduce("vector(1)") { inner, label in
             let value = label.value.utf8.flatMap { $0 == UInt8(ascii: "$") ? [$0, $0] : [$0] }
             let quoted = [label.name, String(decoding: value, as: UTF8.self)].map {
-                QuotedText.quote($0)
+                QuotedText.literal($0)
             }
             return "label_replace(\(inner), \(quoted[0]), \(quoted[1]), \"\", \"\")"
         }

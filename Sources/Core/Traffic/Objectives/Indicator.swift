@@ -162,7 +162,7 @@ package struct Indicator: Sendable {
         guard case .vectorSelector(let selector) = expression, selector.isPlain else {
             throw TrafficError("it must be a selector of counters, or a query with \(window)")
         }
-        let names = grouping.map { QuotedText.quote($0) }.joined(separator: ", ")
+        let names = grouping.map { QuotedText.literal($0) }.joined(separator: ", ")
         return try Parser.parse(
             "sum by (\(names)) (increase(\(expression)[5m]))",
             features: features

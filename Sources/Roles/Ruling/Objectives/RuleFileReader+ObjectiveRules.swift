@@ -167,7 +167,8 @@ extension RuleFileReader {
         let pairs =
             [(own.name, objective.name), (own.indicator, objective.indicator.recording.id)]
             + (window.map { [(own.window, DurationText.text(milliseconds: $0))] } ?? [])
-        return metric + "{" + pairs.map { "\($0)=\(QuotedText.quote($1))" }.joined(separator: ", ")
+        return metric + "{"
+            + pairs.map { "\($0)=\(QuotedText.literal($1))" }.joined(separator: ", ")
             + "}"
     }
 }

@@ -103,7 +103,7 @@ extension RuleFileReader {
             ]
             result.watched = []
         default:
-            let names = grouping.map { QuotedText.quote($0) }.joined(separator: ", ")
+            let names = grouping.map { QuotedText.literal($0) }.joined(separator: ", ")
             result.fields = [("total", "count"), ("good", "sum")].map {
                 (
                     $0,

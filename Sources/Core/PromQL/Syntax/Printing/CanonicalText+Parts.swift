@@ -12,14 +12,14 @@ extension CanonicalText {
     }
 
     static func text(_ literal: StringLiteral) -> String {
-        literal.invalidBytes.map(QuotedText.quote(bytes:)) ?? QuotedText.quote(literal.value)
+        literal.invalidBytes.map(QuotedText.literal(bytes:)) ?? QuotedText.literal(literal.value)
     }
 
     // MARK: Selectors
 
     static func text(_ matcher: LabelMatcher) -> String {
         QuotedText.labelName(matcher.name) + matcher.operation.rawValue
-            + QuotedText.quote(matcher.value)
+            + QuotedText.literal(matcher.value)
     }
 
     static func at(_ shift: TimeShift) -> String {
