@@ -6,7 +6,7 @@ import { located } from "../../../Sources/Network/WebInterface/page/promql/error
 import { canSplitBy, isSplitBy, toggleLabel } from "../../../Sources/Network/WebInterface/page/promql/grouping.js";
 import { restrict, selectors, seriesText } from "../../../Sources/Network/WebInterface/page/promql/selector.js";
 import { suggestedQuery, typeOf } from "../../../Sources/Network/WebInterface/page/promql/suggested.js";
-import { tokens } from "../../../Sources/Network/WebInterface/page/promql/tokens.js";
+import { quoted, tokens, unquoted } from "../../../Sources/Network/WebInterface/page/promql/tokens.js";
 import { unitOf } from "../../../Sources/Network/WebInterface/page/promql/unit.js";
 import { shortWindows, widened } from "../../../Sources/Network/WebInterface/page/promql/windows.js";
 
@@ -15,6 +15,13 @@ test("every character of an expression belongs to one word", () => {
     assert.equal(tokens(text).map((token) => token.text).join(""), text);
   }
   assert.deepEqual(tokens("1h30m 12 x5m").map(({ kind }) => kind), ["duration", "space", "number", "space", "name"]);
+});
+
+test("a quoted text is read back, and has no unescaped U+FFFD", () => {
+  for (const text of ["a\ufffdb", "\\ufffd", "\u0001\b\f\n", '"é😀']) {
+    assert.equal(unquoted(quoted(text)), text);
+    assert.ok(!quoted(text).includes("\ufffd"));
+  }
 });
 
 test("selectors are found, also while they are typed", () => {

@@ -53,14 +53,18 @@ export function meaningful(text) {
 export function unquoted(quoted) {
   const quote = quoted[0];
   const inner = quoted.slice(1, quoted.length > 1 && quoted.endsWith(quote) ? -1 : undefined);
-  return quote === "`" ? inner : inner.replace(/\\(.)/gs, (_, character) => {
-    return { n: "\n", t: "\t", r: "\r" }[/** @type {string} */ (character)] ?? character;
+  return quote === "`" ? inner : inner.replace(/\\(?:u([\da-fA-F]{4})|(.))/gs, (_, code, character) => {
+    if (code) return String.fromCharCode(parseInt(code, 16));
+    return { b: "\b", f: "\f", n: "\n", t: "\t", r: "\r" }[/** @type {string} */ (character)] ?? character;
   });
 }
 
-/** @param {string} text */
+/**
+ * The text as a string literal. The server takes an unescaped U+FFFD for invalid UTF-8.
+ * @param {string} text
+ */
 export function quoted(text) {
-  return JSON.stringify(text);
+  return JSON.stringify(text).replaceAll("\ufffd", "\\ufffd");
 }
 
 /**
