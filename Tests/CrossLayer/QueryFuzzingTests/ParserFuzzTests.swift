@@ -47,6 +47,10 @@ import Testing
         // `offset NaN` and powers of infinity are printed as in Prometheus, which does not parse to the same
         // tree.
         if text.contains("--106751d") || text.contains("+Inf ^") { return true }
+        // `Inf` is printed with a sign, which needs one more level of nesting than a query at the limit has left.
+        if text.contains("+Inf"), (try? Parser.parse("(\(query)\n)", features: .all)) == nil {
+            return true
+        }
         #expect((try? Parser.parse(text, features: .all).description) == text, "from \(query)")
         #expect((try? Parser.parse(expression.pretty, features: .all).description) == text)
         return true
