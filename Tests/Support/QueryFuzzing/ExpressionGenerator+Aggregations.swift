@@ -18,7 +18,7 @@ extension ExpressionGenerator {
             return aggregation(name, nil, inner, traits: [.summation, .variance])
         case "quantile":
             let quantile = parameter(["0.5", "0", "1", "0.9", "-1", "2", "NaN"])
-            return aggregation(name, quantile, exact(.vector, depth: depth - 1))
+            return aggregation(name, quantile, exact(.vector, depth: depth - 1), traits: .extreme)
         case "count_values":
             let label = QueryTree.Part.text(pick(["\"value\"", "\"job\"", "\"code\""]))
             return aggregation(name, label, exact(.vector, depth: depth - 1), traits: .valueCounts)

@@ -27,8 +27,14 @@ extension ExpressionGenerator {
             default: [.child(argument)]
             }
         var traits: QueryTraits = isApproximate ? .summation : []
-        if name == "predict_linear", argument.text.contains("@") { traits.insert(.prediction) }
-        return call(name, arguments, traits: traits)
+        if name == "quantile_over_time" { traits.insert(.extreme) }
+        if name == "deriv" || name == "predict_linear" { traits.insert(.regression) }
+        let tree = call(name, arguments)
+        let hasComputedParameter = tree.children.contains { $0.type == .scalar }
+        if argument.text.contains("@"), name == "predict_linear" || hasComputedParameter {
+            traits.insert(.pinnedWindow)
+        }
+        return QueryTree(tree.type, tree.parts, traits: tree.ownTraits.union(traits))
     }
 
     private mutating func counterCall(depth: Int) -> QueryTree {
@@ -70,7 +76,7 @@ extension ExpressionGenerator {
         switch Int.random(in: 0..<10, using: &random) {
         case 0: return call("vector", [.child(expression(.scalar, depth: depth - 1))])
         case 1: return call("absent", [.child(expression(.vector, depth: depth - 1))])
-        case 2: return call("timestamp", [.child(expression(.vector, depth: depth - 1))])
+        case 2: return timestamp(depth: depth)
         case 3: return date()
         case 4, 5: return quantileOfBuckets()
         case 6, 7: return replacement(depth: depth)
@@ -78,6 +84,12 @@ extension ExpressionGenerator {
         default:
             return call(pick(["sort", "sort_desc"]), [.child(exact(.vector, depth: depth - 1))])
         }
+    }
+
+    private mutating func timestamp(depth: Int) -> QueryTree {
+        let argument = expression(.vector, depth: depth - 1)
+        let isShifted = argument.text.contains("@") && argument.text.contains("offset")
+        return call("timestamp", [.child(argument)], traits: isShifted ? .shiftedTimestamp : [])
     }
 
     /// Only small numbers: times outside of the calendar have no defined date.

@@ -27,7 +27,12 @@ extension ExpressionGenerator {
             .reducible(length, simpler: ["1m500ms", "5m500ms"]),
             .reducible(step, simpler: [":1m"]), .text("]"),
         ]
-        return QueryTree(.matrix, parts + modifiers())
+        var traits: QueryTraits = []
+        if length == "90s500ms", step == ":2m" { traits.insert(.sparseSubquery) }
+        if [")[", "@", "offset"].allSatisfy({ inner.text.contains($0) }) {
+            traits.insert(.nestedShift)
+        }
+        return QueryTree(.matrix, parts + modifiers(), traits: traits)
     }
 
     /// A name, matchers, or both.

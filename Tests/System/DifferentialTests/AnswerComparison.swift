@@ -15,6 +15,11 @@ struct AnswerComparison {
 
         var nature: Nature
         var text: String
+        /// The two values, if a point of a series differs.
+        var values: (ours: Double, theirs: Double)?
+
+        /// Whether both queries have succeeded, and differ in more than their order.
+        var isInPoints: Bool { nature != .kind && nature != .order }
     }
 
     let traits: QueryTraits
@@ -50,7 +55,7 @@ struct AnswerComparison {
     /// Whether two values count as the same.
     func areEqual(_ left: Double, _ right: Double) -> Bool {
         if left.bitPattern == right.bitPattern || (left.isNaN && right.isNaN) { return true }
-        // Which zero comes first depends on the order of the series, which is not defined.
+        // The order of 0 and −0 is not defined, because they compare as equal.
         if left == 0, right == 0, traits.contains(.extreme) { return true }
         guard !traits.isDisjoint(with: .approximate) else { return false }
         // Whether a sum is 0 or −0 depends on its first term, and so does the sign of a quotient.
@@ -73,7 +78,8 @@ struct AnswerComparison {
         where !areEqual(pair.0, pair.1) {
             return Difference(
                 nature: .values,
-                text: "{\(left.name)} at \(time): \(pair.0) instead of \(pair.1)"
+                text: "{\(left.name)} at \(time): \(pair.0) instead of \(pair.1)",
+                values: pair
             )
         }
         return nil

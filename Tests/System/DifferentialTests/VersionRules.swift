@@ -1,6 +1,6 @@
 import QueryFuzzing
 
-/// The differences between Prometheus 3 and the Prometheus 2.42 that answers are compared with.
+/// The differences between Engram, which follows Prometheus 3, and the Prometheus 2.42 that it is compared with.
 ///
 /// Queries and data are chosen so that these differences do not matter:
 /// - In 2.42, windows and the lookback include their start: no sample is there.
@@ -18,11 +18,10 @@ enum VersionRules {
     static let rules = [
         // 2.42 first moves the start of a counter's extrapolation to where the counter would be zero, and then
         // compares with 1.1 times the mean distance of samples; 3 does so in the other order. Both agree on
-        // counters as the generator makes them, not on gauges and subqueries.
+        // counters as the generator makes them, not on gauges and subqueries. A comparison or `count_values` turns the
+        // different values into different points.
         Rule(name: "zero of a counter before the threshold") { traits, difference, _, _ in
-            traits.contains(.rateOfOther)
-                && (difference.nature == .values
-                    || (traits.contains(.valueCounts) && difference.nature == .labels))
+            traits.contains(.rateOfOther) && difference.isInPoints
         },
         // The variance of a single NaN or infinite value is 0 in 2.42 and NaN in 3.
         Rule(name: "variance of one value that is not finite") { traits, difference, ours, _ in
@@ -35,9 +34,24 @@ enum VersionRules {
         },
         // With `@`, 2.42 uses the right window only for the first step, and moves it with later steps, which get other
         // samples or none.
-        Rule(name: "predict_linear moves a pinned window") { traits, difference, _, _ in
-            traits.contains(.prediction)
-                && [.values, .timestamps, .labels].contains(difference.nature)
+        Rule(name: "a pinned window moves") { traits, difference, ours, _ in
+            traits.contains(.pinnedWindow)
+                && (difference.isInPoints || ours.message.contains("factor. Expected"))
+        },
+        // The compensated sums of a regression turn an infinite value into NaN in 2.42; 3 keeps it.
+        Rule(name: "regression of an infinite value") { traits, difference, _, _ in
+            guard traits.contains(.regression), let values = difference.values else { return false }
+            return values.ours.isInfinite && values.theirs.isNaN
+        },
+        // If a subquery of a constant has no step, 2.42 returns a point after its range; 3 returns nothing.
+        Rule(name: "subquery without a step") { traits, _, ours, theirs in
+            traits.contains(.sparseSubquery) && ours.kind == .matrix && ours.series.isEmpty
+                && theirs.kind == .matrix && theirs.series.allSatisfy { $0.values.count == 1 }
+        },
+        // 2.42 fails for a query that is only a string in parentheses; 3 returns the string.
+        Rule(name: "string in parentheses") { _, _, ours, theirs in
+            guard case .string = ours.kind else { return false }
+            return theirs.message.contains("StepInvariantExpr")
         },
         // If an element has two partners, 3 fails even if a comparison removes one of them; 2.42 fails only if both
         // stay.
@@ -46,9 +60,11 @@ enum VersionRules {
                 && ours.message.contains("many-to-one matching must be explicit")
         },
         // 2.42 appends the label of `count_values` to the list of `by` at each step without sorting it, and then
-        // loses other labels of the list.
+        // loses other labels of the list. The merged groups also change a mean of the counts.
         Rule(name: "count_values forgets labels") { traits, difference, _, _ in
-            traits.contains(.valueCounts) && difference.nature == .labels
+            traits.contains(.valueCounts)
+                && (difference.nature == .labels
+                    || (difference.nature == .values && traits.contains(.summation)))
         },
         // 3 checks the count of `topk` and `bottomk` only if it selects something; 2.42 fails for any that is out of range.
         Rule(name: "count that selects nothing") { _, difference, ours, theirs in
@@ -59,6 +75,24 @@ enum VersionRules {
         Rule(name: "signs merge series") { traits, difference, ours, theirs in
             traits.contains(.negation) && difference.nature == .kind
                 && theirs.message.contains("same labelset") && ours.message.isEmpty
+        },
+        // Both 2.42 and 3.14 ignore the offset of a selector with `@` in `timestamp`.
+        Rule(name: "timestamp ignores the offset") { traits, difference, _, _ in
+            traits.contains(.shiftedTimestamp) && difference.isInPoints
+        },
+        // Both 2.42 and 3.14 read a selector with `@` at the wrong time if its subquery has an offset, and has the same
+        // first step as the subquery around it.
+        Rule(name: "nested subquery shifts a pinned selector") { traits, difference, _, _ in
+            traits.contains(.nestedShift) && difference.isInPoints
+        },
+        // On x86-64, Go's exponential function overflows from 2 ^ 1023.5 on, although such numbers still fit.
+        // `sinh` and `cosh` are half of that.
+        Rule(name: "exp overflows early") { traits, difference, _, _ in
+            guard traits.contains(.mathLibrary), let values = difference.values else {
+                return false
+            }
+            return values.ours.magnitude >= 0x1p1022 * 2.0.squareRoot()
+                && values.theirs == values.ours * .infinity
         },
     ]
 
