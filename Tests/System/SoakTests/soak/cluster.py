@@ -35,6 +35,9 @@ SETTINGS = {
     "OBJECTS_REMOVE_AFTER": "1m",
     "OBJECTS_CHECK_EVERY": "10m",
 }
+# The kernel visits each process in turn, and fills up its partly used huge pages. This raises the memory of a querier
+# by half for some minutes, so the medians would depend on the number of visits in each third of the run.
+WITHOUT_HUGE_PAGES = "MALLOC_CONF=thp:never"
 
 
 @contextlib.contextmanager
@@ -53,7 +56,7 @@ def running() -> Iterator[None]:
 
 def control(*arguments: str, **settings: str) -> None:
     variables = [f"ENGRAM_{key}={value}" for key, value in (SETTINGS | settings).items()]
-    run("env", *variables, ROOT / "scripts/cluster", *arguments)
+    run("env", WITHOUT_HUGE_PAGES, *variables, ROOT / "scripts/cluster", *arguments)
 
 
 def process_id(name: str) -> str:
