@@ -63,7 +63,7 @@ extension RuleFileReader {
 
     /// A template that expands to exactly the given text.
     static func template(of text: String) -> String {
-        text.contains("{{") ? "{{ \(QuotedText.quote(text)) }}" : text
+        text.contains("{{") ? "{{ \(QuotedText.literal(text)) }}" : text
     }
 
     static func burnSummary(of name: String) -> String {

@@ -38,7 +38,8 @@ struct EmptyResult {
             + named.filter { $0.name != Labels.metricName }
         var passed: [String] = []
         for matcher in ordered.prefix(Self.maximumChecks) {
-            let (name, value) = (QuotedText.quote(matcher.name), QuotedText.quote(matcher.value))
+            let name = QuotedText.literal(matcher.name)
+            let value = QuotedText.literal(matcher.value)
             let text = "\(name)=\(value)"
             if try await !words("labels", matching: passed + [text]).isEmpty {
                 passed.append(text)

@@ -45,6 +45,7 @@ extension IntegrationTests.ClientCommandTests {
                 #"sum(requests_total{job_name="apy"})"#,
                 #"job_name is never "apy"; did you mean "api"?"#
             ),
+            (#"requests_total{job_name="\ufffd"}"#, #"job_name is never "\ufffd""#),
             ("rate(requests_total[5m])", "holds two samples"),
         ] {
             let end = try run(["query", query, "--tenant", "red", "--pretty"], on: engram)
