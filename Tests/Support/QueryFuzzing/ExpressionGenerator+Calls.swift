@@ -29,12 +29,13 @@ extension ExpressionGenerator {
         var traits: QueryTraits = isApproximate ? .summation : []
         if name == "quantile_over_time" { traits.insert(.extreme) }
         if name == "deriv" || name == "predict_linear" { traits.insert(.regression) }
-        let tree = call(name, arguments)
+        var tree = call(name, arguments)
         let hasComputedParameter = tree.children.contains { $0.type == .scalar }
         if argument.text.contains("@"), name == "predict_linear" || hasComputedParameter {
             traits.insert(.pinnedWindow)
         }
-        return QueryTree(tree.type, tree.parts, traits: tree.ownTraits.union(traits))
+        tree.ownTraits = traits
+        return tree
     }
 
     private mutating func counterCall(depth: Int) -> QueryTree {

@@ -80,8 +80,8 @@ enum VersionRules {
         Rule(name: "timestamp ignores the offset") { traits, difference, _, _ in
             traits.contains(.shiftedTimestamp) && difference.isInPoints
         },
-        // Both 2.42 and 3.14 read a selector with `@` at the wrong time if its subquery has an offset, and has the same
-        // first step as the subquery around it.
+        // Both 2.42 and 3.14 read a selector with `@` at the wrong time in a nested subquery with an offset. This happens
+        // if the inner and the outer subquery have the same first step.
         Rule(name: "nested subquery shifts a pinned selector") { traits, difference, _, _ in
             traits.contains(.nestedShift) && difference.isInPoints
         },
