@@ -424,8 +424,8 @@ let process = layer("Process") {
         "AssemblyTests",
         [
             "Assembly", "ClusterInterface", "EmbeddedStorage", "HashRing", "Ingestion",
-            "LocalFiles", "MetricsModel",
-            "PostgresStorage", "Querying", "StorageSchema", "Telemetry", logging,
+            "LocalFiles", "MetricsModel", "PostgresStorage", "PromQL", "Querying", "StorageSchema",
+            "Telemetry", logging,
         ]
     )
     tests("EngramTests", ["Engram"])

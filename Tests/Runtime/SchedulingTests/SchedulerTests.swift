@@ -45,6 +45,24 @@ import Testing
         #expect(scheduler.waitingCount == 0)
     }
 
+    @Test func `a pool that keeps finished work does not keep the memory of a query`() async throws
+    {
+        let (pool, memory) = (KeepingPool(), MemoryAccount.unbounded())
+        let query = scheduler(cores: 1).query(of: a, helpers: SerialWorkers())
+        func evaluate() async throws {
+            let samples = memory.part()
+            try samples.charge(100)
+            let result = try await query.run(on: pool) {
+                let result = samples.part()
+                try result.charge(10)
+                return result
+            }
+            #expect(result.current == 10)
+        }
+        try await evaluate()
+        #expect(pool.keptCount == 1 && memory.current == 0)
+    }
+
     @Test func `long queries give way to those of other tenants`() async throws {
         try await expectTurns(for: b, size: .max)
     }
@@ -151,6 +169,22 @@ import Testing
         #expect(counts.total == 6 * 20 * 16)
         #expect((1...3).contains(counts.most))
         #expect(scheduler.waitingCount == 0)
+    }
+}
+
+/// Runs work at once and never releases it, like a thread that is suspended just after it has finished.
+private final class KeepingPool: WorkerPool {
+    private let kept = Mutex<[@Sendable (Bool) -> Void]>([])
+
+    var keptCount: Int { kept.withLock { $0.count } }
+
+    func run<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) throws -> Value {
+        try work()
+    }
+
+    func submit(_ work: @escaping @Sendable (Bool) -> Void) {
+        kept.withLock { $0.append(work) }
+        work(true)
     }
 }
 

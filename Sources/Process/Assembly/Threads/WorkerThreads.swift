@@ -2,6 +2,7 @@ internal import ClusterInterface
 internal import NIOConcurrencyHelpers
 internal import NIOPosix
 internal import PromQL
+internal import Scheduling
 internal import Synchronization
 
 /// Threads for long computations, usually one for each core.
@@ -50,7 +51,8 @@ package struct WorkerThreads: WorkerPool, EvaluationWorkers {
 /// begun: if all threads are busy, it runs all iterations itself.
 private final class SharedRun: Sendable {
     private let count: Int
-    private let body: @Sendable (Int) -> Void
+    /// The body until the loop has ended, because a busy pool keeps this object in its queue for longer.
+    private let body: SharedSlot<@Sendable (Int) -> Void>
     private let next = Atomic(0)
     /// The number of threads inside ``help()``; the calling thread is no longer counted when it waits.
     private let helpers = Mutex(0)
@@ -58,7 +60,7 @@ private final class SharedRun: Sendable {
 
     init(_ count: Int, _ body: @escaping @Sendable (Int) -> Void) {
         self.count = count
-        self.body = body
+        self.body = SharedSlot(body)
     }
 
     func help() {
@@ -67,7 +69,7 @@ private final class SharedRun: Sendable {
         while true {
             let index = next.wrappingAdd(1, ordering: .relaxed).oldValue
             guard index < count else { break }
-            body(index)
+            body.value?(index)
         }
         change(by: -1)
     }
@@ -76,6 +78,7 @@ private final class SharedRun: Sendable {
     func waitForHelpers() {
         idle.lock(whenValue: 0)
         idle.unlock()
+        body.take()
     }
 
     private func change(by difference: Int) {

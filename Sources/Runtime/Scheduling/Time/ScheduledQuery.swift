@@ -60,6 +60,8 @@ package final class ScheduledQuery: EvaluationWorkers {
 
     /// Runs the body on a thread of the pool when it is the query's turn, unless the task is cancelled before.
     ///
+    /// When the call returns, no thread of the pool holds the body or its result.
+    ///
     /// - Parameter size: The approximate number of samples to process; a tenant's small queries run before its others.
     package func run<Value: Sendable>(
         on workers: any WorkerPool,
@@ -67,20 +69,19 @@ package final class ScheduledQuery: EvaluationWorkers {
         _ body: @escaping @Sendable () throws -> Value
     ) async throws -> Value {
         sizeOfWork.store(size, ordering: .relaxed)
-        return try await withTaskCancellationHandler {
-            try await withCheckedThrowingContinuation { continuation in
+        let (work, outcome) = (SharedSlot(body), SharedSlot<Result<Value, any Error>>())
+        defer { work.take() }
+        await withTaskCancellationHandler {
+            await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
                 scheduler.enter(self) { [scheduler] mayCompute in
                     guard mayCompute else {
-                        continuation.resume(throwing: SchedulingError.cancelled)
-                        return
+                        outcome.put(.failure(SchedulingError.cancelled))
+                        return continuation.resume()
                     }
                     workers.submit { mayRun in
-                        let result = Result { () throws -> Value in
-                            guard mayRun else { throw CancellationError() }
-                            return try body()
-                        }
+                        if mayRun, let body = work.value { outcome.put(Result(catching: body)) }
                         scheduler.leave(self)
-                        continuation.resume(with: result)
+                        continuation.resume()
                     }
                 }
                 if Task.isCancelled { scheduler.abandon(self) }
@@ -88,6 +89,9 @@ package final class ScheduledQuery: EvaluationWorkers {
         } onCancel: {
             scheduler.abandon(self)
         }
+        // There is no outcome if the pool has stopped.
+        guard let result = outcome.take() else { throw CancellationError() }
+        return try result.get()
     }
 
     /// Lets other queries compute first if the scheduler prefers them; call it often, from threads that compute and
