@@ -1,3 +1,4 @@
+import PromQL
 import QueryFuzzing
 
 /// Finds where two answers to a query differ.
@@ -23,12 +24,27 @@ struct AnswerComparison {
     }
 
     let traits: QueryTraits
-    /// Whether the query determines the order of the elements.
+    /// Whether the query determines the order of the values.
     let isSorted: Bool
 
     init(_ tree: QueryTree) {
         traits = tree.traits
-        isSorted = tree.text.hasPrefix("sort")
+        isSorted = (try? Parser.parse(tree.text, features: .all)).map(Self.isSorted) ?? false
+    }
+
+    /// Whether a sort determines the sequence of the result's values, however it has ordered equal elements.
+    private static func isSorted(_ expression: Expression) -> Bool {
+        switch expression.withoutParentheses {
+        case .unary(let node): isSorted(node.operand)
+        case .binary(let node) where node.left.valueType == .scalar: isSorted(node.right)
+        case .binary(let node):
+            (node.right.valueType == .scalar || [.and, .unless].contains(node.operation))
+                && isSorted(node.left)
+        case .call(let call):
+            [.sort, .sortDesc].contains(call.function)
+                || (call.function != .scalar && call.arguments.first.map(isSorted) == true)
+        default: false
+        }
     }
 
     /// The first difference; nil if the answers are equal.

@@ -24,7 +24,7 @@ extension Evaluation {
         case .vector:
             let columns = try finished(try vector(expression, grid))
             return parameters.isInstant
-                ? try elements(ordered(columns, by: expression)) : try matrix(columns, grid)
+                ? try elements(ordered(columns, of: expression)) : try matrix(columns, grid)
         case .matrix:
             recorder?.begin(expression.withoutParentheses, self)
             let series = try rangeResult(expression, grid)
@@ -44,28 +44,6 @@ extension Evaluation {
                 return column
             }
         )
-    }
-
-    /// Sorts the elements by their labels, unless the query determines the order.
-    private func ordered(
-        _ columns: [SeriesColumn],
-        by expression: Expression
-    ) throws(EvaluationError) -> [SeriesColumn] {
-        guard !expression.ordersElements, !parameters.features.contains(.operandOrder) else {
-            return columns
-        }
-        return try control.sorted(columns) { $0.labels < $1.labels }
-    }
-
-    /// Sorts an operand's elements by labels if their order is undefined and ``EvaluationFeatures/operandOrder`` is on.
-    func ordered(
-        operand columns: [SeriesColumn],
-        _ expression: Expression
-    ) throws(EvaluationError) -> [SeriesColumn] {
-        guard parameters.features.contains(.operandOrder), !expression.hasOrder else {
-            return columns
-        }
-        return try control.sorted(columns) { $0.labels < $1.labels }
     }
 
     private func elements(
@@ -160,28 +138,5 @@ extension Evaluation {
         samplesRead += memory.samplesRead
         guard Set(result.map(\.labels)).count == result.count else { throw .duplicateLabels }
         return try sorted(result)
-    }
-}
-
-extension Expression {
-    /// Whether the expression itself determines the order of its elements, as `sort` does.
-    fileprivate var ordersElements: Bool {
-        switch withoutParentheses {
-        case .call(let call): call.function.definition.ordersElements
-        case .aggregation(let node): node.operation == .topK || node.operation == .bottomK
-        default: false
-        }
-    }
-
-    /// Whether the order of the result is defined, either by the expression itself or by one of its operands.
-    fileprivate var hasOrder: Bool {
-        guard valueType == .vector else { return false }
-        return switch withoutParentheses {
-        case .binary(let node):
-            node.left.valueType == node.right.valueType || node.left.hasOrder || node.right.hasOrder
-        case .unary(let node): node.operand.hasOrder
-        case .call(let call): ordersElements || call.arguments.contains(where: \.hasOrder)
-        default: ordersElements
-        }
     }
 }

@@ -24,6 +24,10 @@ extension Evaluation {
         let left = try vector(node.left, grid)
         let right = try vector(node.right, grid)
         let matching = node.matching ?? VectorMatching()
+        if node.operation == .or, keepsOrder(node, grid) {
+            let sides = try (ordered(left, of: node.left), ordered(right, of: node.right))
+            return try setOperation(.or, matching, sides.0, sides.1)
+        }
         if node.operation.isSetOperator {
             return try setOperation(node.operation, matching, left, right)
         }

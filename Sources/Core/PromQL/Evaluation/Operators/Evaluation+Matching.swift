@@ -35,12 +35,18 @@ extension Evaluation {
         )
         var result: [SeriesColumn] = []
         result.reserveCapacity(many.count)
+        let isOrdered = keepsOrder(node, grid)
+        var positions: [Int] = []
         for group in groups.groups {
             try control.check()
-            try matcher.match(group) { column throws(EvaluationError) in
+            try matcher.match(group) { column, position throws(EvaluationError) in
                 try budget.charge(column)
                 result.append(column)
+                if isOrdered { positions.append(position) }
             }
+        }
+        if isOrdered {
+            result = try control.sorted(Array(zip(positions, result))) { $0.0 < $1.0 }.map(\.1)
         }
         for annotation in remarks.annotations { annotations.add(annotation, at: node.sourceRange) }
         return try merged(result)

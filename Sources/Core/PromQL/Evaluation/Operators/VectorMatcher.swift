@@ -63,10 +63,11 @@ struct VectorMatcher {
 
     /// Computes the results of one group.
     ///
-    /// - Parameter emit: Called with each result. Results with equal labels are not merged yet.
+    /// - Parameter emit: Called with each result and the index of its element on the "many" side, which is past the end
+    ///   if that side was filled. Results with equal labels are not merged yet.
     mutating func match(
         _ group: MatchGroups.Group,
-        _ emit: (SeriesColumn) throws(EvaluationError) -> Void
+        _ emit: (SeriesColumn, _ position: Int) throws(EvaluationError) -> Void
     ) throws(EvaluationError) {
         let manyIndexes = manyIsRight ? group.right : group.left
         let oneIndexes = manyIsRight ? group.left : group.right
@@ -76,11 +77,11 @@ struct VectorMatcher {
         for index in manyIndexes {
             let element = many[index]
             for partner in oneIndexes {
-                if let column = joined(element, one[partner]) { try emit(marked(column)) }
+                if let column = joined(element, one[partner]) { try emit(marked(column), index) }
             }
             guard let oneFill, let onePresence else { continue }
             if let column = filled(element, oneFill, onePresence, groups.key(group)) {
-                try emit(marked(column))
+                try emit(marked(column), index)
             }
         }
         guard let manyFill, !oneIndexes.isEmpty else { return }
@@ -88,7 +89,7 @@ struct VectorMatcher {
         let key = groups.key(group)
         for partner in oneIndexes {
             if let column = filled(manyFill, one[partner], presence, key) {
-                try emit(marked(column))
+                try emit(marked(column), many.count + partner)
             }
         }
     }
