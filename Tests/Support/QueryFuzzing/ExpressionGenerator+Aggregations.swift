@@ -21,7 +21,7 @@ extension ExpressionGenerator {
             return aggregation(name, quantile, exact(.vector, depth: depth - 1), traits: .extreme)
         case "count_values":
             let label = QueryTree.Part.text(pick(["\"value\"", "\"job\"", "\"code\""]))
-            return aggregation(name, label, exact(.vector, depth: depth - 1), traits: .valueCounts)
+            return aggregation(name, label, exact(.vector, depth: depth - 1))
         case "limitk": return aggregation(name, count(), expression(.vector, depth: depth - 1))
         case "limit_ratio":
             let ratio = parameter(["0.5", "-0.5", "0", "1", "-1", "2"])
@@ -58,18 +58,31 @@ extension ExpressionGenerator {
     ) -> QueryTree {
         var head: [QueryTree.Part] = [.text(pick([name, name, name, name.uppercased()]))]
         let isFirst = chance(0.7)
-        let clause = grouping()
+        let clause = grouping(mostLabels: isComparable && name == "count_values" ? 2 : 3)
         if isFirst { head.append(clause) }
         head.append(.text("("))
-        if let parameter { head += [parameter, .text(", ")] }
+        if let parameter { head += [comparable(parameter, beside: inner), .text(", ")] }
         head += [.child(inner), .text(")")]
         if !isFirst { head.append(clause) }
         return QueryTree(.vector, head, traits: traits)
     }
 
-    private mutating func grouping() -> QueryTree.Part {
+    /// Replaces a computed parameter by a number if Prometheus 2.42 would evaluate it at the wrong time.
+    ///
+    /// That version overlooks the parameter of an aggregation when it prepares a query with `@`.
+    private func comparable(_ parameter: QueryTree.Part, beside inner: QueryTree) -> QueryTree.Part
+    {
+        guard isComparable, case .child(let computed) = parameter,
+            computed.text.contains("@") || inner.text.contains("@")
+        else { return parameter }
+        return .text("1")
+    }
+
+    /// - Parameter mostLabels: The limit on the labels. With three, `count_values` of Prometheus 2.42 overwrites its own
+    ///   list and loses a label.
+    private mutating func grouping(mostLabels: Int) -> QueryTree.Part {
         guard chance(0.65) else { return .text("") }
-        let labels = (0..<pick([0, 1, 1, 1, 2, 2, 3])).map { _ in
+        let labels = (0..<min(mostLabels, pick([0, 1, 1, 1, 2, 2, 3]))).map { _ in
             pick(Vocabulary.labels + ["__name__", "absent"])
         }
         let word = pick(["by", "by", "without"])

@@ -24,20 +24,18 @@ package struct QueryTraits: OptionSet, Sendable, Hashable {
     package static let arcTangent = QueryTraits(rawValue: 1 << 6)
     /// A function of a window with `@`, whose result may still change from step to step.
     package static let pinnedWindow = QueryTraits(rawValue: 1 << 7)
-    /// `count_values`.
-    package static let valueCounts = QueryTraits(rawValue: 1 << 8)
     /// A minimum, a maximum or a quantile.
     ///
     /// If there are zeros of both signs, it may be either.
-    package static let extreme = QueryTraits(rawValue: 1 << 9)
+    package static let extreme = QueryTraits(rawValue: 1 << 8)
     /// `deriv` or `predict_linear`.
-    package static let regression = QueryTraits(rawValue: 1 << 10)
+    package static let regression = QueryTraits(rawValue: 1 << 9)
     /// `timestamp` of an argument that has both `@` and `offset`.
-    package static let shiftedTimestamp = QueryTraits(rawValue: 1 << 11)
+    package static let shiftedTimestamp = QueryTraits(rawValue: 1 << 10)
     /// A subquery whose step is longer than its range, so that it may have no step.
-    package static let sparseSubquery = QueryTraits(rawValue: 1 << 12)
+    package static let sparseSubquery = QueryTraits(rawValue: 1 << 11)
     /// A subquery around another subquery, with both `@` and `offset` inside.
-    package static let nestedShift = QueryTraits(rawValue: 1 << 13)
+    package static let nestedShift = QueryTraits(rawValue: 1 << 12)
 
     /// Values may differ in the last digits.
     package static let approximate: QueryTraits = [.summation, .mathLibrary]

@@ -59,13 +59,6 @@ enum VersionRules {
             difference.nature == .kind && theirs.message.isEmpty
                 && ours.message.contains("many-to-one matching must be explicit")
         },
-        // 2.42 appends the label of `count_values` to the list of `by` at each step without sorting it, and then
-        // loses other labels of the list. The merged groups also change a mean of the counts.
-        Rule(name: "count_values forgets labels") { traits, difference, _, _ in
-            traits.contains(.valueCounts)
-                && (difference.nature == .labels
-                    || (difference.nature == .values && traits.contains(.summation)))
-        },
         // 3 checks the count of `topk` and `bottomk` only if it selects something; 2.42 fails for any that is out of range.
         Rule(name: "count that selects nothing") { _, difference, ours, theirs in
             difference.nature == .kind && ours.message.isEmpty
