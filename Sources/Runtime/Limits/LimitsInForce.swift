@@ -88,8 +88,9 @@ package final class LimitsInForce: Sendable {
 
     /// Applies override rows from the store, unless newer versions are already in force.
     ///
-    /// - Parameter version: nil if `rows` is only a subset of the store's rows. If `rows` is complete, limits that came
-    ///   from the store up to this version are replaced, even by older rows, and removed if they have no row.
+    /// - Parameter version: nil if `rows` is only a subset of the store's rows. Otherwise `rows` is complete, and
+    ///   overrides the stored limits in force whose version is at most `version`: they are replaced by the tenant's row
+    ///   even if that row is older, and removed if the tenant has no row.
     /// - Returns: Rows that are not fully understood.
     func apply(
         stored rows: [TenantOverridesRow],

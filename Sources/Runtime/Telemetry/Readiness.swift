@@ -29,7 +29,7 @@ package final class Readiness: Sendable {
         conditions.withLock { $0 }.mapValues { $0() }
     }
 
-    /// The condition that a process has only while it stops.
+    /// The name of the condition that ``beginStop()`` adds.
     private static let stopping = "process"
 
     /// Marks the process as stopping, so that it is no longer ready.

@@ -115,7 +115,8 @@ struct TemplateRun {
 
     /// The number of elements that `range` visits, and the key and the value of each.
     ///
-    /// A loop may end at its first element, so elements are built in advance only if the budget is charged for them.
+    /// Elements are created on demand, because a loop may end at its first element. Labels and arguments are the
+    /// exception: their pairs are built in advance, and that work is charged to the budget.
     private func elements(
         of value: TemplateValue
     ) throws(TemplateFault) -> (count: Int, element: (Int) -> (TemplateValue, TemplateValue)) {

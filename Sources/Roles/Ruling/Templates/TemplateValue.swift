@@ -17,7 +17,7 @@ enum TemplateValue {
     case arguments(TemplateArguments)
     case sample(TemplateContext.Element)
     case samples(TemplateSampleList)
-    /// The data at the start of a template.
+    /// The root data object, which is the value of `.` at the start of a template.
     case data
     /// Milliseconds since the Unix epoch.
     case time(Int64)
@@ -84,7 +84,7 @@ enum TemplateValue {
 /// A class, because `sortByLabel` sorts its argument in place.
 final class TemplateSampleList {
     var elements: [TemplateContext.Element]
-    /// As ``TemplateValue/size``.
+    /// The approximate size in bytes of the printed list; see ``TemplateValue/size``.
     let size: Int
 
     init(_ result: TemplateContext.Elements) {
@@ -109,7 +109,7 @@ extension TemplateValue {
 
     /// The text that a template prints for the value.
     ///
-    /// The data at the start of a template is printed by ``TemplateRun``, which has it.
+    /// The case ``data`` carries no content, so ``TemplateRun`` prints that case itself.
     var shown: String {
         switch self {
         case .missing, .data: "<no value>"

@@ -1,5 +1,6 @@
-/// Decides which partitions a worker evaluates without a lease, because their workers have died while the store is
-/// unavailable.
+/// Decides which partitions a worker borrows from workers that have died while the store is unavailable.
+///
+/// A borrowed partition is evaluated without a lease.
 ///
 /// Workers learn of each other through heartbeats that ingesters pass on. Each set of partitions is a mask of 64 bits.
 struct BorrowedPartitions: Sendable {
@@ -14,9 +15,10 @@ struct BorrowedPartitions: Sendable {
     }
 
     private(set) var mask: UInt64 = 0
-    /// The partitions that no worker held, for each of the last rounds.
+    /// For each of the last heartbeat rounds, the mask of the partitions that no worker had leased or borrowed.
     ///
-    /// One round is not enough, because an ingester that has just started knows no workers.
+    /// A partition is borrowed only if it is in all of these masks. One round is not enough, because an ingester that
+    /// has just started has no heartbeats to pass on yet.
     private var orphans: [UInt64] = []
 
     private static let roundsBeforeBorrowing = 3
@@ -24,7 +26,7 @@ struct BorrowedPartitions: Sendable {
     /// Processes the heartbeats of one round, of which there may be several for one worker.
     mutating func update(own: Heartbeat, among all: [Heartbeat]) {
         let others = all.filter { $0.worker != own.worker }
-        // Of two workers that have borrowed a partition, the first by name keeps it.
+        // If two workers have borrowed the same partition, the worker whose name sorts first keeps it.
         mask &= ~others.reduce(own.leased) {
             $0 | $1.leased | ($1.worker < own.worker ? $1.borrowed : 0)
         }

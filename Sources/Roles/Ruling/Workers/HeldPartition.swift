@@ -2,7 +2,7 @@ internal import CHashing
 package import ClusterInterface
 internal import MetricsModel
 
-/// A part of all rule groups that one process evaluates.
+/// A partition of the rule groups that this process evaluates, with its lease.
 package struct HeldPartition: Sendable, Hashable {
     /// From 0 to ``count`` - 1.
     package let number: Int

@@ -81,8 +81,8 @@ package struct WorkerShare: Sendable {
     ///   - borrowed: The partitions that this worker has evaluated without a lease; it acquires them at once, to store
     ///     their states.
     package mutating func renewed(_ all: [Lease], asked: Int64, borrowed: [Int] = []) -> [Effect] {
-        // After an outage all leases have expired. Their workers have newer states than the store, so give them time to
-        // renew before acquiring any.
+        // After an outage of the store, all leases have expired. Their former holders have newer rule states than the
+        // store, so give those workers time to renew their leases before this worker acquires any free partition.
         if asked - (renewedAt ?? asked) > 2 * Self.renewalInterval {
             acquiresFrom = Self.end(asked)
         }

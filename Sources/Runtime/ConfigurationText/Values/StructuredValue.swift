@@ -9,8 +9,9 @@ package enum StructuredValue {
     package static let maximumDepth = 8
     /// The maximum size in bytes of a value as text.
     private static let maximumSize = 1 << 20
-    /// The YAML limits for one value; it is parsed once for each tenant that has it, so its aliases must not expand
-    /// it much.
+    /// The limits for parsing one value as YAML.
+    ///
+    /// A value is parsed once for each tenant that has it, so YAML aliases must not be allowed to expand it much.
     private static let limits = YAMLLimits(
         maximumNodeCount: 50_000,
         maximumRepeatedSize: maximumSize

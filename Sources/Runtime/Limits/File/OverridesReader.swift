@@ -24,7 +24,8 @@ package struct OverridesReader {
             }
         }
 
-        /// Sections of Cortex and Mimir that have no effect in Engram, each with its alternative.
+        /// Sections of Cortex and Mimir that have no effect in Engram, each with a text that says what Engram has
+        /// instead.
         static let unused = [
             "ingester_limits": "`ingester.maxMemory` is the limit of an ingester",
             "distributor_limits": "`distributor.maxInflightRequests` is the limit of a distributor",

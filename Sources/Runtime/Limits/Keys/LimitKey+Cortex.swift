@@ -9,7 +9,7 @@ extension LimitKey {
         var text: String
         /// A note about an effect that the file's author may not expect; nil if there is none.
         var note: String?
-        /// The meaning of a value of 0 in Cortex, if that corresponds to another limit or to no limit in Engram.
+        /// Set if the value is 0 and Cortex gives 0 another meaning than Engram does; it describes both meanings.
         var zero: LimitDefinition.CortexZero?
     }
 

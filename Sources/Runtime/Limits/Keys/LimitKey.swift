@@ -15,7 +15,9 @@ package struct LimitKey: Sendable {
     /// All spellings of all limits, sorted.
     package static let spellings = byName.keys.sorted()
 
-    /// The name of the one limit whose values ``LimitDefinition/Value`` has no case for.
+    /// The name of the limit for retention rules.
+    ///
+    /// ``LimitDefinition/Value`` has no case for such rules, so this one limit is recognised by its name.
     static let retentionRules = "retentionRules"
 
     private static let byName = Dictionary(

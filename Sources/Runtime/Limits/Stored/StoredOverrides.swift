@@ -18,7 +18,8 @@ package final class StoredOverrides: Service {
         /// Successful polls.
         var polls = 0
         var isAway = false
-        /// The store's term, which changes with its server, as read before the last successful poll.
+        /// The store's term as read before the last successful poll; a database restart, failover or restore changes
+        /// it.
         var term: String?
         /// The rows in the local copy; nil before the first read.
         var rows: [TenantID: TenantOverridesRow]?

@@ -3,7 +3,7 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     private struct Entry {
         var value: Value
         var size: Int
-        /// The use count, capped at 3; it is reduced each time that it saves the entry from eviction.
+        /// The number of cache hits, capped at 3; an entry with hits is requeued with a lower count instead of evicted.
         var useCount: UInt8 = 0
         /// Whether the key is in `probation`, the small queue of S3-FIFO.
         var isOnProbation: Bool

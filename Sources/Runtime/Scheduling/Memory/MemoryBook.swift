@@ -172,7 +172,10 @@ struct MemoryBook {
         return end(id, holder, processShortage(for: holder.requester.tenant, .limit))
     }
 
-    /// Whether the claim would fit the limit by itself, while the tenant's other claims hold a significant amount.
+    /// Whether a refused claim might succeed once the tenant's other claims are released.
+    ///
+    /// That is so if the grown claim alone fits the limit of its use, and the tenant's other claims for that use hold
+    /// more than an eighth of `held`.
     func mayFitAlone(_ requester: Requester, held: Int, wanting bytes: Int) -> Bool {
         let others = uses[requester.use.rawValue].shares.amount(of: requester.tenant) - held
         return bytes <= limit(of: requester.use) - held && others > held / 8

@@ -57,7 +57,7 @@ package final class MemoryClaim: Sendable {
         ledger.add(size - held.exchange(size, ordering: .relaxed), to: self)
     }
 
-    /// The account through which parsing, fetching and evaluation charge this claim, up to a limit of their own.
+    /// Returns an account with its own `limit`, which parsing, fetching and evaluation use to charge this claim.
     package func account(named name: String, limit: Int) -> MemoryAccount {
         let step = min(BufferedClaim.largestStep, ledger.limit(of: use) / 1024)
         return MemoryAccount(name: name, limit: limit, source: BufferedClaim(self, step: step))
@@ -86,7 +86,8 @@ private final class BufferedClaim: MemorySource {
         do {
             try claim.take(bytes + step)
         } catch {
-            // End the request with this cause if it might succeed once other requests have finished.
+            // Cancel the request with the shortage as its cause if a retry might succeed once other requests have
+            // finished.
             if error.refusal != .limit || error.mayFitAlone { claim.end?(error) }
             throw MemoryLimitExceeded(
                 name: error.key,

@@ -75,7 +75,9 @@ package final class MemoryLedger: Sendable {
         return book.withLock { $0.shortage(of: 1, for: requester, held: -1, limit: limit) }
     }
 
-    /// Returns an error if memory pressure requires a tenant's large, unaccounted work to stop; otherwise nil.
+    /// Returns an error if memory is so short that a tenant's large work has to stop; otherwise nil.
+    ///
+    /// It is meant for work that is not charged to the ledger, such as a search through many series.
     package func shortage(forLargeWorkOf tenant: TenantID) -> MemoryShortage? {
         book.withLock { $0.shortage(for: tenant, from: .short) }
     }

@@ -28,7 +28,8 @@ package final class ConcurrencyLimiter: Sendable {
     private let waiting: Meter?
     private let state: Mutex<State>
 
-    /// - Parameter count: The limit on running queries, beyond which only tenants with no running query may start one.
+    /// - Parameter count: The soft limit on running queries. Once it is reached, only a tenant with no running query
+    ///   may start one, up to a total of four times `count`.
     package init(
         count: Int,
         maximumWaiting: Int = .max,
@@ -47,7 +48,7 @@ package final class ConcurrencyLimiter: Sendable {
 
     /// Waits until the tenant may run another query, then runs the body.
     ///
-    /// - Parameter isAlone: Whether the tenant's queries run one at a time until this one has ended.
+    /// - Parameter isAlone: Whether to limit the tenant to one running query at a time until this query has ended.
     package func run<Value: Sendable>(
         for tenant: TenantID,
         isAlone: Bool = false,

@@ -20,7 +20,7 @@ package final class TenantThreads: Sendable {
     private let freeCount: Atomic<Int>
     private let use: TenantUse
     private let queue: Mutex<TenantQueue<Part>>
-    /// The threads whose running part has not enqueued a successor yet, each with its tenant.
+    /// The threads whose running part has not yet enqueued a successor (another part of its tenant), with that tenant.
     private let withoutSuccessor = Mutex<[pthread_t: TenantID]>([:])
     private let active = Mutex(ActiveTenants())
 
@@ -57,8 +57,8 @@ package final class TenantThreads: Sendable {
     fileprivate func enqueue(_ job: UnownedJob, on executor: TenantExecutor) {
         use.begin(executor.tenant)
         queue.withLock { $0.add(Part(job: job, executor: executor), of: executor.tenant) }
-        // A part usually ends right after it enqueues a successor, so waiting for its thread is faster than waking
-        // another.
+        // A running part usually ends right after it enqueues another part of its tenant. In that case leave the new
+        // part in the queue for the current thread, which is faster than waking another thread.
         guard !takeSuccessor(of: executor.tenant), let first = next() else { return }
         // If the pool has stopped, the part runs on this thread, because every task has to finish.
         guard freeCount.subtract(1, ordering: .relaxed).oldValue > 0 else {
@@ -87,7 +87,9 @@ package final class TenantThreads: Sendable {
         }
     }
 
-    /// Whether this thread is running a part of the tenant that has no successor yet; true only once per part.
+    /// Claims the current thread for a new part of the tenant, to be run after the thread's current part.
+    ///
+    /// - Returns: Whether the thread is running a part of this tenant; true at most once for each running part.
     private func takeSuccessor(of tenant: TenantID) -> Bool {
         withoutSuccessor.withLock { threads in
             threads[pthread_self()] == tenant && threads.removeValue(forKey: pthread_self()) != nil

@@ -4,8 +4,9 @@ internal import Synchronization
 
 /// Tracks each tenant's recent compute time, to choose whose work runs next.
 ///
-/// Only differences between tenants count. A tenant that returns after a pause starts level with the others: it did
-/// not save up time, and does not have to pay back what it used when nobody else wanted it.
+/// Only differences between tenants count. When an idle tenant becomes active, its time is raised to the lowest time
+/// among the active tenants, so it gains no credit from being idle. A tenant is also not penalised for compute time
+/// that it used while no other tenant had work.
 package final class TenantUse: Sendable {
     private struct State {
         /// Each tenant's compute time in nanoseconds, divided by its weight.

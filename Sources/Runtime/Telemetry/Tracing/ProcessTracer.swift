@@ -181,7 +181,7 @@ struct TraceStart: Sendable, ServiceContextKey {
     typealias Value = Self
 
     enum Cause: Equatable {
-        /// Another process of the cluster calls.
+        /// An incoming call from another process of the cluster.
         case call
         case job(isRare: Bool)
     }

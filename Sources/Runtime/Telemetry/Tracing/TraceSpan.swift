@@ -1,6 +1,6 @@
 internal import Tracing
 
-/// A span that is being recorded, by whichever tracer swift-distributed-tracing has.
+/// A span that is being recorded by the tracer that was bootstrapped into swift-distributed-tracing.
 ///
 /// Work that is not sampled has no span and no context, so callers get an optional span. Tracing then costs one
 /// task-local lookup, and `span?.set(…)` does not compute its arguments.
@@ -18,7 +18,7 @@ package final class TraceSpan: Sendable {
 
     /// Begins a span within the current trace; nil outside of one.
     ///
-    /// - Parameter isCall: Whether it waits for another process.
+    /// - Parameter isCall: Whether the span covers a call to another process, which makes it a client span.
     @usableFromInline
     package static func step(_ name: @autoclosure () -> String, isCall: Bool = false) -> TraceSpan?
     {
