@@ -6,11 +6,11 @@ import Synchronization
 /// Keeps catalog rows and deletions in memory, and reads them again only after the file has changed.
 ///
 /// It uses SQLite's `data_version` on its own connection, which never writes. This number changes whenever another
-/// connection commits, in this or another process, and within a transaction it belongs to the state that the
-/// transaction reads. So cached rows are valid as long as the number has not changed. Reading it costs as much as
-/// beginning a transaction (a twentieth of a small query), and waits for no writer. If other processes rarely change
-/// the file, the number is read only after commits of this process, and after
-/// ``EmbeddedSettings/foreignChangesWithin``.
+/// connection commits, in this or another process, and within a transaction it identifies the snapshot that the
+/// transaction reads. So cached rows are valid as long as the number has not changed. Reading the number costs as much
+/// as beginning a transaction (a twentieth of a small query), and never waits for a writer. If
+/// ``EmbeddedSettings/foreignChangesWithin`` is above zero, the number is read again only after a commit of this
+/// process, or when that duration has passed.
 final class CatalogReader: Sendable {
     /// nil once the store is closed.
     private let connection: Mutex<SQLiteConnection?>

@@ -6,11 +6,11 @@ package struct EmbeddedSettings: Sendable {
     ///
     /// Writes run one after the other.
     package var readerCount = 4
-    /// How old the catalog in memory may be if another process changes the file.
+    /// The maximum delay before the cached catalog shows a change that another process has made to the file.
     ///
     /// Changes of this process are seen at once.
     ///
-    /// Must be 0 if another process keeps samples in memory until it flushes them.
+    /// The delay must be 0 if another process keeps samples in memory until it flushes them to this file.
     package var foreignChangesWithin: Duration = .zero
     /// Whether this process is a long-running writer of blocks, such as a server or a compaction.
     ///

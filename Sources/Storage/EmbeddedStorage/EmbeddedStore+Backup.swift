@@ -6,7 +6,7 @@ extension EmbeddedStore {
     /// The suffix that a restore gives its files until all of them are complete.
     package static let unfinishedRestoreEnding = ".restoring"
 
-    /// Keeps a server from starting empty, or with the former data, after a restore was interrupted.
+    /// Throws if a restore was interrupted, so that a server does not start with an empty store or with the old data.
     static func requireNoRestore(of path: String) throws(StoreError) {
         guard access(path + unfinishedRestoreEnding, F_OK) == 0 else { return }
         throw .refused(
@@ -21,7 +21,9 @@ extension EmbeddedStore {
         try SQLiteConnection.reader(of: path, EmbeddedSettings()).execute("vacuum into \(target)")
     }
 
-    /// Leaves only the database file of a store that its main writer has closed, so that the file can be moved.
+    /// Removes the auxiliary files of a store, so that its database file can be moved on its own.
+    ///
+    /// The main writer must have closed the store; the call throws if SQLite's write-ahead log is not empty.
     package static func makeSelfContained(_ path: String) throws {
         var status = stat()
         guard stat(path + "-wal", &status) != 0 || status.st_size == 0 else {
@@ -60,7 +62,7 @@ extension EmbeddedStore {
         .filter { $0 != "ok" }
     }
 
-    /// The number of deletion requests whose samples have left the log.
+    /// The number of deletion requests that are flushed or processed, so that the log no longer holds their samples.
     package func flushedDeletionCount() async throws -> Int {
         try await read(.allTenants) {
             try $0.query("select count(*) from deletions where phase <> 'ordered'") {

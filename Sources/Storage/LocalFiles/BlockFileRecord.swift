@@ -27,9 +27,9 @@ struct BlockFileRecord: Equatable {
     /// The maximum size of a tenant's name, in bytes.
     static let maximumTenantSize = 1024
 
-    /// Tenant, block and range with their checksum.
+    /// The encoded tenant, block ID and byte range, with their checksum.
     ///
-    /// It is the same for equal ranges.
+    /// Two records for the same range of the same block have the same identity.
     let identity: [UInt8]
     let size: Int
 

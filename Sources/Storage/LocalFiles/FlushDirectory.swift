@@ -3,13 +3,15 @@ internal import Glibc
 
 /// Flushed blocks and their `FlushNotes`, as files in a directory; see `docs/reference/formats/flushed.md`.
 ///
-/// The lock of the log keeps other processes away.
+/// The directory has no lock of its own; the lock on the write-ahead log keeps other processes from using it.
 package final class FlushDirectory: FlushArchive {
     private let path: String
     private let calls: LogFileCalls
 
     private static let notesName = "notes"
-    /// The notes file is renamed to this if it lacks a flush, because renaming works even on a full disk.
+    /// The name that the notes file gets when a flush is missing from its contents.
+    ///
+    /// The file is marked by renaming it, because a rename works even on a full disk.
     private static let incompleteNotesName = "notes.incomplete"
     private static let blockSuffix = ".block"
     private static let unfinishedSuffix = ".tmp"

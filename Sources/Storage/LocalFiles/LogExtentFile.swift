@@ -44,9 +44,9 @@ final class LogExtentFile: Sendable {
 
     /// Adds the segments that exist when the log is opened, and drops entries that are outdated.
     func adopt(_ present: [UInt64], _ calls: LogFileCalls) throws(FileLogError) {
-        // Drop the entries of deleted segments in two cases. If no segment exists, the log is new, and its new ID
-        // reveals the loss. If a segment is newer than all entries, it may come from a version of Engram that deletes
-        // segments without updating this file.
+        // Drop the entries of deleted segments in two cases. First, if no segment exists: the log is then new, and its
+        // new ID already reveals the loss. Second, if a segment is newer than all entries: it may have been written by
+        // a version of Engram that deletes segments without updating this file.
         if let newest = segments.last, (present.last ?? UInt64.max) > newest {
             try forget(below: present.first ?? UInt64.max, calls)
         }

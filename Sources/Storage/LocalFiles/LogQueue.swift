@@ -56,10 +56,10 @@ final class LogQueue: Sendable {
     ///
     /// Each segment repeats the definitions, so this limits their overhead to an eighth.
     private static let definitionsFactor = 8
-    /// The maximum size in bytes to which definitions can extend a segment.
+    /// The maximum size in bytes to which a segment may grow because it has many series definitions.
     ///
-    /// A segment can only be deleted as a whole, but one that holds less than a scrape would repeat all definitions for
-    /// each scrape. This is enough for 16 million series.
+    /// Small segments are preferable, because a segment can only be deleted as a whole. But if a segment held less than
+    /// one scrape of all series, every scrape would repeat all definitions. This size is enough for 16 million series.
     private static let largestSegment = 64 << 30
     /// How many failures are remembered.
     ///

@@ -73,10 +73,12 @@ enum LogReplay {
         in range: Range<UInt64>
     ) throws(FileLogError) -> (present: [UInt64], missing: [Range<UInt64>]) {
         let present = try directory.segments().filter { range.contains($0) }
-        // The extent is read second, because a segment that is being deleted is removed from the extent first.
+        // Read the extent file after listing the segments. A segment is removed from that file before it is deleted, so
+        // in this order a concurrent deletion does not look like a missing segment.
         let known = present + directory.extent.segments.filter { range.contains($0) }
         guard var next = known.min(), let last = known.max() else { return ([], []) }
-        // Segments are deleted oldest first, so a crash leaves no gap: something else removed these.
+        // Segments are deleted oldest first, so a crash leaves no gap. A gap means that something other than the log
+        // has removed segments.
         var missing: [Range<UInt64>] = []
         for number in present {
             if number > next { missing.append(next..<number) }

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import Glibc
 
-/// The files of a log at one moment, which another process may continue writing and removing.
+/// The files of a log, opened at one moment while another process may keep writing to them and deleting them.
 package struct LogSnapshot: ~Copyable {
     /// An open file and its size; a segment ends with zeros, which later records overwrite.
     package struct File: Sendable {

@@ -19,7 +19,7 @@ final class ReplayThreads: Sendable {
                 try SystemThread.startForLog { worker.run(visit) }
             } catch {
                 guard !workers.isEmpty else { throw error }
-                // Fewer threads can do the same work.
+                // Continue with the threads that have started; they can process all records.
                 break
             }
             workers.append(worker)
@@ -59,9 +59,9 @@ private final class ReplayLane: Sendable {
     private let hasRoom = Semaphore()
     private let isDone = Semaphore()
 
-    /// When the waiting records have this weight, no more are accepted.
+    /// The total `LogRecord.weight` (approximate memory) of waiting records at which `submit` blocks.
     ///
-    /// The last record may exceed it.
+    /// The last accepted record may take the total above the limit.
     ///
     /// The limit corresponds to a few megabytes. With a queue of only 16 records, waking threads takes 5% of the time.
     private static let maximumWeight = 1 << 18

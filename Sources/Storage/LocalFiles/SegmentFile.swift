@@ -19,7 +19,7 @@ struct SegmentFile: ~Copyable {
     private let path: String
     private let calls: LogFileCalls
 
-    /// The maximum number of bytes that are reserved at a time: a restart has to read the unused ones.
+    /// The maximum number of bytes that are reserved at a time, limited because a replay has to read the unused bytes.
     private static let largestStep = 16 << 20
     /// How many zeros are written ahead.
     ///
@@ -28,8 +28,8 @@ struct SegmentFile: ~Copyable {
     private static let aheadSize = 1 << 20
     /// The buffer for one write of zeros.
     ///
-    /// It is small because the kernel caches a write as one unit, and each sync looks at all blocks of the units that
-    /// have changed.
+    /// The buffer is small because the kernel's page cache keeps the bytes of one write together as a unit. When a
+    /// record later changes a part of such a unit, the sync examines all disk blocks of the unit.
     private static let zeros = [UInt8](repeating: 0, count: 64 << 10)
 
     /// Creates a segment file with reserved space.

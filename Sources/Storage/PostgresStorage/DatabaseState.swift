@@ -15,11 +15,11 @@ struct DatabaseState {
     private var connectionCount = 0
     /// When any connection last received a response.
     private var lastAnswer: Instant?
-    /// When each pending wait began, counting only responses that a healthy database sends at once.
+    /// The start time of each pending wait for a response that a healthy database would send at once, by wait ID.
     private var waits: [Int: Instant] = [:]
     private var lastWaitID = 0
     private var isRecovering = false
-    /// Whether the server may have sessions that nobody uses: of an earlier process, or from before an outage.
+    /// Whether the server may still have abandoned sessions, left by an earlier process or from before an outage.
     private var mayHaveFormerSessions = true
     /// The number of attempts to connect during this outage.
     private var attempts = 0
@@ -91,7 +91,9 @@ struct DatabaseState {
         )
     }
 
-    /// Whether the caller has to close former sessions, because no other thread does it.
+    /// Returns true if the server may have abandoned sessions; the caller must then close them.
+    ///
+    /// Only one caller gets true after the start and after each outage.
     mutating func startCleaning() -> Bool {
         defer { mayHaveFormerSessions = false }
         return mayHaveFormerSessions

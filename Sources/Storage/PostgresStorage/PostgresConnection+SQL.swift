@@ -5,7 +5,7 @@ extension PostgresConnection: SQLConnection {
     package var dialect: SQLDialect { .postgres }
 
     package func raiseSequences() throws {
-        // Logical replication copies rows without their sequences.
+        // Logical replication copies rows but not sequences, so a sequence may be behind the stored numbers.
         try execute("select raise_sequences()")
         try execute("select skip_known_numbers() where \(hasUnrecordedFailover)")
     }

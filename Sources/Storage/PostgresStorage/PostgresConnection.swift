@@ -202,8 +202,8 @@ package final class PostgresConnection {
         _ deadline: ContinuousClock.Instant,
         _ limit: Duration
     ) throws(StoreError) {
-        // With encryption, bytes may be decrypted already and not be read by libpq; the socket does not announce them.
-        // So libpq reads once more before each wait, and the first waits are short.
+        // With encryption, decrypted bytes may be buffered that libpq has not read yet, and polling the socket does not
+        // report them. So libpq reads once more before each wait, and the first waits are short.
         let isEncrypted = PQsslInUse(connection) == 1 || PQgssEncInUse(connection) == 1
         var pause = isEncrypted ? Duration.zero : Self.longestPause
         while PQisBusy(connection) == 1 {

@@ -4,7 +4,7 @@ import StorageSchema
 
 /// The tables `store_terms` and `unchecked_ingesters`.
 extension PostgresStore: StoreHistory {
-    /// The lock for changes of both tables, except for progress and finished checks.
+    /// The name of the lock for changes to both tables; advancing the progress and recording a check do not take it.
     private static let historyLock = "store terms"
     static let now = SQLStatement.milliseconds(of: "clock_timestamp()")
 
@@ -133,9 +133,10 @@ extension PostgresStore: StoreHistory {
 
     /// Declares the state of this database authoritative after a restore.
     ///
-    /// Processes then use it even if they know of a later timeline. Deletion requests that it lacks are not repeated.
+    /// Processes then use this database even if they know of a later timeline, and ingesters no longer resubmit the
+    /// deletion requests that it lacks.
     ///
-    /// - Returns: The number of pending deletion requests that ingesters had repeated, which are now withdrawn.
+    /// - Returns: The number of pending deletion requests that ingesters had already resubmitted; they are withdrawn.
     package func acceptAsRestored() async throws -> Int {
         try await write(.allTenants) { connection in
             try connection.lock(Self.historyLock)
@@ -153,11 +154,11 @@ extension PostgresStore: StoreHistory {
         }
     }
 
-    /// Records a possible loss for each deletion request whose progress may be among the lost commits.
+    /// Records a possible data loss for each deletion request whose progress may be among the commits that were lost.
     ///
-    /// Samples written after the request's flush can no longer be told from older ones, so they may be deleted too. All
-    /// requests after the oldest pending one are included, because they also apply to blocks that ingesters store
-    /// again.
+    /// If the record of a request's flush is lost, samples written after that flush can no longer be told from older
+    /// samples, so they may be deleted too. All requests newer than the oldest pending request are included, because
+    /// they also apply to the blocks that ingesters store again after a rollback.
     private static func recordInterruptedDeletions(_ connection: PostgresConnection) throws {
         let losses = try connection.query(
             """
@@ -172,11 +173,11 @@ extension PostgresStore: StoreHistory {
         for loss in losses { try record(loss, isNew: true, connection) }
     }
 
-    /// Adds the row of the current term, and lists the ingesters that were on the ring at the end of the previous term.
+    /// Records the current term, and marks the ingesters on the ring at the end of the previous term as unchecked.
     ///
-    /// A dead ingester is listed too, because it may have returned and flushed in the time that the database has lost.
+    /// An ingester that seems dead is marked too, because its return and its flushes may be among the lost commits.
     ///
-    /// - Returns: false if the row exists.
+    /// - Returns: false if the term was already recorded.
     @discardableResult
     private static func recordTerm(_ connection: PostgresConnection) throws -> Bool {
         func exists() throws -> Bool {
@@ -225,7 +226,7 @@ extension PostgresStore: StoreHistory {
         guard advancing != .never else { return false }
         let condition: SQLStatement =
             advancing == .ifOld ? "and abs(\(now) - progress) >= 1000" : ""
-        // A term lacks its timeline if an earlier version has recorded it.
+        // `coalesce` fills in the timeline, which is missing if an earlier version of Engram recorded the term.
         return try connection.execute(
             """
             update store_terms set progress = greatest(progress + 1, \(now)),

@@ -62,8 +62,8 @@ package final class PostgresStore: SQLStore, RoleStore {
 
     /// Throws when an outage begins, or after ``PostgresSettings/maximumWait``.
     ///
-    /// The calls themselves watch for outages, because all threads may hang, for example while they resolve a host
-    /// name.
+    /// The task of each waiting call checks for an outage itself, because all connection threads may be blocked, for
+    /// example while they resolve a host name.
     private func limitWait() async throws {
         let end = ContinuousClock.now + settings.maximumWait
         while ContinuousClock.now < end {

@@ -15,7 +15,7 @@ struct ServerChoice {
 
     /// The server in use; nil before the first connection, and after another process reports that it was replaced.
     private(set) var current: Server?
-    /// The latest position that a server has reported, to this process, to an earlier run or to an ingester.
+    /// The newest known server position, as seen by this process, by an earlier run of it, or by an ingester.
     private(set) var position: ServerPosition?
 
     init(position: ServerPosition?) { self.position = position }

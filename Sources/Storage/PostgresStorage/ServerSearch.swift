@@ -79,8 +79,9 @@ struct ServerSearch: Sendable {
         let address = addresses[index]
         let connection = try PostgresConnection(address, settings: settings, database: database)
         connection.endsOutage = false
-        // A pooler accepts a connection while its server is unavailable, and keeps it even if the client gives up.
-        // So it is better to wait than to open the next one, unless there is another server to try.
+        // A connection pooler accepts a connection while its server is unavailable, and keeps that connection even if
+        // the client gives up. So during an outage, wait longer on this connection instead of opening another, unless
+        // the URL has another server to try.
         let isPatient = addresses.count == 1 && database.outage != nil
         let limit = isPatient ? Self.longestWait : settings.answerTimeout
         let server = ServerChoice.Server(

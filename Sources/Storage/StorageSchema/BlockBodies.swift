@@ -4,14 +4,15 @@ package import MetricsModel
 /// Where the bytes of blocks are kept; the catalog in the database says which blocks exist.
 ///
 /// The catalog must never list a block without bytes. So `put` and `delete` receive the catalog's transaction as a
-/// closure, and decide when to run it. Bytes in the same database are written by a step inside the transaction. Bytes
-/// elsewhere are written before it and deleted after it, and their step does nothing.
+/// closure and decide when to run it, passing it a `step` closure to call inside the transaction. An implementation
+/// that keeps the bytes in the same database writes or deletes them in `step`. An implementation that keeps them
+/// elsewhere writes them before the transaction, deletes them after it, and passes a `step` that does nothing.
 package protocol BlockBodies<Connection>: Sendable {
     associatedtype Connection: SQLConnection
 
     /// Stores the bytes of a block.
     ///
-    /// - Parameter transaction: Lists the block in the catalog, and calls its argument if the block is new there.
+    /// - Parameter transaction: Adds the block to the catalog, and calls `step` if the catalog did not have it yet.
     func put<Value>(
         _ block: NewBlock,
         transaction: (_ step: @escaping @Sendable (Connection) throws -> Void) async throws -> Value
@@ -22,7 +23,7 @@ package protocol BlockBodies<Connection>: Sendable {
 
     /// Deletes the bytes of blocks.
     ///
-    /// - Parameter transaction: Removes blocks from the catalog, calls its argument for each, and returns them.
+    /// - Parameter transaction: Removes blocks from the catalog, calls `step` for each, and returns the removed blocks.
     func delete(
         transaction: (_ step: @escaping @Sendable (StoredBody, Connection) throws -> Void)
             async throws -> [StoredBody]

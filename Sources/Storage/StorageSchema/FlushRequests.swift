@@ -2,9 +2,10 @@ internal import ClusterInterface
 internal import HashRing
 package import MetricsModel
 
-/// Passes requests to flush a tenant through the store, for commands that cannot reach the ingesters.
+/// Uses the store to pass flush requests for a tenant to a server, for commands that cannot reach the ingesters.
 ///
-/// A request, its acceptance by one server and its answer are leases, so they vanish if either side dies.
+/// The request, its acceptance by one server and the response are each stored as a lease, so they expire if either side
+/// dies.
 package struct FlushRequests: Sendable {
     /// The error for an unconfirmed flush: ingesters may still hold samples of the tenant.
     package struct Failure: Error, CustomStringConvertible {

@@ -84,7 +84,8 @@ extension SQLConnection {
     /// the table that uses it.
     package func next(_ counter: SQLCounter) throws -> SQLStatement {
         if dialect == .postgres {
-            // Leases and elections are frequent, so they rely on the sequences being raised when a term begins.
+            // Lease epochs and election versions are drawn often, so they skip `raiseSequences()` here and rely on the
+            // call that is made when a term begins.
             if counter != .leaseEpochs, counter != .electionVersions { try raiseSequences() }
             return SQLStatement(stringLiteral: "nextval('\(counter.rawValue)')")
         }

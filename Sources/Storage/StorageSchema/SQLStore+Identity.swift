@@ -2,10 +2,10 @@ internal import ClusterInterface
 internal import Synchronization
 
 extension SQLDialect {
-    /// The term of a PostgreSQL server, as an expression.
+    /// The SQL expression for the term of a PostgreSQL server: its start time and the file path of `store_terms`.
     ///
-    /// A restart, a promoted standby and a base backup have another start time; a restored dump or a copy has the table
-    /// in another file. Neither value needs a disk read.
+    /// The start time changes with a restart, a promoted standby and a base backup. The file path changes with a
+    /// restored dump or a copy of the database. Neither value needs a disk read.
     package static let postgresTerm = """
         concat((extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint, '/',
             pg_relation_filepath(to_regclass('store_terms')))

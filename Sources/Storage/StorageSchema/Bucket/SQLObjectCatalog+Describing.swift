@@ -37,7 +37,7 @@ extension SQLObjectCatalog {
 
     func appliedRetentions(onlyUndescribed: Bool) async throws -> [AppliedRetention] {
         try await store.read(.allTenants) { connection in
-            // A policy can have a second row, which a migration has added.
+            // Group the rows, because a migration may have added a second row for the same tenant and policy.
             try connection.query(
                 """
                 select tenant_id, policy, max(applied_at) from applied_retentions

@@ -148,9 +148,12 @@ extension SQLObjectCatalog {
         )
     }
 
-    /// Sets a block's `object_key` to an upload that has been announced, verified and described.
+    /// Sets a block's `object_key` to an uploaded object.
     ///
-    /// - Returns: false if blocks are moved back, or if a sweep has treated the upload as abandoned.
+    /// The upload must have been recorded in `released_objects` and verified, and its `ObjectDescription` written.
+    ///
+    /// - Returns: false if blocks are being moved back from the bucket, or if a sweep has treated the upload as
+    ///   abandoned.
     static func nameUpload(
         _ key: String,
         of block: BlockRecord,

@@ -122,7 +122,7 @@ extension SQLObjectCatalog {
         try connection.execute("delete from retention_policies where tenant_id = \(tenant)")
     }
 
-    /// Releases the object of a record, unless a row of `blocks` refers to it.
+    /// Adds a block's object to `released_objects` as retired, unless a row of `blocks` refers to the object.
     private static func release(_ block: BlockRecord, _ connection: Store.Connection) throws {
         let key = block.objectKey ?? ""
         try connection.execute(

@@ -11,7 +11,8 @@ extension SQLObjectCatalog {
 
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool {
         try await store.write(.cluster) { connection in
-            // Accept `sweep_found` too, because the last sweep may have stopped before it wrote its name to the bucket.
+            // `found` is the sweep name that was read from the bucket. It may also match `sweep_found`, the name that
+            // the last sweep read, because that sweep may have stopped before it wrote its own name to the bucket.
             let isUnknown = try Self.lockBucket(
                 if: "sweep <> \(found) and sweep_found <> \(found)",
                 connection

@@ -14,7 +14,9 @@ extension SQLStore {
                     } else {
                         try Self.publish(block, connection, insertBody)
                     }
-                // Only imports publish blocks above level 0. A block in the bucket outlasts the database.
+                // Record an import, so that its loss in a database rollback can be detected. Only imports publish
+                // blocks above level 0. A block in the bucket needs no record, because it survives a loss of the
+                // database.
                 if isNew, block.record.level > 0, block.record.objectKey == nil {
                     try noteImport(connection)
                 }
@@ -114,8 +116,8 @@ extension SQLStore {
         seen: Int64,
         _ connection: Connection
     ) throws {
-        // This also updates rows that are 'stored' already. So a transaction that is about to finish such a deletion
-        // waits, and then sees the block.
+        // The update also matches requests whose phase is already 'stored', and so locks their rows. A transaction that
+        // is about to mark such a request as processed then waits for this one, and sees the new block.
         try connection.execute(
             """
             update deletions set phase = 'stored', finished_at = null

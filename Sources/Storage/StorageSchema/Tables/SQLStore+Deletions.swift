@@ -141,7 +141,8 @@ extension SQLStore {
         let earlier = SeriesDeletion.Phase.allCases.prefix { $0 != phase }
         guard !earlier.isEmpty else { return false }
         return try await write(.tenant(deletion.tenant)) { connection in
-            // Waits for a block that is being published and has not seen the deletion. The update then sees the block.
+            // Lock the request's row, to wait for any transaction that is publishing a block to which this deletion has
+            // not been applied. The update below then sees that block.
             try connection.execute(
                 """
                 select number from deletions

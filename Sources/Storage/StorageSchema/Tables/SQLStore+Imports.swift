@@ -14,9 +14,9 @@ extension SQLStore {
         )
     }
 
-    /// Returns the time of the latest import, and records a loss if the database lacks one that it had before.
+    /// Returns the time of the latest import, and records a data loss if the database has lost the import at `known`.
     ///
-    /// - Parameter known: An earlier result; 0 means that there was no import.
+    /// - Parameter known: The result of an earlier call; 0 means that there was no import.
     package func checkImports(known: Int64) async throws -> Int64 {
         let (latest, hasKnown) = try await read(.cluster) { connection in
             try connection.query(

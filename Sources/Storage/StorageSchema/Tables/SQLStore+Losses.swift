@@ -6,7 +6,7 @@ extension SQLStore {
         try await write(.cluster) { try Self.record(loss, $0) }
     }
 
-    /// Records a loss that has not been recorded before, even if it lies within an acknowledged one.
+    /// Records a newly occurred loss, even if an acknowledged loss already covers its time range.
     package func recordNew(_ loss: DataLoss) async throws {
         try await write(.cluster) { try Self.record(loss, isNew: true, $0) }
     }
@@ -22,8 +22,9 @@ extension SQLStore {
         let alike: SQLStatement = "tenant = \(tenant) and cause = \(loss.cause.rawValue)"
         // Lock, because several processes may record the same loss at the same time.
         try connection.lock("data losses")
-        // Skip the loss if an existing row covers it. Acknowledged rows count only from the number `first` on, so that
-        // acknowledging an older loss does not hide this one. `loss.number` is 0 until the loss is recorded.
+        // Skip the loss if an existing row covers it. An acknowledged row counts only if its number is at least
+        // `first`, so that acknowledging an older loss does not hide this one. `loss.number` is 0 until the loss is
+        // recorded.
         let first: Int64 = isNew ? .max : loss.number
         let candidates: SQLStatement =
             "\(alike) and (acknowledged_at is null or number >= \(first))"

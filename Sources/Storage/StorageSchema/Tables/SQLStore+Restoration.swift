@@ -19,7 +19,7 @@ extension SQLStore {
 }
 
 extension SQLConnection {
-    /// Makes each tenant's retention wait for its change delay again, because a lost commit may have made it longer.
+    /// Restarts each tenant's retention change delay, because a lost commit may have extended the tenant's retention.
     ///
     /// - Returns: Whether any tenant has a retention.
     @discardableResult

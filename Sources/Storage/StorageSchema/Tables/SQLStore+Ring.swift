@@ -48,9 +48,9 @@ extension SQLStore {
         }
     }
 
-    /// Writes tokens only if the row does not have them yet.
+    /// Updates the member's row, and writes the tokens only if the row does not have them yet.
     ///
-    /// PostgreSQL stores long values apart from their row, so the update is then small.
+    /// PostgreSQL stores long values such as the tokens outside their row, so an update that omits them is small.
     package func heartbeat(_ member: RingMember) async throws {
         let areTokensStored = memory.knownTokens.withLock { $0.isStored(member) }
         try await write(.cluster) { connection in
@@ -64,8 +64,8 @@ extension SQLStore {
         memory.knownTokens.withLock { $0.note(member) }
     }
 
-    /// - Returns: Whether the row was changed. An update without tokens skips a pending row, because the database
-    ///   was rolled back and may have lost the tokens.
+    /// - Returns: Whether the row was changed. An update without tokens does not change a row in the pending state:
+    ///   such a row means that the database was rolled back and may have lost the tokens.
     private static func update(
         _ member: RingMember,
         withTokens: Bool,
@@ -86,10 +86,11 @@ extension SQLStore {
         ) > 0
     }
 
-    /// The SQL assignments that keep the member's past for the processes that have not watched it.
+    /// The SQL assignments that record a member's history, for processes that were not reading the ring at the time.
     ///
-    /// `placed_at` is now while the stored row is not eligible for tenant shards. `zone_since` is settled when the row
-    /// gets its tokens, and changes only if the member moves to another zone with them.
+    /// `placed_at` is set to the current time as long as the stored row is not eligible for tenant shards. `zone_since`
+    /// is fixed when the row gets its tokens, and changes only if the member moves to another zone and keeps its
+    /// tokens.
     private static func history(of member: RingMember) -> SQLStatement {
         """
         placed_at = case when ring_members.state in ('LEAVING', 'READONLY')

@@ -73,7 +73,9 @@ extension SQLStore {
         }
     }
 
-    /// Whether the standalone `engram` shut down cleanly; nil if there is none, or if it flushed all samples before.
+    /// Whether the standalone `engram` that may have unflushed samples in its log has shut down cleanly.
+    ///
+    /// - Returns: nil if the store has no standalone `engram`, or if it flushed all samples before it shut down.
     func isUnflushedLogClosed() async throws -> Bool? {
         try await read(.cluster) { connection in
             try connection.query(
