@@ -28,7 +28,8 @@ package struct EngramCommand: AsyncParsableCommand {
 
     /// Runs the command in the arguments of the process, and ends the process.
     package static func start() async -> Never {
-        // SIGHUP makes a server reload, so it must not kill one that is starting. Other commands restore it below.
+        // SIGHUP tells a server to reload, so ignore it while a server is starting instead of letting it kill the
+        // process. For other commands, the previous handler is restored below.
         let hangup = signal(SIGHUP, SIG_IGN)
         do {
             let arguments = try arranged(

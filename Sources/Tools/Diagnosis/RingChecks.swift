@@ -18,7 +18,7 @@ struct RingChecks {
 
     /// - Parameters:
     ///   - answering: The names of the members at whose HTTP address a process answers.
-    ///   - heartbeatTimeout: A member that does not answer and has sent no heartbeat for longer is dead, in milliseconds.
+    ///   - heartbeatTimeout: The milliseconds without a heartbeat after which a member that does not answer is dead.
     ///   - replicationFactor: nil if it is not known.
     init(
         _ members: [RingMember],
@@ -115,7 +115,7 @@ struct RingChecks {
         return (distributors == 0 ? [noDistributor] : []) + (queriers == 0 ? [noQuerier] : [])
     }
 
-    /// Members that run, and are cut off from another process.
+    /// Reports running members that another process cannot connect to.
     private var connections: [Problem] {
         members.compactMap { member in
             guard answering.contains(member.instance), let process = unreachable[member.instance]

@@ -11,13 +11,13 @@ package struct ImportSettings: Sendable {
     package var range = TimeRange.all
     /// A series is imported if its labels, including external labels, match any selector; empty selects all series.
     package var selectors: [[LabelMatcher]] = []
-    /// Series that are equal without these labels are replicas of each other.
+    /// The labels to remove; series that differ only in these labels are merged as HA replicas.
     package var droppedLabels: [String] = []
-    /// Added to series that have no label of the same name, after others were dropped.
+    /// Labels to add after ``droppedLabels`` are removed; a series keeps its own label of the same name.
     package var addedLabels = Labels.empty
-    /// Whether the source is a replica of what is stored, even if no label is dropped.
+    /// Whether to treat the source as an HA replica that only fills gaps in stored series, even if no label is dropped.
     package var fillsGaps = false
-    /// Whether samples may go between the stored samples of a series that seems to have another source.
+    /// Whether to import a series even if its stored samples seem to come from another source, interleaving the two.
     package var interleaves = false
     package var isDryRun = false
 

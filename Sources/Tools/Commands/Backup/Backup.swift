@@ -10,7 +10,8 @@ internal import StorageSchema
 
 /// Copies the SQLite file and the log of a single `engram` while it runs, and verifies the copy.
 ///
-/// The log is copied first, because the file must contain every block that the copied log considers stored.
+/// The log is copied first, because the copy of the SQLite file must contain every block that the copied log records as
+/// flushed.
 struct Backup {
     /// The contents of a backup, and any damage that its verification found.
     struct Result {

@@ -66,7 +66,8 @@ struct FileRestore {
         let moves = present.map {
             ($0, $0 == logDirectory ? $0 + mark : path + mark + $0.dropFirst(path.count))
         }
-        // The copy becomes the marker, so that the last rename both completes the store and removes the marker.
+        // First rename the copied database to the marker's path. The last rename, from there to the store's path, then
+        // completes the store and removes the marker in one atomic step.
         let renames =
             [(copyPath, marker)] + moves + [
                 (logDirectory + Self.unfinished, logDirectory), (marker, path),

@@ -135,7 +135,8 @@ struct RestoreCommand: AsyncParsableCommand {
         try await RingCommand.acceptAsRestored(access)
         let members = try await settledMembers(access)
         if members.isEmpty, !isNew {
-            // No ingester can tell which blocks were stored after the backup.
+            // The restored ring is empty, so there is no ingester that could report which blocks were stored after the
+            // backup.
             let loss = DataLoss(ofUnknownBlocksBefore: SystemClock.now())
             try await access.database.record(loss)
             print("\(loss.sentence); see engram losses")

@@ -104,7 +104,8 @@ extension BlocksCommand {
                 do {
                     try await access.describeObjects()
                 } catch let error as ObjectStoreError {
-                    // A full bucket rejects object descriptions. Only warn, because sweeps are needed to free space.
+                    // A full bucket rejects the writes of object descriptions. Only warn, because a sweep is what frees
+                    // space and so must not fail for this reason.
                     printError("Warning: objects cannot be described: \(error)\n")
                 }
                 let problems = Self.problems(

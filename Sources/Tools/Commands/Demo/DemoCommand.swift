@@ -77,7 +77,9 @@ struct DemoCommand: AsyncParsableCommand {
             + own.filter { !flags.has($0.0) }.map { "\($0)=\($1)" }
     }
 
-    /// Whether the demo reads a variable; others may name a real store, or an Alertmanager that would page somebody.
+    /// Whether the demo reads an environment variable.
+    ///
+    /// Only HTTP and UI settings are read; others may name a real store, or an Alertmanager that would page somebody.
     private static func isRead(_ variable: String) -> Bool {
         ["ENGRAM_HTTP_", "ENGRAM_UI_"].contains(where: variable.hasPrefix)
     }

@@ -2,7 +2,7 @@ internal import Glibc
 internal import MeshModel
 internal import MetricsModel
 
-/// The made-up shop, and when it is scraped.
+/// The simulated service mesh of the demo, an online shop, and its scrape times.
 ///
 /// All times are milliseconds since the Unix epoch.
 struct DemoMesh: Sendable {
@@ -12,11 +12,12 @@ struct DemoMesh: Sendable {
     private static let sparseInterval: Int64 = 150_000
     /// How long samples count as recent; only these have exemplars.
     private static let recent: Int64 = 3_600_000
-    /// The increase in age over which the time between samples grows by the factor e.
+    /// The time constant of the exponential growth of the scrape interval with the age of the samples.
     ///
-    /// The growth must be slow, because `rate` treats a gap 10 % longer than average as the start of a series.
+    /// Each time the age increases by this much, the interval grows by the factor e. The growth must be slow, because
+    /// `rate` treats a gap 10 % longer than average as the start of a series.
     private static let thinning = 75.0 * 60_000
-    /// How long before the start the incident began.
+    /// How long before the start of the demo the simulated incident began.
     private static let incidentAge: Int64 = 20 * 60_000
 
     static let metadata = [
@@ -54,9 +55,11 @@ struct DemoMesh: Sendable {
         return MeshModel(plan, collection, seed: 1, startingAt: 2 * times[0] - times[1])
     }
 
-    /// Since a rollout, one of three pods of `ratings-v2` fails, and all are slow.
+    /// The workloads, routes and faults of the demo's mesh.
     ///
-    /// `reviews` hides most of these failures, and `storefront` most of the rest. Payments failed some hours before.
+    /// Since a rollout, one of the three pods of `ratings-v2` fails, and all three are slow. `reviews` hides most of
+    /// these failures from its callers, and `storefront` hides most of the rest. `payments` had failures some hours
+    /// earlier.
     private var plan: MeshPlan {
         var plan = MeshPlan()
         let gateway = plan.add(.init("istio-ingressgateway", in: "istio-system", pods: 1))

@@ -6,7 +6,9 @@ extension ComparedQuery {
     /// The maximum number of steps, the same as for a range query in Prometheus.
     private static let maximumStepCount: Int64 = 11_000
 
-    /// The query with a tight tolerance if it is a selector; bucket bounds may still differ in the last digit.
+    /// The query with a tolerance of 1e-14 if it is a bare selector; other queries are unchanged.
+    ///
+    /// The tolerance is not 0, because bucket bounds may still differ in the last digit.
     var strictForSamples: ComparedQuery {
         var query = self
         switch try? Parser.parse(expression) {

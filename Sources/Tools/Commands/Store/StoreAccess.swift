@@ -142,7 +142,7 @@ struct StoreAccess: Sendable {
 
     /// Prepares a restored database for processes that have seen a later state of it.
     ///
-    /// - Returns: The number of deletion requests that ingesters had repeated since the restore, and that are withdrawn.
+    /// - Returns: The number of deletion requests that ingesters had resubmitted since the restore; they are withdrawn.
     func acceptAsRestored() async throws -> Int {
         try await opened.kind.skipKnownNumbers()
         return try await (opened.kind as? PostgresStore)?.acceptAsRestored() ?? 0

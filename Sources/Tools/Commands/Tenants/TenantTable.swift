@@ -38,7 +38,7 @@ struct TenantTable {
         let factor = try await api.page("/config").firstMatch(of: /\n +replicationFactor: (\d+)/)
         let copies = max(1, factor.flatMap { Double($0.1) } ?? 1)
         let metrics = MetricsPage(try await api.page("/metrics"))
-        // Only queriers know the tenants that have nothing but blocks.
+        // Only queriers can list the tenants whose data is all in blocks, so this request may fail.
         let stored: ServerAPI.Envelope<[String]>? = try? api.decode(
             try await api.page("/api/v1/tenants")
         )

@@ -33,7 +33,8 @@ final class FileLines {
 
     /// Reads all lines; if compressed data is truncated, its incomplete last line is skipped.
     ///
-    /// - Parameter use: Called with each line, and a function that frees the pages of a long line read so far.
+    /// - Parameter use: Called with each line and a function. For a long line that is mapped from a temporary file,
+    ///   that function frees the memory pages that have been read so far.
     @inline(__always)
     func read(for context: ImportContext, _ use: (Line, () -> Void) throws -> Void) throws {
         var number = 1

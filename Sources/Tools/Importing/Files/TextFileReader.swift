@@ -72,7 +72,9 @@ struct TextFileReader: ~Copyable {
         if sample.hasExemplar { try point.add(parser.exemplar(at: timestamp), to: sample.key) }
     }
 
-    /// The smallest 13-digit timestamp in milliseconds (in 2001); a timestamp this large has lost no digits.
+    /// The smallest 13-digit timestamp in milliseconds, a time in 2001.
+    ///
+    /// If the last line has no line feed, a timestamp at least this large shows that none of its digits were cut off.
     private static var firstOfThirteenDigits: Int64 { 1_000_000_000_000 }
 
     private mutating func finish() throws {

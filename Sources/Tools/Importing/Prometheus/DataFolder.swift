@@ -140,8 +140,9 @@ final class DataFolder {
 
     /// The wanted blocks, each with its tenant.
     ///
-    /// Outside a bucket, labels may name the tenant: `__org_id__` of Cortex, or `tenant_id` of Thanos. A tenant that
-    /// the user names gets all blocks, unless that would mix several tenants.
+    /// Outside a bucket, labels may name the tenant: `__org_id__` of Cortex, or `tenant_id` of Thanos. If the user
+    /// names a tenant, all blocks are imported into it. But if the labels name several tenants, the blocks labelled
+    /// with other tenants are skipped.
     private func owners(
         of blocks: [SourceBlock],
         context: ImportContext

@@ -34,7 +34,8 @@ struct PrometheusLog {
             range: context.range
         )
         let path = directory + "/" + Self.folderName
-        // Read `chunks_head` before the WAL: a running server appends to both, and the WAL must not seem to lag behind.
+        // Read `chunks_head` before the WAL. A running server appends to both, so in the other order `chunks_head`
+        // could have newer samples, and the WAL would wrongly be reported as incomplete.
         let reached = Self.newestChunkTime(in: directory)
         try Self.replay(path, isLate: false, into: &replay, context: context, progress: progress)
         let late = directory + "/" + Self.lateFolderName

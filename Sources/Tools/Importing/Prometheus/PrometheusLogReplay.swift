@@ -4,7 +4,8 @@ internal import RemoteWrite
 
 /// Replays WAL records as Prometheus does at startup, and passes the samples to a ``SampleSpill``.
 ///
-/// It keeps only the labels and the latest samples of each series, so it needs less memory than that Prometheus did.
+/// It keeps only the labels and the latest samples of each series, so it needs less memory than the Prometheus server
+/// that wrote the log.
 struct PrometheusLogReplay {
     private struct Series {
         let labels: Labels
@@ -42,7 +43,10 @@ struct PrometheusLogReplay {
         self.range = range
     }
 
-    /// Whether out-of-order samples belong to a series that is newer than all in the log; references only grow.
+    /// Whether the newest part of the WAL is missing.
+    ///
+    /// Series references only grow, so this is the case if an out-of-order sample has a higher reference than any
+    /// series that the WAL defines.
     var lacksNewestSeries: Bool { highestLateOrphan > byReference.keys.max() ?? 0 }
 
     /// The time up to which blocks and log have samples.
@@ -93,9 +97,10 @@ struct PrometheusLogReplay {
         byReference[reference] = index
     }
 
-    /// The series of a sample; nil if the sample is dropped.
+    /// The index in `series` of a sample's series; nil if the sample is dropped.
     ///
-    /// The log also has samples that the server then refused as out of order.
+    /// A sample of the main WAL that is not newer than its series' last sample is dropped, because the WAL also
+    /// contains samples that the server went on to refuse as out of order.
     private mutating func accept(_ reference: UInt64, _ time: Int64, _ isLate: Bool) -> Int? {
         guard isLate || time >= endOfBlocks else { return nil }
         guard let index = byReference[reference] else {

@@ -133,10 +133,10 @@ private struct Line {
         }
     }
 
-    /// Whether inserting `run` between `before` and `after` would create a counter reset that this
-    /// replica does not have.
+    /// Whether inserting this replica's samples at the indexes `run` between the values `before` and `after` would
+    /// create a counter reset that this replica does not have.
     ///
-    /// The replicas then count different things, as with the metrics of Prometheus itself.
+    /// Such a reset means that the replicas count different things, as they do for the metrics of Prometheus itself.
     func invents(resetWith run: Range<Int>, between before: Double, _ after: Double) -> Bool {
         let (first, last) = (run.lowerBound, run.upperBound - 1)
         let risesInto = first > 0 && values[first - 1] <= values[first]

@@ -3,7 +3,8 @@ internal import MetricsModel
 
 /// How the stored series of a day spell the bounds of their buckets and quantiles.
 ///
-/// Prometheus 2 keeps `le="1"`, and Prometheus 3 makes it `le="1.0"`. Both together would count the bucket twice.
+/// Prometheus 2 keeps `le="1"`, and Prometheus 3 normalises it to `le="1.0"`. If both spellings were stored, queries
+/// would count the bucket twice.
 struct StoredBounds {
     private static let names = ["le", "quantile"]
 

@@ -48,7 +48,9 @@ struct DayLease {
 
     var isDue: Bool { .now - renewed > duration / 3 }
 
-    /// Renews the lease; the import calls this itself, because with one core a concurrent task would not be scheduled.
+    /// Renews the lease.
+    ///
+    /// The import calls this in its own loop, because on a single core a concurrent task would not be scheduled.
     ///
     /// - Throws: ``StoreError/leaseLost(_:)``.
     mutating func renew() async throws {

@@ -36,7 +36,8 @@ struct DayWriter {
         let pending = state.deletions.first { $0.phase == .ordered && $0.range.overlaps(day.taken) }
         if let pending { throw ImportError.pendingDeletion(pending.number) }
         let deletions = try DeletionRules(state.deletions, parse: settings.parseSelector)
-        // Unless the day is over and has no blocks yet, use the window level so that the compactor merges the blocks.
+        // Give blocks the compaction level of a merged day only if the day is over and has no blocks yet. Otherwise
+        // give them the lower level of a merged time window, so that the compactor still merges them.
         let isWhole =
             state.blocks.isEmpty && day.source.range.end <= now - settings.compaction.delay
         let level = isWhole ? CompactionPlan.dayLevel : CompactionPlan.windowLevel
@@ -152,8 +153,9 @@ struct DayWriter {
 
     /// Whether the samples seem to come from a different source than the stored samples.
     ///
-    /// They do if their values differ at equal timestamps, or if more of them lie between stored samples (not counting
-    /// gaps) than coincide with stored timestamps.
+    /// That is assumed in two cases: if imported and stored values differ at equal timestamps, or if more imported
+    /// samples lie between stored samples than share a timestamp with one. Imported samples that fill a gap in the
+    /// stored series are not counted.
     private func isOfOtherSource(
         _ series: SeriesJoin.Series,
         _ unknown: SampleColumns,

@@ -58,8 +58,8 @@ extension Expression {
 extension TimeShift {
     /// Adds `@` if there is none.
     ///
-    /// Arithmetic in an offset gets parentheses, because it can mean something else when it is printed:
-    /// `offset --2m * 2` becomes `offset 2m * 2`.
+    /// An arithmetic expression in the offset is put in parentheses, because its printed form could otherwise be parsed
+    /// with another meaning: `offset --2m * 2` becomes `offset 2m * 2`.
     fileprivate mutating func pin(at time: Int64) {
         if at == nil { at = .timestamp(time) }
         guard case .operation(var operation)? = offsetExpression, operation.left != nil,

@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 
 extension ScriptHistogram {
-    /// Adds a histogram, for lists of points that grow.
+    /// Adds a histogram, to expand the notation `{{…}}+{{…}}xN`.
     ///
     /// - Throws: An error if the other histogram has a lower resolution or another kind of buckets.
     func adding(_ other: ScriptHistogram) throws(SyntaxFault) -> ScriptHistogram {
@@ -11,7 +11,7 @@ extension ScriptHistogram {
         }
     }
 
-    /// Subtracts a histogram, for lists of points that shrink; see ``adding(_:)``.
+    /// Subtracts a histogram, to expand the notation `{{…}}-{{…}}xN`; see ``adding(_:)``.
     func subtracting(_ other: ScriptHistogram) throws(SyntaxFault) -> ScriptHistogram {
         try combined(with: other) { left, right throws(IncompatibleHistograms) in
             try left.subtracting(right).histogram
