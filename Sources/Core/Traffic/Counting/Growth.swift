@@ -40,7 +40,8 @@ struct Growth {
     var shares: (cells: Slots, values: [Double])?
     /// Later samples are ignored.
     var end = Int64.max
-    /// The times of the samples before which some events are not counted, because the target was not scraped.
+    /// The timestamps of the samples whose increase is not counted in full, because the target was not scraped before
+    /// them.
     ///
     /// The first samples of a tenant are not listed, because nobody expects counts from before them.
     private(set) var omissions: [Int64] = []
@@ -92,7 +93,7 @@ struct Growth {
         return (unclearResets + missing).filter(TimeRange(after: slots.range).contains)
     }
 
-    /// Whether ``end`` lies within `slots`, and among samples with events that a block summary omits.
+    /// Whether ``end`` lies within `slots` and falls among samples that a block summary omits and that contain events.
     func endsAmongOmittedSamples(of reading: CounterReading, in slots: Slots) -> Bool {
         guard end < slots.range.upperBound, end > slots.range.lowerBound else { return false }
         let points = reading.points
@@ -107,7 +108,7 @@ struct Growth {
         omissions.append(gap.upperBound)
     }
 
-    /// Leaves out the samples outside some times; nil changes nothing.
+    /// Counts only the events of the samples within `times`; does nothing if `times` is nil.
     mutating func limit(to times: Coverage?) {
         guard let times else { return }
         let edges = [.min] + times.spans.flatMap { [$0.lowerBound, $0.upperBound] } + [.max]

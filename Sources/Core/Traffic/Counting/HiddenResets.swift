@@ -61,7 +61,7 @@ struct HiddenResets {
         )
     }
 
-    /// Whether the scrapes before and after a restart both lie in a span.
+    /// Whether `span` contains both the last scrape before a restart and the first scrape after it.
     func hasRestart(whollyIn span: ClosedRange<Int64>) -> Bool {
         restarts.spans.contains { span.contains($0.lowerBound) && span.contains($0.upperBound) }
     }

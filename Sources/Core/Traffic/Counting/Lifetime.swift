@@ -8,7 +8,7 @@ struct Lifetime {
         let span: ClosedRange<Int64>
         let before: Double
         let after: Double
-        /// The rate that follows; see ``Lifetime/firstRate``.
+        /// The event rate just after the interruption, computed like ``Lifetime/firstRate``.
         let rate: Double
         /// Whether it is longer than ``CounterReading/longestPause``.
         let isLong: Bool

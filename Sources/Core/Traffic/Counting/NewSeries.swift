@@ -1,7 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// The series whose first values in a range count as new events; earlier samples show whether they have only paused.
+/// The series whose first values in a range are counted as new events.
+///
+/// Their earlier samples are looked up afterwards, to find out whether the series had only paused and are not new.
 struct NewSeries: Sendable {
     /// A series that may have earlier samples, and is not certain to have been reset since.
     struct Return: Sendable {
@@ -27,7 +29,9 @@ struct NewSeries: Sendable {
 
     private var starts: Starts = [:]
 
-    /// Adds the series of one part of an instrument, unless all samples since the process started have been read.
+    /// Adds the series of one part of an instrument, so that their earlier samples are looked up.
+    ///
+    /// Does nothing if the target's process has just started and all of its samples have been read.
     mutating func add(
         _ life: Lifetime,
         part: Int,

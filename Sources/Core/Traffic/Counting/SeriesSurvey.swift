@@ -1,7 +1,10 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Decides how much of each instrument counts: whether its first value is new, and whether another reporter has its events.
+/// Decides how many of each instrument's events are counted.
+///
+/// That depends on whether its first value consists of new events, and on whether another reporter (such as the proxy
+/// at the other end) reports the same events.
 struct SeriesSurvey {
     struct Entry {
         let instrument: Instrument

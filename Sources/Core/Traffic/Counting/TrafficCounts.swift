@@ -27,7 +27,9 @@ struct TrafficCounts: Sendable {
     var hasUnexplainedBirths = false
     /// Whether an exact count needs all buckets and no summaries, as when the buckets of a histogram have changed.
     var needsAllSamples = false
-    /// The times at which a count had to end among samples that a block summary omits, so that it is too low.
+    /// The times at which the counting of a series had to stop, but around which a block summary omits the samples.
+    ///
+    /// The count is then too low, so ``BirthCheck`` counts again with the samples around these times.
     var missedCutoffs: Set<Int64> = []
     var newTargets = NewTargets()
     var newSeries = NewSeries()
@@ -103,7 +105,10 @@ struct TrafficCounts: Sendable {
         addDoubts(of: part)
     }
 
-    /// Adds a doubt about all slots; it does not spread to the other hours of a count that these become a part of.
+    /// Adds a doubt (a warning that counts may be wrong) about all slots.
+    ///
+    /// If these counts are later added to those of a longer range, the doubt still concerns only the hours of these
+    /// slots.
     mutating func addDoubt(_ text: ByteString) { addDoubt(text, in: slots.range) }
 
     /// Adds a doubt about the events that count at one time.

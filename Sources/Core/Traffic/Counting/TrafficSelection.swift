@@ -14,7 +14,7 @@ struct TrafficSelection: Sendable {
         try kind.storedMatchers(for: matchers).map { $0 + seriesMatchers }
     }
 
-    /// The selectors of all stored series that it counts.
+    /// The selectors of all stored series from which the selected events are counted.
     func sources() throws -> [[LabelMatcher]] {
         try storedMatchers().flatMap { matchers in
             kind.metrics(of: measure).map { [.metric($0.name)] + matchers }

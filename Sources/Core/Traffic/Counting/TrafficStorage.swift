@@ -30,7 +30,7 @@ package protocol TrafficStorage: Sendable {
         in range: TimeRange
     ) async throws -> Bool
 
-    /// - Parameter use: nil if all samples are needed.
+    /// - Parameter use: How block summaries may stand in for samples; nil if all samples are needed.
     func series(
         _ matchers: [LabelMatcher],
         in range: TimeRange,

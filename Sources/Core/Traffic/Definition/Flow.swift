@@ -4,7 +4,8 @@ internal import MetricsModel
 struct Flow: Sendable {
     enum Outcome: String {
         case success
-        /// These requests count as successes.
+        /// A request that the client got wrong, such as one answered with 4xx; it counts as a success, not as a
+        /// failure.
         case clientError = "client_error"
         case failure
     }
@@ -27,7 +28,7 @@ struct Flow: Sendable {
     var operation = ""
     var response = ResponseCode("")
     var outcome = Outcome.success
-    /// The kind of proxy whose report counts.
+    /// The kind of proxy that reported the counted requests, such as Istio's `source` or `destination`.
     var reporter = ""
     /// Only ``Measure/attempts`` have a pod and a node.
     var pod = ""

@@ -38,8 +38,10 @@ struct SeriesReport: Sendable {
     var edge: Labels
     /// The lowest rank of an edge counts in full; higher ranks add only the events it lacks (see ``EdgeActivity``).
     var rank = 0
-    /// Other edges under which higher ranks may report the same requests, without the workload or the caller's cluster.
+    /// Other edges under which series of a higher rank may report the same requests.
+    ///
+    /// Such an edge lacks the called workload or the caller's cluster, because those series may not name them.
     var aliases: [Labels] = []
-    /// Why its requests may be counted wrongly.
+    /// A warning that says why the requests of this series may be counted wrongly.
     var doubt: String?
 }

@@ -61,7 +61,7 @@ struct BudgetHistory {
         ]
     }
 
-    /// The times in which the target was missed, the one with the most bad events first.
+    /// The time spans in which the objective was missed, sorted by their number of bad events in descending order.
     private func incidents(in slots: Slots) -> [JSON] {
         var missed = Coverage()
         for slot in 0..<slots.count

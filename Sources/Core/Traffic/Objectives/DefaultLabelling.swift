@@ -1,7 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Gives the default in `(a or vector(0)) / b` the labels of `b`, because the operation would drop it otherwise.
+/// Rewrites `(a or vector(0)) / b` so that the default `vector(0)` has the labels of `b`.
+///
+/// Without these labels, vector matching would drop the default.
 ///
 /// Divisors stay as they are, because their defaults only guard against a division by zero.
 struct DefaultLabelling {

@@ -169,7 +169,7 @@ package struct Indicator: Sendable {
         )
     }
 
-    /// The selectors of the stored series that it counts.
+    /// The selectors of the stored series from which the indicator counts its events.
     package var selectors: [[LabelMatcher]] { recording.sources }
 
     /// Whether the good events come from other series than the total, so that they can exceed it.
@@ -289,7 +289,7 @@ package struct Indicator: Sendable {
 }
 
 extension VectorSelector {
-    /// Whether it has no offset and no `@`.
+    /// Whether the selector has neither an `offset` nor an `@` modifier.
     package var isPlain: Bool {
         shift.offset == 0 && shift.offsetExpression == nil && shift.at == nil
     }

@@ -10,7 +10,7 @@ package struct Objective: Sendable {
     package var period: Int64? = 30 * Slots.day
     package var calendar = MonthCalendar.utc
     package let indicator: Indicator
-    /// The labels that its series and alerts get.
+    /// The labels that are added to the objective's series and alerts.
     package var labels = Labels.empty
     /// The window lengths in milliseconds; each gets a burn rate series.
     package var windows: Set<Int64> = [Slots.hour]

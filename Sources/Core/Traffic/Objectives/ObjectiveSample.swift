@@ -118,9 +118,10 @@ package struct ObjectiveSample: Sendable {
         }
     }
 
-    /// The name that a budget's label has in series, where ``Objective/ownLabels`` take precedence.
+    /// Returns the name that a label of a budget has in the objective's series.
     ///
-    /// A name that could be the result of this renaming gets the prefix too, so that different budgets stay different.
+    /// A name that clashes with one of ``Objective/ownLabels`` gets the prefix `exported_`. A name that could be the
+    /// result of this renaming gets the prefix too, so that different budgets keep different labels.
     private static func exportedName(of name: String) -> String {
         let prefix = "exported_"
         var base = name[...]

@@ -14,7 +14,9 @@ struct QueryIndicator: Sendable {
     /// Results such as those of `absent` or `min_over_time` depend on where the intervals end.
     var origin: Int64 = 0
     let inputs: [QueryInput]
-    /// Whether ``part`` or a filter reads series that the total lacks, so that a late one invents or hides bad events.
+    /// Whether ``part`` or a filter reads series that the total does not read.
+    ///
+    /// If such a series arrives late, bad events are invented or hidden.
     let readsSeparateSeries: Bool
 
     static let counterFunctions: [Function] = [.rate, .irate, .increase]
@@ -151,7 +153,7 @@ struct QueryIndicator: Sendable {
         guard !counts.flows.isEmpty else { return counts }
         let warnings = warnings
         for warning in warnings { counts.addDoubt(warning) }
-        // Only counts that claim to be exact are worth a second read.
+        // Looking for stalled series takes a second read, so skip it if the counts already have a warning.
         if warnings.isEmpty {
             let stalled = try? await timesOfStalledSeries(in: slots, storage, memory.part())
             for span in stalled ?? [] { counts.addDoubt(StalledSeries.warning, in: span) }

@@ -2,8 +2,9 @@ internal import MetricsModel
 
 /// The recorded hours that a round has to count again because earlier samples have changed.
 ///
-/// The first sample of a series after a gap has recorded the events of that gap. A round handles such hours before the
-/// changed ones, which thus stay unchecked until all is done. So a restart in between loses nothing.
+/// The events of a gap in a series are recorded in the hour of the first sample after the gap, so new samples within
+/// the gap affect that later hour. A round handles the affected hours before the hours whose samples have changed. The
+/// changed hours thus stay marked as unchecked until all work is done, and a restart in between loses nothing.
 struct AffectedHours: Sendable {
     /// Hours that follow added samples; their counts are corrected.
     var toCorrect: ClosedRange<Int64> = 0...0
@@ -30,7 +31,9 @@ struct AffectedHours: Sendable {
         return hours != nil
     }
 
-    /// Sets ``toCompare`` to the next hours up to the return of the series of `span`; returns false if none are left.
+    /// Sets ``toCompare`` to the next hours to compare; returns false if none are left.
+    ///
+    /// The hours end when all series that have samples in `span` have reappeared after `start`.
     ///
     /// - Parameter start: The end of the hours that the round compares in any case.
     mutating func findComparisons(

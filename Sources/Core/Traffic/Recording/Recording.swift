@@ -13,9 +13,10 @@ package struct Recording: Sendable {
     var hasBuckets = false
     /// How far back the first round goes, in milliseconds.
     var reach = Int64.max
-    /// How long before an hour its counts read samples, as a query with `offset` does; whole hours in milliseconds.
+    /// How far before an hour the counting of that hour reads samples, as it does for a query with `offset`.
     ///
-    /// These samples count as samples of the hour, so it is recorded even if it has none of its own.
+    /// The value is in milliseconds, and is a whole number of hours. These earlier samples count as samples of the
+    /// hour, so the hour is recorded even if it has no samples of its own.
     var lookback: Int64 = 0
     /// Counts from the sources, without any recording.
     let countSent: @Sendable (Slots, any TrafficStorage) async throws -> TrafficCounts
@@ -61,7 +62,7 @@ package struct Recording: Sendable {
 
     static func name(of measure: Measure) -> String { prefix + measure.rawValue }
 
-    /// The selectors of all series that it writes.
+    /// The selectors of all series that the recorder writes for this recording.
     package var ownSelectors: [[LabelMatcher]] {
         [metric, Self.hoursName, Self.seriesName, Self.roundsName, Self.daysName, Self.doubts.name]
             .map(selector)

@@ -82,7 +82,7 @@ struct RecordingChange {
     }
 
     private func isNew(_ flow: FlowCounts, in hour: SourceHour) -> Bool {
-        // A gap in a protected hour may be due to removed samples, and is then no outage.
+        // In a protected hour, a gap may be due to removed samples, so it must not be added as an outage.
         EventKind(of: flow)?.isInGap != true
             && subjects[Self.subject(of: flow)]?.length(within: hour.span) ?? 0 == 0
     }

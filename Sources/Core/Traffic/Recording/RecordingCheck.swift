@@ -6,7 +6,9 @@ struct RecordingCheck {
 
     /// The maximum number of unchecked days whose sample counts are compared; with more, the check assumes a change.
     private static let maximumDays = 10
-    /// After this many samples, the check assumes a change instead of comparing a further day, except for the first two.
+    /// The number of samples after which the check stops comparing days and assumes a change.
+    ///
+    /// The first two days are always compared.
     private static let maximumSamples = 5e7
 
     /// Whether the sources may have changed in or between some recorded spans, or in the month before them.

@@ -119,7 +119,10 @@ struct RecordingReader: Sendable {
         return nil
     }
 
-    /// Whether the sources begin before an hour, or together with the recording; otherwise retention has cut them.
+    /// Whether the raw series still have all their samples in the hour that ends at `end`.
+    ///
+    /// That is so if they begin before that hour, or at the same time as the recording. Otherwise retention has removed
+    /// their earlier samples.
     private func isSentInFull(hourUntil end: Int64) async throws -> Bool {
         let (start, sources) = (end - 2 * Slots.hour, recording.sources)
         guard try await storage.hasSamples(sources, in: start...end) else { return false }

@@ -45,7 +45,7 @@ package struct RecordingRound: Sendable {
         (now - CounterReading.longestPause).roundedDown(to: Slots.hour)
     }
 
-    /// Makes the next step as small as possible, in case the last one has failed at a limit.
+    /// Makes the next step as small as possible, in case the last step failed because it exceeded a limit.
     mutating func shortenStep() { stepLength = Slots.hour }
 
     package mutating func step(
@@ -182,7 +182,7 @@ package struct RecordingRound: Sendable {
         (pending, hasSeries) = (spans.spans.map { $0.clamped(to: bounds) }, last != nil)
     }
 
-    /// Returns no days if no hour is recorded.
+    /// Returns the unchecked days before `bounds`; empty if no hour within `bounds` is recorded.
     private func changedDaysBeforeBounds(
         _ reader: RecordingReader
     ) async throws -> [ClosedRange<Int64>] {
@@ -196,7 +196,7 @@ package struct RecordingRound: Sendable {
         return days.map { $0.lowerBound...min($0.upperBound, bounds.lowerBound) }
     }
 
-    /// Whether days before the recent ones have to be checked, which also happens once a day.
+    /// Whether days older than `recentTime` have to be checked for changes; this is true at least once a day.
     private func mayHaveOldChanges(
         since last: Int64,
         _ reader: RecordingReader

@@ -4,11 +4,12 @@ internal import MetricsModel
 package struct Removals: Sendable {
     /// The times before which a current or former retention removes samples, in milliseconds since the Unix epoch.
     package var cutoffs: [Int64] = []
-    /// All earlier samples of the selectors have expired, whatever their other labels are.
+    /// The time before which all samples of the selectors have expired, whatever other labels their series have.
     package var keptFrom = Int64.min
-    /// A former retention has removed whole blocks before this time.
+    /// The time before which a former retention policy has removed whole blocks.
     ///
-    /// It only causes a warning, so that recordings still follow an import of that time step by step.
+    /// Unlike ``cutoffs``, it only causes a warning and does not protect recorded hours from correction. So recordings
+    /// are still corrected step by step while samples of that time are imported.
     package var formerlyKeptFrom = Int64.min
     /// Changes whenever the retention policy does.
     package var retentionDigest: Int64 = 0

@@ -1,12 +1,14 @@
 /// Describes the series of an hour in one number, so that the recorder can tell later whether some are gone.
 struct SeriesSummary: Sendable, Equatable {
-    /// The highest hash of the series, which stands for one of them.
+    /// The highest of the series' hashes; it identifies one series, whose presence can be checked later.
     private(set) var highest = 0.0
     /// A checksum of all hashes; ``unknown`` if more series were recorded later.
     private var checksum = 0.0
 
     private static let scale = Double(1 << 20)
-    /// The highest checksum, because readers take the highest value of all passes.
+    /// The checksum value that means "unknown".
+    ///
+    /// It is higher than any real checksum, so that it wins when readers take the highest value of all passes.
     private static let unknown = scale - 1
 
     init() {}
@@ -19,7 +21,7 @@ struct SeriesSummary: Sendable, Equatable {
     /// The stored form, which has the checksum as its fraction.
     var value: Double { highest + checksum / Self.scale }
 
-    /// A summary that no set of series has.
+    /// This summary with its checksum set to ``unknown``, so that it equals the summary of no actual set of series.
     var withoutChecksum: SeriesSummary { SeriesSummary(value: highest + Self.unknown / Self.scale) }
 
     /// - Parameter hash: An integer of 32 bits.

@@ -26,7 +26,10 @@ struct SourceHour: Sendable {
     /// Whether the hour may have imported samples that its protected counts do not include.
     var mayHideImport: Bool { isProtected && (hasGrown || !isAtCutoff) }
 
-    /// The mark to write; unless the hour is protected it increases, which invalidates the warnings of earlier counts.
+    /// The value to write as the hour's new ``mark``.
+    ///
+    /// Unless the hour is protected, the value is higher than the old mark, which invalidates the warnings of earlier
+    /// counts.
     var nextMark: Double { isProtected ? mark : max(sampleCount, mark.nextUp) }
 
     /// Whether samples that were counted are certainly gone.

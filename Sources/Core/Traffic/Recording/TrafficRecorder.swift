@@ -53,8 +53,8 @@ package struct TrafficRecorder: Sendable {
         }
         guard !hours.isEmpty else { return nil }
         let isWhole = try await write(change, in: hours, pass)
-        // After a conflict, marks of 0 use up the pass without completing the hours, so that the next attempt corrects
-        // them in a new pass.
+        // After a conflict, write 0 as the mark of each hour (its sample of `Recording.hoursName`). That uses up the
+        // pass without marking the hours as complete, so the next attempt corrects them in a new pass.
         guard
             try await write(
                 series(Recording.hoursName, of: hours, pass) { isWhole ? $0.nextMark : 0 }

@@ -69,7 +69,9 @@ struct UncheckedDays: Sendable {
         return earlier + (try await daysInMemory(TimeRange(start: middle, end: range.end), reader))
     }
 
-    /// For each day that has blocks with source samples, the versions that show it as checked; the last is the current.
+    /// For each day that has blocks with source samples, returns the versions that are accepted as proof of a check.
+    ///
+    /// The last version in each list is the day's current version.
     ///
     /// While a retention may hide samples of a day, its version includes the policy, so that the day is checked again
     /// after a change. A check from before the samples were hidden stays valid.

@@ -24,7 +24,7 @@ final class CountedFlow: Sendable {
         total = measure.hasBuckets ? 0 : counts.values.sum
     }
 
-    /// Whether it counts requests, connections or bytes, and not their durations.
+    /// Whether the measure counts requests, connections or bytes, as opposed to durations.
     var isVolume: Bool { Mesh.volumes.contains(measure) }
 
     var isFailure: Bool {

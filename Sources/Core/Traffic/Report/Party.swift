@@ -77,7 +77,7 @@ package struct Party: Hashable, Comparable, Sendable {
         Party(kind, name: name, namespace: namespace, cluster: cluster)
     }
 
-    /// The labels of the flows that it receives or sends.
+    /// The labels of the flows that the party receives or, with `asCaller`, sends.
     func labels(asCaller: Bool) -> [(String, String)] {
         switch kind {
         case .unknown: return [("caller", name == Self.unknownCallers ? "" : name)]

@@ -25,7 +25,7 @@ struct TrafficRow {
     let mainFailure: (code: ResponseCode, isOnly: Bool)?
     let incidents: [Incident]
     let hasDurations: Bool
-    /// Whether its samples end before the range does.
+    /// Whether the row's samples end more than a minute before the range does.
     let hasEnded: Bool
     /// Whether the row's samples have a gap.
     let hasPause: Bool
@@ -92,7 +92,8 @@ struct TrafficRow {
 
     /// The worst rows come first, and then the busiest.
     static func sorted(_ rows: [TrafficRow]) -> [TrafficRow] {
-        // A sender only shows the failures of others, so it follows the receivers with incidents.
+        // The row of a sender, such as a gateway, only shows failures of the workloads that it calls. So it is sorted
+        // after the receivers that have incidents.
         func rank(_ row: TrafficRow) -> (Int, Double, Double) {
             (
                 row.harm > 0 ? row.isSender ? 2 : 3 : row.health == .warning ? 1 : 0, row.harm,

@@ -112,7 +112,7 @@ struct JaegerTrace {
         return found
     }
 
-    /// The time in which none of its children ran.
+    /// The time during a span in which none of its child spans ran.
     private func ownTime(_ span: Span) -> Double {
         var (time, reached) = (span.duration, span.start)
         for child in span.children.map({ spans[$0] }).sorted(by: { $0.start < $1.start }) {

@@ -32,7 +32,9 @@ struct StalledSeries {
         return life.scrapes(in: end...last).clamped(to: times.slots.range)
     }
 
-    /// The last scrape that shows a target running after `span`; nil if there is none, or if `life` has ended for good.
+    /// Returns the time of the last scrape after `span`, which shows that the target was still running.
+    ///
+    /// Returns nil if there is no such scrape, or if the series that `life` describes has ended permanently.
     private mutating func lastScrape(
         of target: Labels,
         without life: Lifetime,

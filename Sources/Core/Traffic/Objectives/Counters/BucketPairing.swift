@@ -1,10 +1,11 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Pairs the total of each classic histogram with the bucket that has its good or bad events at each time.
+/// Pairs the total of each classic histogram with the bucket that holds its good or bad events.
 ///
-/// A release can change the buckets of a histogram, and relabelling can drop some of them. If a total were compared
-/// with a bucket of other times, the difference would invent or hide bad events.
+/// The bucket is chosen for each span of time, because a release can change the buckets of a histogram, and relabelling
+/// can drop some of them. If a total were compared with a bucket whose samples cover other times, the difference would
+/// invent or hide bad events.
 struct BucketPairing {
     typealias Entry = EventCounting.Entry
 
@@ -12,7 +13,9 @@ struct BucketPairing {
     private(set) var doubts: [ByteString: Coverage] = [:]
     /// Whether a bucket and its total have samples at different times.
     private(set) var hasChanges = false
-    /// Whether a bucket counts against a total of another metric, so that it has no pair here; see ``CounterPairing``.
+    /// Whether some bucket belongs to another metric than the indicator's total.
+    ///
+    /// Such a bucket is not paired here; see ``CounterPairing``.
     private(set) var hasSeparateTotal = false
     private let indicator: CounterIndicator
     private let times: CountingTimes
@@ -61,7 +64,7 @@ struct BucketPairing {
                 excluded.append(total)
                 continue
             } else if !selector.allMatch(labels) {
-                // The total is another metric, so any bucket may have its events.
+                // The total belongs to another metric than the buckets, so its events may be in any of the buckets.
                 measured = indicator.partKind == .good ? ofAnyBucket : total.life.sampled
             }
             let hasEvents = total.life.segments.contains { $0.last > 0 }
@@ -82,9 +85,10 @@ struct BucketPairing {
         return entries
     }
 
-    /// Returns the totals that the selector of the buckets excludes, such as those of failed requests.
+    /// Limits the times of the totals that the bucket selector excludes, such as the totals of failed requests.
     ///
-    /// They need no bucket, but they must not be all that counts while the other totals are left out.
+    /// These totals need no bucket. But they are left out at times when the other totals are left out and no bucket has
+    /// samples, because their events would then be the only ones counted.
     ///
     /// - Parameters:
     ///   - leftOut: The times in which other totals do not count.

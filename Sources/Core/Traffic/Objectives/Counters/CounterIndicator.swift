@@ -55,7 +55,7 @@ struct CounterIndicator: Sendable {
             {
                 return quick
             }
-            // All samples need more memory, so these days are divided again.
+            // Reading all samples needs more memory than reading summaries, so split these days into smaller parts.
             var counts = TrafficCounts(slots, in: memory)
             try await counts.addInParts(slots.range, from: storage) {
                 try await count($0, readsAll: true, $1)

@@ -10,12 +10,17 @@ struct CounterPairing {
 
     /// The labels by which series are paired; see ``sharedNames(_:_:check:)``.
     private let names: LabelNameSet
-    /// Only the series of the other side that match need a counter; a total of failed requests needs no good counter.
+    /// The matchers that a series of the other side must match in order to need a counter.
+    ///
+    /// For example, a total of failed requests needs no counter of good events.
     private let filter: [LabelMatcher]
     private let counters: [Entry]
     private let births: Births
     private let times: CountingTimes
-    /// The times in which any counter has samples, is yet to begin or may be in transit, by the labels in ``names``.
+    /// The times in which a counter is not missing, keyed by the counter's values for the labels in ``names``.
+    ///
+    /// These are the times in which it has samples, the times before its first sample, and the times whose samples may
+    /// still be in transit.
     private var sampled: [Labels: Coverage] = [:]
 
     /// - Parameter matchers: The selector of the counters.
@@ -48,9 +53,9 @@ struct CounterPairing {
         self.sampled = sampled
     }
 
-    /// The names of the labels of which both sides have a common value.
+    /// Returns the names of the labels that have the same value in a series of one side and a series of the other.
     ///
-    /// They exclude `job` and `instance` if, for example, the totals come from a load balancer.
+    /// For example, `job` and `instance` are not among them if the totals come from a load balancer.
     static func sharedNames(
         _ one: [Entry],
         _ other: [Entry],

@@ -14,7 +14,9 @@ struct EventCounting {
         let bound: Double
         /// The first bucket that has all observations up to the bound.
         var part: Int
-        /// The nearest buckets below the bound, each with its times; the events from there to ``part`` are uncertain.
+        /// The nearest buckets below the bound, each with the times in which it is used.
+        ///
+        /// It is unknown on which side of the bound the events between such a bucket and ``part`` lie.
         var lowerParts: [(part: Int, times: Coverage?)]
         /// Later samples are ignored.
         var end = Int64.max
@@ -122,7 +124,8 @@ struct EventCounting {
             let (parts, target) = (instrument.parts, instrument.target)
             var part = min(parts.partitioningIndex(where: { $0.bound >= bound }), parts.count - 1)
             try reading.read(parts[part].replicas, of: source, within: times.samples)
-            // A source may include a bucket that has ended, if its chunk or its staleness marker is in the range.
+            // Skip buckets without samples. The source can contain the series of a bucket that has ended, if its chunk
+            // or its staleness marker lies in the range.
             while reading.points.isEmpty, part + 1 < parts.count {
                 try check()
                 part += 1

@@ -7,7 +7,9 @@ struct MissingCounters {
 
     /// The times after the unexplained end of a counter.
     private(set) var afterEnds: [ClosedRange<Int64>] = []
-    /// The series that lack a counter on the other side, each limited to those times; their events need the warning.
+    /// The series that lack a counter on the other side, each limited to the times in which the counter is missing.
+    ///
+    /// Each comes with the warning to give if it has events in those times.
     private(set) var unpaired: [(entry: Entry, warning: ByteString)] = []
 
     static let withoutGood: ByteString =

@@ -6,9 +6,11 @@ internal import MetricsModel
 struct ScrapeCutoffs {
     typealias Entry = EventCounting.Entry
 
-    /// The times that one series of a pair lacks, if it is further behind than the other series of its target wait for.
+    /// The times that a late series lacks, for each pair in which one series ends before the cutoff of its target.
+    ///
+    /// A pair is a total and its series of good or bad events.
     private(set) var lags: [ClosedRange<Int64>] = []
-    /// Whether all targets wait for each other, because the totals are scraped apart from the good events.
+    /// Whether all targets share one cutoff, because the totals are scraped separately from the good events.
     private let joinsTargets: Bool
     private let ofTargets: [Labels: Int64]
     /// The cutoffs of a total and its series of good or bad events, by their common labels.
@@ -16,9 +18,10 @@ struct ScrapeCutoffs {
 
     static let warning: ByteString =
         "A total and its series of good or bad events end at different times, perhaps because one is late. Their newest events may be missing or wrong."
-    /// The longest time for which a pair waits, in milliseconds.
+    /// The longest time for which counting waits for the late series of a pair, in milliseconds.
     ///
-    /// Some senders stop sending an idle series without a staleness marker, and then the wait delays an alert.
+    /// The wait is limited because it delays alerts, and some senders stop sending an idle series without a staleness
+    /// marker.
     private static let longestWait = 5 * Slots.minute
 
     init(
@@ -59,14 +62,19 @@ struct ScrapeCutoffs {
         ofTargets[joinsTargets ? .empty : entry.target] ?? .max
     }
 
-    /// Waits for any series of a target, but only briefly, because the series may have ended.
+    /// Returns the time up to which all series of a target have samples.
+    ///
+    /// A series that is more than ``CountingTimes/usualDelay(interval:)`` behind the newest is ignored, because it may
+    /// have ended.
     private static func lastWholeScrape(of entries: [Entry], interval: Int64) -> Int64? {
         let ends = entries.map(\.life.span.upperBound)
         let oldest = (ends.max() ?? 0) - CountingTimes.usualDelay(interval: interval)
         return ends.filter { $0 >= oldest }.min()
     }
 
-    /// The times that one series of a pair lacks at its end; nil if none, or if a marker or a restart has ended it.
+    /// Returns the span from the last sample of a pair's late series to the last sample of its other series.
+    ///
+    /// Returns nil if neither series is late, or if a staleness marker or a restart explains why one has ended.
     private static func lag(in pair: [Entry]) -> ClosedRange<Int64>? {
         let lives = pair.map(\.life).sorted { $0.span.upperBound < $1.span.upperBound }
         let (late, other) = (lives[0], lives[lives.count - 1])

@@ -1,9 +1,10 @@
 internal import MetricsModel
 
-/// Recognises good events that are scraped apart from their totals, as when the totals come from a load balancer.
+/// Recognises good events that are scraped separately from their totals, as when the totals come from a load balancer.
 ///
-/// If such counters counted at their scrapes, a window could have one scrape more of the total than of the good events,
-/// and all events of that scrape would be bad. So their events are spread over the time between two scrapes.
+/// If the events of such counters were counted at the times of their scrapes, a window could contain one more scrape of
+/// the total than of the good events, and all events of that scrape would count as bad. So the events are spread over
+/// the time between two scrapes.
 enum SeparateScrapes {
     typealias Entry = EventCounting.Entry
 
@@ -25,7 +26,9 @@ enum SeparateScrapes {
         }
     }
 
-    /// Whether the first or the last sample of a series is a whole number of scrapes away from that of the totals.
+    /// Whether a series seems to be scraped together with the totals, whose samples span `total`.
+    ///
+    /// That is so if the first samples of both, or their last samples, are a whole number of scrape intervals apart.
     private static func isTogether(
         _ entry: Entry,
         with total: ClosedRange<Int64>,
