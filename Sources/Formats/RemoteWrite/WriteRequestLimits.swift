@@ -18,7 +18,8 @@ public struct WriteRequestLimits: Sendable, Equatable {
     public var maximumSymbols = 1 << 21
     /// The maximum total size in bytes of labels assembled from symbols or attributes, which can far exceed the body.
     ///
-    /// OpenTelemetry's collector sends 8192 points, each of which may be a histogram of 20 series with 800 bytes.
+    /// The default allows for OpenTelemetry's collector, which sends 8192 points in a request. Each point may be a
+    /// histogram that becomes 20 series with 800 bytes of labels each.
     public var maximumKeyBytes = 128 << 20
 
     /// The maximum total size in bytes of decoded native histograms; a one-byte bucket takes twelve in memory.

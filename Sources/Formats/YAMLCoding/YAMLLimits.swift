@@ -7,8 +7,9 @@ package struct YAMLLimits: Sendable {
     /// The maximum nesting depth of lists and mappings, including nesting through aliases.
     package static let maximumDepth = 100
 
-    /// The maximum number of keys, scalars, lists and mappings; one that is repeated by an alias or a merge key
-    /// counts each time.
+    /// The maximum number of nodes (keys, scalars, lists and mappings).
+    ///
+    /// A node that is repeated by an alias or a merge key counts each time.
     package var maximumNodeCount: Int
     /// The maximum size in bytes of keys and scalars that aliases repeat.
     package var maximumRepeatedSize: Int

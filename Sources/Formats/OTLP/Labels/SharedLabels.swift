@@ -3,13 +3,13 @@ struct SharedLabels {
     struct Label {
         var name: Bytes
         var value: Bytes
-        /// Whether it replaces an attribute with this name; an empty value then removes the attribute.
+        /// Whether the label replaces a point's attribute of the same name; an empty value then removes the attribute.
         var overrides: Bool
     }
 
     /// The labels; ``sort(budget:)`` leaves them ascending by name, with each name once.
     private(set) var labels: [Label] = []
-    /// The work of using all labels once, for a ``WorkBudget``.
+    /// The ``WorkBudget`` cost of using all these labels once.
     private(set) var work = 0
 
     mutating func removeAll() {

@@ -11,7 +11,7 @@ struct LabelNamer: ~Copyable {
         preservesMultipleUnderscores = options.preservesMultipleUnderscores
     }
 
-    /// - Returns: The key itself, or a text in the arena.
+    /// - Returns: `key` itself if names are not escaped; otherwise the escaped name, which is stored in `arena`.
     mutating func name(of key: Bytes, in arena: inout TextArena) throws(Fault) -> Bytes {
         guard !key.isEmpty else { throw .refused(.invalidAttributeName(key)) }
         guard escapes else { return key }

@@ -64,8 +64,8 @@ struct MetricNamer: ~Copyable {
         let typeWord = Self.typeWord(of: metric)
         let (main, per) = (words.main.bytes, words.per.bytes)
         var name = metric.name
-        // If the name already ends with a suffix, remove it and its separator, so that it is appended in the right
-        // order.
+        // If the name already ends with one of these suffixes, remove the suffix and its separator, so that all
+        // suffixes are appended in the right order.
         for suffix in [typeWord, per] where !suffix.isEmpty && name.count > suffix.count + 1 {
             guard name.suffix(suffix.count).elementsEqual(suffix) else { continue }
             name = Bytes(rebasing: name.dropLast(suffix.count + 1))

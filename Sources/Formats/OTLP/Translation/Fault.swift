@@ -6,7 +6,7 @@ enum Fault: Error {
     case malformed(WireError)
     /// The request is beyond one of its limits.
     case request(WriteRequestError)
-    /// Only the data points that are affected are lost.
+    /// Some data points cannot be translated; only these are lost, and the rest of the request is stored.
     case refused(Refusal)
 
     var requestError: WriteRequestError {

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Metrics: their names, labels and metadata, and the refusal of their points.
+/// Translation of a metric: its name, labels and metadata, and the refusal of its points.
 extension Translator {
     /// - Parameter refusal: Why none of the points can be translated; they are still counted.
     mutating func translate(metric message: Message, refusal: Refusal?) throws(Fault) {

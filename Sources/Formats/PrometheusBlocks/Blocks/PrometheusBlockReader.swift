@@ -16,7 +16,9 @@ package struct PrometheusBlockReader {
     private var series = IndexedSeries()
     private var samples = SampleColumns()
 
-    /// The number of buffered samples and histogram buckets at which a part of a series is passed to the caller.
+    /// The number of buffered samples and histogram buckets at which the buffer is passed to the caller.
+    ///
+    /// A longer series is therefore delivered in several pieces.
     static let pieceSize = 1 << 18
 
     /// - Parameter openChunks: Opens the chunk file with the given zero-based number.

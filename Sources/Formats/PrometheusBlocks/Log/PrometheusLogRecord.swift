@@ -16,7 +16,7 @@ package struct PrometheusLogRecord {
     package private(set) var floats: [Entry<Double>] = []
     package private(set) var histograms: [Entry<Histogram>] = []
     package private(set) var exemplars: [(reference: UInt64, exemplar: Exemplar)] = []
-    /// The metadata entries, without metric names, which follow from the series.
+    /// The metadata entries; they have no metric names, because the referenced series supplies the name.
     package private(set) var metadata: [(reference: UInt64, metadata: MetricMetadata)] = []
     package private(set) var deletions: [(reference: UInt64, times: ClosedRange<Int64>)] = []
     /// The record's type byte if it is unknown, as from a newer Prometheus; otherwise nil.

@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// Filling a request item by item, as a ``WriteFormat`` or a program does.
+/// Methods that fill a request item by item, for a ``WriteFormat`` or for code that produces its own samples.
 extension DecodedSeries {
     /// Adds a series, if the request then stays within the limits; its samples may be in any order.
     public mutating func append(

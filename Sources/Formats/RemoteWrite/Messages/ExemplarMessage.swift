@@ -112,7 +112,7 @@ public struct ExemplarMessage: Sendable {
 public enum ExemplarFault: Error, Equatable, Sendable, CustomStringConvertible {
     /// The bytes are not a valid message; offsets count from its start.
     case malformed(WireError)
-    /// No longer thrown: labels are optional.
+    /// Never thrown, because the labels of an exemplar are optional.
     case labelsMissing
     /// `length` is nil if the labels were too long to count their characters.
     case labelsTooLong(length: Int?)

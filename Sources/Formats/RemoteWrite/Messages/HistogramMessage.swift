@@ -45,7 +45,7 @@ public enum HistogramMessageError: Error, Equatable {
 public enum HistogramFault: Error, Equatable, Sendable, CustomStringConvertible {
     case unknownSchema(Int64)
     case unknownResetHint(UInt64)
-    /// The spans and the buckets differ in number, or a bucket has an index out of range.
+    /// The spans describe more or fewer buckets than the histogram has, or a bucket has an index out of range.
     case spansAndBucketsDiffer
     case negativeSpanOffset(Int32)
     /// A bucket, the zero bucket or the whole histogram has a negative count.

@@ -110,7 +110,8 @@ package struct ReadRequest: Sendable {
 
     /// Reads from `ReadHints` the time range in milliseconds that one selector needs; an unset bound is 0.
     ///
-    /// The query itself has the range of a whole expression. Other hints do not change the response.
+    /// The range of the `Query` message itself can be wider, because it covers the client's whole PromQL expression.
+    /// Other hints do not change the response.
     private static func hintedRange(
         _ reader: inout WireReader,
         _ type: UInt8

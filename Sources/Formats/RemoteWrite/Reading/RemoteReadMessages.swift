@@ -2,7 +2,7 @@ package import MetricsModel
 
 /// Encodes remote-read responses, series by series.
 package enum RemoteReadMessages {
-    /// The field of a `prometheus.QueryResult` for one series.
+    /// Encodes one series as an element of the repeated series field of a `prometheus.QueryResult`.
     package static func series(_ labels: Labels, _ samples: SampleColumns) -> [UInt8] {
         var result = MessageWriter()
         result.message(1) { series in

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Finds lines of one series whose timestamps differ, but become equal when truncated to milliseconds.
 ///
-/// If their values are equal too, ingesters would treat them as duplicates.
+/// If the values of such lines are equal too, ingesters would treat them as duplicates of one sample.
 struct MillisecondClashes {
     /// The number of digits of a present-day timestamp in milliseconds.
     private static let storedDigits = 13

@@ -18,7 +18,7 @@ extension LabelList {
         return try key(at: start)
     }
 
-    /// Reads a string, which discards the labels collected so far.
+    /// Reads a string; as a side effect, the labels collected so far are discarded.
     mutating func takeString(_ cursor: inout TextCursor) throws(LineFault) -> String {
         removeAll()
         return try unescaped(try cursor.takeJSONString(), at: cursor.position).string

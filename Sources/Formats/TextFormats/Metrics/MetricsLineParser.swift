@@ -29,14 +29,14 @@ package struct MetricsLineParser: ~Copyable {
         package var hasExemplar = false
     }
 
-    /// The dialect; nil until the size of the first timestamp has decided it.
+    /// The dialect; nil until it has been inferred from the magnitude of the first timestamp.
     package private(set) var dialect: MetricsDialect?
     private let extraLabels: Labels
     private let normalisesBounds: Bool
     private var labels: LabelList
     /// A separate list for the labels of exemplars and comments, so that those of the last series are preserved.
     private var otherLabels: LabelList
-    /// The text of the last series, and its key; both are kept by ``labels``.
+    /// The text of the last series, and its key; the bytes of both are stored in the memory of ``labels``.
     private var series: (text: TextBytes, key: TextBytes) = (.empty, .empty)
     private var exemplar: (key: TextBytes, value: Double, timestamp: Int64?) = (.empty, 0, nil)
     private var family = FamilyMetadata()

@@ -68,7 +68,7 @@ extension TextCursor {
         return isNegative ? -magnitude : magnitude
     }
 
-    /// - Returns: Whether it is a minus.
+    /// - Returns: Whether the sign that was skipped is a minus.
     @inline(__always)
     private mutating func takeSign() -> Bool { !take("+") && take("-") }
 

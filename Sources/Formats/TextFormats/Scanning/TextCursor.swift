@@ -12,7 +12,7 @@ struct TextCursor {
 
     var isAtEnd: Bool { position >= text.count }
 
-    /// The byte at the position; a line feed at the end, so that a last line needs none.
+    /// The byte at the position; at the end of the text it is a line feed, so the last line need not end with one.
     @inline(__always)
     var next: UInt8 { position < text.count ? text[position] : .lineFeed }
 
