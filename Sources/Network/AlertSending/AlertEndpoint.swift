@@ -5,7 +5,9 @@ struct AlertEndpoint: Sendable {
     var server: FoundServer?
     /// Whether the receiver is a webhook rather than an Alertmanager.
     var isWebhook = false
-    /// Whether requests carry the bearer token of the common Alertmanagers, which must not leak to a tenant.
+    /// Whether requests carry the bearer token that is configured for the Alertmanagers shared by all tenants.
+    ///
+    /// The token must not leak to a tenant's own receiver.
     var getsToken = false
 
     /// The suffix that is appended to the path of the URL.

@@ -29,7 +29,7 @@ package struct AlertReceiverURL: Sendable, Equatable, CustomStringConvertible {
     private static let prefixes = [
         "dns+": Lookup.addresses, "dnssrv+": .services, "dnssrvnoa+": .services,
     ]
-    /// The port of Alertmanagers behind `dns+` if the URL has none.
+    /// The port that is used for an Alertmanager URL with the prefix `dns+` and no port.
     private static let alertmanagerPort = 9093
 
     /// Parses an HTTP or HTTPS URL with an optional prefix such as `dns+`; nil for anything else.

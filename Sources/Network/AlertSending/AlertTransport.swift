@@ -16,7 +16,7 @@ struct AlertTransport: Sendable {
     /// The maximum number of bytes that are read from the body of an error response.
     private static let maximumTextSize = 4096
 
-    /// Sends the alerts of a receiver until it is gone or the process stops.
+    /// Sends the alerts that are queued for a receiver, until the receiver is removed or the process stops.
     func serve(_ receiver: AlertReceiver, at endpoint: AlertEndpoint) async {
         // Ignore the error, because it can only come from closing the connections.
         try? await requests.withClient(for: endpoint.text, address: endpoint.server?.address) {
@@ -72,7 +72,7 @@ struct AlertTransport: Sendable {
     ) async throws {
         let status = response.status.code
         if (200..<300).contains(status) {
-            // A webhook may send any response, but a web page cannot come from an Alertmanager.
+            // A webhook may send any response, but a web page shows that the URL is not that of an Alertmanager.
             guard !endpoint.isWebhook, await isWebPage(response) else { return }
             throw AlertsRefused(status: status, detail: "a web page answers, not an Alertmanager")
         }

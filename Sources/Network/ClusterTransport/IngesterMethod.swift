@@ -8,7 +8,7 @@ internal import Telemetry
 enum IngesterMethod: String, CaseIterable {
     /// Stream in both directions: ``PushMessage`` to the server, ``PushReply`` back, in any order.
     case write = "Write"
-    /// Takes a ``SelectMessage`` and returns a list of series; the next methods are similar.
+    /// Takes a ``SelectMessage`` and returns a list of series; the next four methods also take one and return a list.
     case select = "Select"
     case series = "Series"
     case labelNames = "LabelNames"
@@ -21,24 +21,36 @@ enum IngesterMethod: String, CaseIterable {
     /// Takes a ``SelectMessage`` and returns ``SeriesPieceMessage``s; the last one is marked.
     case streamSeries = "StreamSeries"
     case countedSeries = "CountedSeries"
-    /// Takes a ``SelectMessage`` whose matchers name the known ingesters, and whose range starts at the departure
-    /// time; returns a list with at most one timestamp.
+    /// Asks since when the ingester has all of a tenant's samples in memory; returns a list with at most one timestamp.
+    ///
+    /// Takes a ``SelectMessage`` that carries the arguments of
+    /// ``IngesterClient/wholeSince(_:departure:among:forQueryFrom:)``: its matchers name the known ingesters, and its
+    /// range starts at `departure` and ends at the start of the query.
     case wholeSince = "WholeSince"
-    /// Takes a ``SelectMessage`` without matchers; returns a list.
+    /// Takes a ``SelectMessage`` without matchers; returns the list of changes to the tenant's samples in memory.
     case changes = "Changes"
-    /// Takes a ``SelectMessage`` without matchers, whose `label` is `*` for all tenants; returns a list.
+    /// Takes a ``SelectMessage`` without matchers; returns a list of tenant statistics.
+    ///
+    /// A `label` of `*` asks for the statistics of all tenants.
     case statistics = "Statistics"
-    /// Takes a ``SelectMessage`` without matchers; returns a list with at most one timestamp.
+    /// Takes a ``SelectMessage`` without matchers; returns the timestamp of the newest sample that a client has sent.
+    ///
+    /// The response is a list, which is empty if the ingester knows of no such sample.
     case newestSent = "NewestSent"
     /// Takes a ``ReplicaReadMessage`` and returns ``ReplicaAnswerMessage``s.
     case read = "Read"
     /// Takes a ``SelectMessage`` whose `label` holds a rule evaluator's heartbeat; returns all recent heartbeats.
     case ruleHeartbeats = "RuleHeartbeats"
-    /// Takes a ``SelectMessage`` whose `label` holds the last seen log stamp; returns a list with one log stamp.
+    /// Asks for the stamp of the ingester's log, which reveals whether it runs on an old copy of its disk.
+    ///
+    /// Takes a ``SelectMessage`` whose `label` holds the last stamp that the caller has seen; returns a list with one
+    /// stamp.
     case logStamp = "LogStamp"
-    /// Takes a ``SelectMessage`` whose `label` holds the name of another ingester; returns an empty list.
+    /// Takes a ``SelectMessage`` whose `label` names another ingester that has missed writes; returns an empty list.
     case missedWrites = "MissedWrites"
-    /// Takes a ``SelectMessage`` whose `label` holds a line for each series; returns a list of such lines.
+    /// Takes a ``SelectMessage`` whose `label` holds one line of sender information for each series.
+    ///
+    /// Returns a list of the stored lines that these replace; see ``IngesterClient/exchangeSenders(_:of:)``.
     case senders = "Senders"
 
     private static let service = "/engram.Ingester/"

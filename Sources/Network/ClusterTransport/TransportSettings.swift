@@ -8,14 +8,15 @@ package struct TransportSettings: Sendable, Equatable {
     package var writeTimeout: Duration = .seconds(10)
     /// Maximum duration of a read, from the call to the last piece of its response.
     package var readTimeout: Duration = .seconds(120)
-    /// If the oldest write has no response after this time, new ones are refused at once.
+    /// If the oldest write has no response after this time, new writes are refused at once.
     ///
-    /// The default is longer than a write to a busy disk takes, and short enough to limit the
-    /// writes that wait meanwhile.
+    /// While the server still answers other writes, only the tenants with such an old write are refused. The default is
+    /// longer than a write to a busy disk takes, and short enough that few writes pile up in the meantime.
     package var slowAfter: Duration = .seconds(2)
-    /// Maximum number of writes of one client that wait for a response; others are refused at once.
+    /// Maximum number of writes of one client that wait for a response; further writes are refused at once.
     ///
-    /// The default is below the limit of background writes of a distributor, so that one ingester cannot use them all.
+    /// The default is below a distributor's limit on background writes, so that the writes to one ingester cannot use
+    /// up that limit.
     package var maximumPendingWrites = 512
     /// Maximum size of all writes of one client that wait for a response, in bytes; others are refused at once.
     ///

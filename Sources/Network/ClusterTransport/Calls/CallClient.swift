@@ -52,7 +52,7 @@ final class CallClient: Sendable {
         shutdown()
     }
 
-    /// Why the last attempt to connect has failed; nil if none has since the last connection.
+    /// The error of the last connection attempt; nil if no attempt has failed since the last successful connection.
     var failure: CallError? { state.withLock { $0.connection.failure } }
 
     /// Begins no more calls; running ones continue.

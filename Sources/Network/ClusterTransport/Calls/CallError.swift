@@ -1,4 +1,4 @@
-/// Why a call has failed: the status that the server sent, or what kept it from sending one.
+/// Why a call has failed: the status that the server sent, or the error that prevented a status from arriving.
 struct CallError: Error {
     /// The status codes of gRPC that our processes send or distinguish, with their numbers.
     enum Code: Int {

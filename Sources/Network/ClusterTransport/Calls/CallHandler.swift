@@ -127,7 +127,7 @@ final class CallHandler: ChannelDuplexHandler {
         }
     }
 
-    /// Ends the received half of the stream.
+    /// Ends the receiving half of the stream.
     private func end() {
         let isWhole = payloads.isBetweenMessages
         call.end(isWhole ? nil : CallError(.unknown, "the stream ended within a message"))

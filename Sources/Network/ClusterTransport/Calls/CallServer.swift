@@ -21,7 +21,7 @@ final class CallServer: Sendable {
     private let settings: TransportSettings
     private let state = Mutex(State())
     private let answer: @Sendable (RPCCall) async -> Void
-    /// Set when the server is leaving, all connections are closed and all tasks have ended.
+    /// Set when the server has stopped accepting connections, all connections are closed and all tasks have ended.
     private let ended = StopSignal()
 
     /// - Parameter answer: Called for each call in a task of its own, which is cancelled if its client has gone.
@@ -59,7 +59,7 @@ final class CallServer: Sendable {
         return listener.localAddress
     }
 
-    /// Returns when the server has left and all calls have ended.
+    /// Returns when the server has stopped accepting connections, and all connections and calls have ended.
     ///
     /// Cancelling the task closes all connections at once.
     func waitUntilEnded() async {

@@ -2,7 +2,7 @@
 struct ConnectionState<Connection> {
     enum Answer {
         case use(Connection)
-        /// Ask again after the next change.
+        /// The call must wait for the next change of the connection state, and then ask again.
         case wait
         case fail(CallError)
         /// The client has been stopped.
@@ -30,7 +30,7 @@ struct ConnectionState<Connection> {
         }
     }
 
-    /// Why the last attempt to connect has failed; nil if none has since the last connection.
+    /// The error of the last connection attempt; nil if no attempt has failed since the last successful connection.
     var failure: CallError? {
         if case .failed(let error) = phase { error } else { nil }
     }

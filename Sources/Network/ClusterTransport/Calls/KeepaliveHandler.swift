@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// Closes a connection whose other end is dead, and asks clients to close it when their server is leaving.
+/// Closes a connection whose peer is dead, and asks the client to close the connection when the server shuts down.
 ///
 /// It sits between the network and the HTTP/2 handler, so it sees every byte that the peer sends.
 final class KeepaliveHandler: ChannelInboundHandler {

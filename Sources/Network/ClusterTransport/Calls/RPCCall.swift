@@ -78,12 +78,12 @@ final class RPCCall: Sendable {
         }
     }
 
-    /// Passes a part to the task.
+    /// Passes received headers or a received message to the task that reads from this call.
     func receive(_ part: Part) {
         state.withLock { $0.inbox.receive(part) }?.resume(returning: part)
     }
 
-    /// Ends the received half of the stream; later calls change nothing.
+    /// Ends the receiving half of the stream; calling this method again has no effect.
     ///
     /// - Parameter error: Nil if everything was received.
     func end(_ error: CallError?) {

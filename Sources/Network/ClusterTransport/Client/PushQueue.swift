@@ -2,7 +2,9 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Synchronization
 
-/// The queue between the writes of a client and its stream: a ``PushWindow`` whose results tasks can wait for.
+/// The queue between a client's writes and its push stream.
+///
+/// It wraps a ``PushWindow``, so that tasks can wait for the results of their writes.
 final class PushQueue: Sendable {
     private typealias Answer = CheckedContinuation<WriteAnswer, any Error>
     typealias Link = PushWindow<CheckedContinuation<WriteAnswer, any Error>>.Link

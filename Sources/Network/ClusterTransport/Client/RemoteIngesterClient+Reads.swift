@@ -12,8 +12,9 @@ extension RemoteIngesterClient {
         try await call(method, message, for: message.request) { try await self.collect($0) }
     }
 
-    /// Passes on series piece by piece; each piece is read after the previous one was processed, and the ingester waits
-    /// meanwhile.
+    /// Passes the selected series to `take`, piece by piece.
+    ///
+    /// The next piece is read only after `take` has returned, and the ingester waits meanwhile.
     ///
     /// - Throws: ``CallError`` if the ingester does not know the method.
     func stream(
@@ -44,7 +45,9 @@ extension RemoteIngesterClient {
         }
     }
 
-    /// Passes on the pieces of the method `Read`; `take` has to limit their size.
+    /// Calls the method `Read`, and passes each piece of the response to `take`.
+    ///
+    /// The total size of the pieces is not limited here, so `take` has to limit it.
     ///
     /// - Throws: ``CallError`` if the ingester does not know the method.
     func stream(

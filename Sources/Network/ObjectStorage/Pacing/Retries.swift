@@ -53,7 +53,7 @@ struct Retries {
 
 /// The retries that all requests share, so that an outage does not multiply the traffic.
 ///
-/// Each second and every five successful requests earn one retry.
+/// The budget grows by one retry per second, and by one retry for every five successful requests.
 struct RetryBudget {
     /// The maximum budget, in thousandths of a retry.
     private static let capacity: Int64 = 200_000

@@ -11,7 +11,7 @@ internal import Synchronization
 
 /// Sends single requests to one service over connections that stay open, within time limits.
 final class S3Transport: Sendable {
-    /// Closes its connections when the last request that uses it has ended.
+    /// An HTTP client that closes its connections when the last request that uses it has ended.
     private final class Pool: Sendable {
         let client: HTTPClient
         let roots: TrustRoots

@@ -1,9 +1,9 @@
 /// How long one attempt of a request may take.
 struct TimeLimits: Sendable {
     var connect = Duration.seconds(5)
-    /// The timeout for the response head when a query reads.
+    /// The timeout for the response headers of a read that a query makes.
     var firstByte = Duration.seconds(10)
-    /// The first-byte timeout while the bucket is silent; see ``Silence``.
+    /// The shorter timeout that replaces ``firstByte`` while the bucket has stopped answering; see ``Silence``.
     var firstByteInSilence = Duration.seconds(2)
     /// The maximum time without any progress in sending or receiving.
     var progress = Duration.seconds(30)
