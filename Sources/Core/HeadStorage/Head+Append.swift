@@ -130,8 +130,8 @@ extension Head {
         lookup.add(.init(value), at: timestamp, key)
         windows.note(timestamp, segment: segment, settings)
         counts.samples += 1
-        // Inserting a chunk walks the series' chunk list. A series with a lookup table has many chunks, so it collects
-        // 16 times as many samples per chunk.
+        // Inserting a chunk walks the series' chunk list. A series with a lookup table has many chunks, which makes
+        // that walk slow, so it collects 16 times as many out-of-order samples before they are closed into a chunk.
         let count = outOfOrder[number]?.count ?? 0
         if count >= settings.samplesPerChunk,
             count >= 16 * settings.samplesPerChunk || lookup.completeThrough(key) == .min

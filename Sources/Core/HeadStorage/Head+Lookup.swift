@@ -5,7 +5,9 @@ extension Head {
     /// A lookup that decodes or visits this many chunks builds a ``SampleLookup`` table for its window.
     private static let costlyLookup = (decodedCount: 3, passedCount: 256)
 
-    /// The size in bytes of the lookup tables for out-of-order samples, which are far larger than the samples.
+    /// The size in bytes of the lookup tables for out-of-order samples.
+    ///
+    /// The tables take far more memory than the samples that they describe.
     package var lookupSize: Int { lookup.size }
 
     /// The series' value at a timestamp, if it is known.
@@ -63,8 +65,8 @@ extension Head {
             chunk = self.chunk(header.older)
         }
         let costly = Self.costlyLookup
-        // An expensive lookup raises the size limit of the tables, which keeps the total cost of lookups linear. Only
-        // series with far more samples than scraping produces reach this threshold.
+        // An expensive lookup raises the size limit of the lookup tables, so that a table can be built and the total
+        // cost of lookups stays linear. Only series with far more samples than scraping produces reach this threshold.
         if case let work = passedCount + sampleCount / 16, work >= costly.passedCount {
             lookup.countLookup(weight: work / 4)
         }
@@ -89,8 +91,9 @@ extension Head {
             }
             chunk = self.chunk(header.older)
         }
-        // Count each chunk as at least a full one, and more if it is large: a chunk with few histograms is no faster to
-        // decode, and may hold megabytes.
+        // Estimate how many table entries each chunk costs. A chunk counts as at least `samplesPerChunk` entries, and
+        // as more if it has many bytes: a chunk with few histograms is no faster to decode than a full chunk, and may
+        // hold megabytes.
         var counts = headers.map { [least = settings.samplesPerChunk] in
             max(Int($0.count), least, Int($0.size) / 16)
         }

@@ -57,7 +57,7 @@ extension Head {
         return found
     }
 
-    /// Makes the last sample of the closed chunks the newest one of the series.
+    /// Sets the series' newest timestamp and value to those of the latest sample in its closed chunks.
     private mutating func findNewest(of number: UInt32) {
         var (last, next) = (newestChunk(of: number), newestChunk(of: number))
         while let (_, header) = next {

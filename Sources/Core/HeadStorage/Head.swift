@@ -33,9 +33,9 @@ public struct Head: ~Copyable, Sendable {
     var cuts: [HeadCut] = []
     /// The next series that the newest cut has to visit; nil once it has visited all.
     var unvisited: UInt32?
-    /// The value of the flag `cutParity` in records of series that the newest cut has visited.
+    /// The value that the record flag `cutParity` has in every series that the newest cut has already visited.
     var cutParity = false
-    /// The mark of the newest cut.
+    /// The ``HeadCut/mark`` of the newest cut.
     var latestMark: UInt32 = 0
     /// The cut whose samples are being freed.
     var finishing: FinishingCut?

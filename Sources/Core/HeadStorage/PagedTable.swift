@@ -48,11 +48,11 @@ struct PagedTable<Element>: ~Copyable, @unchecked Sendable {
         self[UInt32(count - 1)].initialize(to: element)
     }
 
-    /// Adds elements that lie next to each other in memory.
+    /// Adds a run of `size` elements that are contiguous in memory.
     ///
-    /// If the last page has no room for them, its end stays unused.
+    /// If the run does not fit into the last page, the rest of that page stays unused.
     ///
-    /// - Parameter fill: Initializes all of them.
+    /// - Parameter fill: Initializes all elements of the run.
     /// - Precondition: There is at least one element, and not more than a page can hold.
     /// - Returns: The number of the first element.
     mutating func append(

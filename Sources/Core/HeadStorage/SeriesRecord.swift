@@ -11,9 +11,9 @@ struct SeriesRecord {
     ///
     /// Earlier bytes are in the chain of cells that begins at `spilled`.
     var tail = InlineArray<60, UInt8>(repeating: 0)
-    /// The cell with the bytes of the open chunk before the tail; it links to the cells before it.
+    /// The cell that holds the open chunk's bytes just before the tail; it links to the cells with earlier bytes.
     ///
-    /// None if the tail holds all bytes.
+    /// It is `CellArena.none` if the tail holds all bytes.
     var spilled = CellArena.none
     /// Timestamp of the newest sample that the series ever had, ms; `Int64.min` before the first one.
     var newest = Int64.min
@@ -115,7 +115,8 @@ extension UnsafeMutablePointer<SeriesRecord> {
         }
         let step = Int64(bitPattern: delta) &- Int64(pointee.lastDelta)
         let change = value.bitPattern ^ pointee.newestBits
-        // The sample may reach beyond the tail, into the next three fields. All of them are set again below.
+        // Writing the sample may overrun the tail and overwrite the next three fields (`spilled`, `newest` and
+        // `newestBits`). All three are set again below.
         let spilled = pointee.spilled
         var size = Int(pointee.tailSize)
         size &+= SampleStream.write(step: step, change: change, to: tailBytes + size)

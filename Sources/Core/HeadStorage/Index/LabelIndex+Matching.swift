@@ -1,8 +1,8 @@
 internal import MetricsModel
 
 extension LabelIndex {
-    /// Finds candidates: serials of series that may match, ascending, and the tests that are left to apply to
-    /// them.
+    /// Finds the candidates for `matchers`: the ascending serials of the series that may match, and the tests that each
+    /// of these series still has to pass.
     ///
     /// The most selective matcher determines the candidates. If it has a fixed list of values, their postings are read;
     /// otherwise each value of its label is tested once. The postings of other matchers are intersected with the

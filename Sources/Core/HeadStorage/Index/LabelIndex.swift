@@ -26,9 +26,7 @@ struct LabelIndex: ~Copyable {
     private(set) var largestKeySize = 0
     /// The total size in bytes of the keys of all live series.
     private var liveKeySize = 0
-    /// The pairs of the series that was added last.
-    ///
-    /// The next series shares most of them.
+    /// The label pair numbers of the series that was added last, kept because the next series shares most of them.
     private var latest: [UInt32] = []
     /// Pairs and names of the series that is being added.
     private var newPairs: [UInt32] = []

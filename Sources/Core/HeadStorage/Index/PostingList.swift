@@ -19,8 +19,8 @@ struct PostingList {
     /// It must be higher than all others and less than `UInt32.max`.
     mutating func append(_ serial: UInt32, in arena: inout CellArena) {
         if count == 1 {
-            // The first serial is stored as the difference from −1, so that no difference is 0, which marks the
-            // end of a cell.
+            // The first serial is stored as its difference from −1. This way no difference is ever 0, and 0 can mark
+            // the end of a cell.
             store(last + 1, in: &arena)
         }
         if count > 0 { store(serial - last, in: &arena) }
@@ -57,7 +57,7 @@ struct PostingList {
     @discardableResult
     func visit(in arena: borrowing CellArena, _ body: (UInt32) -> Bool) -> Bool {
         guard count > 1 else { return count == 1 && !body(last) }
-        // This is −1, from which the first difference counts.
+        // `UInt32.max` stands for −1 in wrapping arithmetic; the first serial is stored as its difference from −1.
         var serial = UInt32.max
         var cell = firstCell
         while cell != CellArena.none {

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The tables of the index hold 32-bit numbers.
+/// Writes and reads varints of 32-bit numbers, which the tables of the label index hold.
 extension Varint {
     static var maximumSizeOf32Bits: Int { 5 }
 

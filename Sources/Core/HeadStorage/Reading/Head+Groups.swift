@@ -21,7 +21,7 @@ extension Head {
         by names: [UInt32?]
     ) -> [SeriesGroup]? {
         var groups: [SeriesGroup] = []
-        // Neighbours usually belong to the same group.
+        // Consecutive series usually belong to the same group.
         var current: SeriesGroup?
         let isPlain = visitNewest(&search, limit: limit, by: names) { fingerprint, _, values in
             guard let values else { return }
@@ -95,7 +95,7 @@ extension Head {
             .map { (samples.timestamps[$0], samples.values[$0]) }
     }
 
-    /// The labels of a group that was counted by these names.
+    /// The labels of a group; `names` must be the label name numbers by which the series were grouped.
     public func labels(of group: SeriesGroup, _ names: [UInt32?]) -> Labels {
         labels(of: group.values, names)
     }

@@ -26,8 +26,8 @@ extension Head {
         if let next = search.next {
             search.next = probe(&search, from: next, limit: limit)
             if search.next == nil, !search.undecided.isEmpty {
-                // Some names or values are still undecided, so all series are searched, the newest first
-                // because they have most samples.
+                // Some names or values are still undecided, so all series are searched. The search begins with the
+                // newest series, because they have the most samples.
                 search.series = self.search([], search.series.range).reversed
             }
         } else {

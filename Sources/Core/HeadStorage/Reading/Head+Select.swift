@@ -32,7 +32,7 @@ extension Head {
 
     /// Whether any series may have samples in a range.
     ///
-    /// For time ranges that were flushed this avoids a search.
+    /// This check avoids a search for time ranges whose samples were already flushed.
     func mayHaveSamples(in range: TimeRange) -> Bool {
         !range.isEmpty && (!cuts.isEmpty || windows.mayHaveSamples(in: range, settings))
     }

@@ -26,7 +26,9 @@ public struct CutSeries: Sendable, Equatable {
         OwnChunks.merge(chunks, into: &samples)
     }
 
-    /// Decodes and removes the first chunks up to a size limit, because a few encoded bytes can expand to a megabyte.
+    /// Decodes the first chunks into `samples`, up to a size limit, and removes them from `chunks`.
+    ///
+    /// The limit is needed because a few encoded bytes can expand to a megabyte.
     ///
     /// - Parameter size: No further chunk is decoded once the samples take this many bytes.
     package mutating func takeSamples(upTo size: Int, into samples: inout SampleColumns) {

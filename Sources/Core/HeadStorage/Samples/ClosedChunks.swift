@@ -13,7 +13,7 @@ struct ClosedChunks: ~Copyable {
 
     /// The header in a chunk's first cell.
     struct Header {
-        /// The series' next older chunk; none at the end of the list.
+        /// The series' next older chunk; `CellArena.none` at the end of the list.
         var older: UInt32
         /// Size of the chunk in bytes.
         var size: UInt32

@@ -303,7 +303,7 @@ public enum ExemplarOutcome: Sendable, Equatable {
     case disabled
 }
 
-/// Exemplars that are waiting for their block.
+/// The exemplars that have not been stored in a block yet.
 public struct PendingExemplars: Sendable {
     /// The exemplars by series, in order of time.
     public fileprivate(set) var exemplars: [Fingerprint: [Exemplar]] = [:]

@@ -182,11 +182,11 @@ extension [Int64] {
         return low
     }
 
-    /// Inserts a start timestamp.
+    /// Inserts a start timestamp into this column of start timestamps.
     ///
-    /// The column stays empty until the first one is known.
+    /// The column stays empty until a sample has a known (non-zero) start timestamp.
     ///
-    /// - Parameter count: Number of samples, including the one that the start belongs to.
+    /// - Parameter count: The number of samples, including the sample that `start` belongs to.
     fileprivate mutating func insertStart(_ start: Int64, at index: Int, count: Int) {
         guard start != 0 || !isEmpty else { return }
         while self.count < count - 1 { append(0) }

@@ -44,7 +44,9 @@ struct SampleLookup {
     private var tables: [Key: Table] = [:]
     private var entryCount = 0
     private var lookupCount = 0
-    /// The chunk whose decoded samples are cached in `samples`; a retried request looks up each of them in turn.
+    /// The chunk whose decoded samples are cached in `samples`.
+    ///
+    /// The cache helps a retried write request, which looks up the samples of a chunk one after the other.
     private var chunk: ChunkName?
     private var samples = SampleColumns()
 

@@ -94,9 +94,9 @@ public struct Labels: Sendable, Hashable {
     /// The labels whose names are not in the set.
     public func dropping(_ names: LabelNameSet) -> Labels { filtered { !names.contains($0) } }
 
-    /// The labels with one added or replaced.
+    /// Returns these labels with the label `name` added or replaced.
     ///
-    /// An empty value removes it.
+    /// An empty value removes the label.
     public func setting(_ name: String, to value: String) -> Labels {
         var name = name
         var value = value

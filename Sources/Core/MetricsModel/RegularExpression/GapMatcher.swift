@@ -1,6 +1,6 @@
 /// Matches a pattern with gaps (`.*` or `.+`) against bytes without copying them.
 ///
-/// The pattern owns the memory.
+/// The ``PatternMemory`` passed to `init` owns the memory that the matcher points to.
 struct GapMatcher: BitwiseCopyable {
     private let first: LiteralBytes
     private let last: LiteralBytes
@@ -19,7 +19,10 @@ struct GapMatcher: BitwiseCopyable {
         gaps = memory.copy(shape.gaps)
     }
 
-    /// Each literal is matched at its first position, because a later one leaves less room for the others.
+    /// Whether the whole text matches.
+    ///
+    /// Each inner literal is matched at its earliest possible position, because a later position would leave less room
+    /// for the literals after it.
     @inline(__always)
     func matches(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
         let end = text.count - last.size

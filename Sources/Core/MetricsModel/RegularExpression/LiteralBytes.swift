@@ -2,7 +2,7 @@ internal import Glibc
 
 /// A literal that is compared with bytes without copying them.
 ///
-/// The pattern owns the memory.
+/// The ``PatternMemory`` passed to `init` owns the bytes of the literal.
 struct LiteralBytes: BitwiseCopyable {
     /// The bytes of the literal, in lower case if ``foldsCase``.
     private let bytes: UnsafeBufferPointer<UInt8>

@@ -30,7 +30,9 @@ struct LiteralText: Hashable, Sendable {
 
     var size: Int { bytes.count }
 
-    /// Whether letters outside of ASCII match one of its letters: KELVIN SIGN matches k, and LONG S matches s.
+    /// Whether case folding lets a non-ASCII letter match a letter of this text.
+    ///
+    /// KELVIN SIGN matches k, and LONG S matches s.
     var foldsBeyondASCII: Bool {
         casing == .folded
             && bytes.contains { $0 == UInt8(ascii: "k") || $0 == UInt8(ascii: "s") }

@@ -4,9 +4,13 @@
 /// of each Unicode class, expands counted repetitions, and needs quadratic time for a chain of optional elements. The
 /// estimate of an invalid pattern has no meaning.
 package struct PatternCost {
-    /// The maximum size of the syntax tree in bytes; a list of alternatives that fills the longest query needs less.
+    /// The maximum size of the syntax tree in bytes.
+    ///
+    /// It is large enough for a list of alternatives that is as long as the longest allowed query.
     static let maximumTreeSize = 32 << 20
-    /// The maximum number of optional elements in a row, which take about 60 ms to compile; `a{0,1000}` has 1000.
+    /// The maximum number of optional elements in a row; `a{0,1000}` has 1000.
+    ///
+    /// A chain of the maximum length takes about 60 ms to compile.
     static let maximumChain = 4096
 
     /// A part of the pattern, with its repetitions expanded.

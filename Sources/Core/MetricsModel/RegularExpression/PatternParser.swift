@@ -98,9 +98,9 @@ struct PatternParser {
         return .gap(atLeast: minimum)
     }
 
-    /// Reads a group, or flags for the rest of the group around them.
+    /// Reads a group, or a flag setting such as `(?i)`, which applies to the rest of the enclosing group.
     ///
-    /// - Returns: nil for flags.
+    /// - Returns: The alternatives of the group; nil for a flag setting.
     private mutating func group(
         _ foldsCase: inout Bool
     ) throws(NotUnderstood) -> [PatternShape]? {

@@ -36,10 +36,11 @@ struct PatternShape: Sendable {
     /// Approximate cost of a copy, in bytes.
     var size: Int { literals.reduce(gaps.count + 1) { $0 + $1.size } }
 
-    /// This shape followed by another one.
+    /// Concatenates this shape and `other`.
     ///
-    /// - Returns: nil if the result is not a shape: either case matters in only one part of a literal, or a gap
-    ///   would need two characters, which is not the same as two bytes.
+    /// - Returns: nil if a shape cannot express the result. That happens if a case-sensitive and a case-insensitive
+    ///   literal would be joined, or if two adjacent gaps would require two characters (`.+.+`): the minimum length of
+    ///   a gap is in bytes, and two bytes may be a single character.
     func followed(by other: PatternShape) -> PatternShape? {
         guard let last = literals.last, let joint = last.joined(with: other.first) else {
             return nil

@@ -4,15 +4,18 @@ internal import CRE2
 ///
 /// `.` also matches newlines. Groups may be named `(?<name>…)` or `(?P<name>…)`.
 ///
-/// Matching takes time linear in the value. Expressions that consist of literals, alternatives, `.*` and `.+`
-/// are matched without RE2 (``PatternShortcut``). For them invalid UTF-8 counts as characters, as in Go; RE2
-/// itself accepts only UTF-8.
+/// Matching takes time linear in the length of the value. Expressions that consist of literals, alternatives, `.*` and
+/// `.+` are matched without RE2 (``PatternShortcut``). These expressions treat invalid UTF-8 bytes as characters, as Go
+/// does; RE2 itself accepts only valid UTF-8.
 public final class RegularExpression: Sendable {
     public let pattern: String
     private let shortcut: PatternShortcut?
     /// See ``PatternCost/memoryLimit``.
     private let memoryLimit: Int
-    /// Unchecked, because it is immutable after `init`, and RE2 allows matching on any number of threads.
+    /// The compiled RE2 object.
+    ///
+    /// `nonisolated(unsafe)` is safe, because the object is immutable after `init`, and RE2 allows matching on any
+    /// number of threads.
     nonisolated(unsafe) let engine: OpaquePointer
 
     /// The maximum size of a compiled program in bytes.

@@ -3,7 +3,7 @@
 /// ``SampleMerge`` alone would pass over all samples once for each source. If several sources have a sample with the
 /// same timestamp, the value of the first source is used.
 package struct BalancedMerge {
-    /// Results of consecutive sources; each has more than twice the samples of the next.
+    /// Partial results, each merged from consecutive sources; each has more than twice as many samples as the next.
     private var runs: [SampleColumns] = []
 
     package init() {}

@@ -21,9 +21,9 @@ public struct MetricMetadata: Sendable, Hashable {
         }
     }
 
-    /// The metric family, not empty.
+    /// The name of the metric family; not empty.
     ///
-    /// The name of a histogram has no `_bucket`, `_sum` or `_count`.
+    /// For a histogram it is the name without the suffix `_bucket`, `_sum` or `_count`.
     public var name: String
     public var kind: Kind
     public var help: String

@@ -47,7 +47,7 @@ extension HistogramColumns {
     }
 }
 
-/// A column of start timestamps stays empty until the first one is known.
+/// Edits a column of start timestamps, which stays empty until a sample has a known (non-zero) start timestamp.
 private enum StartColumnRule {
     /// - Parameter count: The number of samples, including the one that the start timestamp belongs to.
     static func append(_ start: Int64, to starts: inout [Int64], count: Int) {
@@ -64,7 +64,7 @@ private enum StartColumnRule {
 }
 
 extension HistogramColumns: Equatable {
-    /// Compares bits and hints.
+    /// Compares timestamps, the bits of the histograms, and their reset hints.
     ///
     /// An empty column of start timestamps differs from one with zeros.
     public static func == (left: HistogramColumns, right: HistogramColumns) -> Bool {

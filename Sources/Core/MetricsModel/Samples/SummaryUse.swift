@@ -51,7 +51,7 @@ package struct SummaryUse: Sendable, Hashable {
 
         /// See ``SummaryFact/counter``.
         package static let resets = Needs(rawValue: 1)
-        /// The sample before the last one.
+        /// The second-to-last sample of each window, which `irate` and `idelta` need.
         package static let pairs = Needs(rawValue: 2)
         /// A read for ``SummaryFact/nothing`` returns the sum of omitted samples as one sample.
         ///
@@ -88,7 +88,9 @@ package struct SummaryUse: Sendable, Hashable {
         return areFew ? times.sorted() : nil
     }
 
-    /// The longest slot whose summaries can answer the query between two times; all shorter slots can, too.
+    /// The longest slot length whose summaries can answer the query from `first` to `last`; nil if there is none.
+    ///
+    /// The summaries of all shorter slots can then answer it too.
     package func longestSlot(from first: Int64, to last: Int64) -> SummarySlot? {
         guard needs.isDisjoint(with: [.sums, .starts]), SummarySlot.times.contains(first),
             SummarySlot.times.contains(last)
