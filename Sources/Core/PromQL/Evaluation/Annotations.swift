@@ -150,8 +150,9 @@ extension SourceRange {
         return SourceRange(start: operand.sourceRange.start, end: end)
     }
 
-    /// Whether the operation that ends here is evaluated before another one: operands come before their operation, the
-    /// left one first.
+    /// Whether the operation at this position is evaluated before the operation at `other`.
+    ///
+    /// Operands are evaluated before their operation, and the left operand before the right one.
     fileprivate func isEvaluated(before other: SourceRange) -> Bool {
         end == other.end ? start > other.start : end < other.end
     }

@@ -19,7 +19,7 @@ protocol ElementStream: AnyObject, Sendable {
     /// Then their labels are different even without the name.
     var hasOneName: Bool { get }
 
-    /// Prepares to write the keys of elements without the labels that a projection drops.
+    /// Returns a writer for the elements' series keys that omits the labels which `projection` drops.
     func keys(_ projection: LabelProjection) -> any SeriesKeys
 
     /// Whether the name of an element is removed at the end of the query.

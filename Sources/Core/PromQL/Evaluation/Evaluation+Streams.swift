@@ -3,8 +3,8 @@ internal import MetricsModel
 extension Evaluation {
     /// An instant vector whose elements are computed on demand.
     ///
-    /// Operations that change each element by itself are applied to the stream of their operand. All others
-    /// compute their elements at once.
+    /// An operation that transforms each element independently wraps the stream of its operand. Any other operation
+    /// computes all its elements immediately.
     func stream(
         _ expression: Expression,
         _ grid: StepGrid

@@ -19,8 +19,8 @@ public enum Evaluator {
 
     /// Computes the ``ShardedAggregations`` of a query for the shards of series that the sources have.
     ///
-    /// - Parameter sources: The series of each selector; empty for selectors outside of these aggregations. Series
-    ///   are positioned by fingerprint.
+    /// - Parameter sources: The series of each selector; empty for selectors outside of these aggregations. The
+    ///   ``SeriesSource/place(at:)`` of a series must come from its fingerprint.
     package static func aggregate(
         _ plan: QueryPlan,
         sources: [any SeriesSource],
@@ -33,7 +33,8 @@ public enum Evaluator {
             control: control,
             workers: workers
         )
-        // Evaluating the rest of the query only determines the steps of each aggregation; it has no data to compute.
+        // The whole query is evaluated, but the parts outside of the sharded aggregations have no data. They only
+        // determine the steps at which each aggregation is computed.
         evaluation.sharding = .part(ShardedAggregations(plan), PartialAggregates())
         _ = try evaluation.result()
         guard case .part(_, let partial) = evaluation.sharding else { return PartialAggregates() }

@@ -29,7 +29,7 @@ public protocol SeriesSource: Sendable {
     /// Calls the body with the metric name of a series; it is empty if there is none.
     func withName(at index: Int, _ body: (UnsafeBufferPointer<UInt8>) -> Void)
 
-    /// Prepares to write the keys of series without the labels that a projection drops.
+    /// Returns a writer for the series' keys that omits the labels which `projection` drops.
     func keys(_ projection: LabelProjection) -> any SeriesKeys
 
     /// Whether any series has a label with one of these names.
@@ -159,9 +159,7 @@ extension LabelNameSet {
 
 /// Writes the keys of the series of a source, each without some of its labels.
 public protocol SeriesKeys: Sendable {
-    /// Appends the key of a series.
-    ///
-    /// It is canonical.
+    /// Appends the canonical key of the series at `index`.
     func append(_ index: Int, to key: inout [UInt8])
 }
 

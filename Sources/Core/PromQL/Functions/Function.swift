@@ -239,10 +239,10 @@ extension FunctionDefinition {
     }
 }
 
-/// Hyperbolic functions with the results of Prometheus.
+/// Hyperbolic functions that return the same results as in Prometheus.
 ///
-/// Far from 0 they overflow where the exponential function does; those of the C library overflow a little
-/// later.
+/// For arguments far from 0 they overflow as soon as `exp` does; the C library's `sinh` and `cosh` overflow only at
+/// slightly larger arguments.
 private enum Hyperbolic {
     static func sine(_ value: Double) -> Double {
         value.magnitude > 21 ? halfExponential(value) : sinh(value)

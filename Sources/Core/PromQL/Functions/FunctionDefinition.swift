@@ -10,9 +10,9 @@ struct FunctionDefinition: Sendable {
     private(set) var changesWithTime = false
     /// Whether the function determines the order of elements in the result of an instant query.
     private(set) var ordersElements = false
-    /// The labels that it needs from its argument.
+    /// The labels that the function needs from its argument.
     ///
-    /// If nil, these are the labels that are needed from its result.
+    /// If nil, it needs the same labels that the enclosing expression needs from the function's result.
     private(set) var neededLabels: NeededLabels?
     /// The parts of histograms that the function reads.
     ///

@@ -83,7 +83,7 @@ struct RangeFunction: Sendable {
         }
     }
 
-    /// The value of the regression line the given number of seconds after the step.
+    /// The runner for `predict_linear`, which evaluates the regression line `parameters[0]` seconds after each step.
     var prediction: WindowRunner {
         let seconds = parameters[0]
         let grid = grid

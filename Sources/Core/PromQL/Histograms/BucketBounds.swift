@@ -30,9 +30,9 @@ enum BucketBounds {
 
     /// The bounds of schema 8 from 1 to 2: 2^(i/256) for each i.
     ///
-    /// Each is the product of the roots of 2 for the bits of i, beginning with the square root, which is computed as
-    /// 2·(1/√2). This gives exactly the bounds of Prometheus; most results of `exp2` differ from them in the last
-    /// digit.
+    /// Each bound is a product of repeated square roots of 2, one for each set bit of i: the highest bit stands for √2,
+    /// the next for the square root of that, and so on. √2 is computed as 2·(1/√2) and multiplied first. This gives
+    /// exactly the bounds of Prometheus; most results of `exp2` differ from them in the last digit.
     private static let significands: [Double] = {
         var roots = [2 / 2.0.squareRoot()]
         while roots.count < 8 { roots.append(roots[roots.count - 1].squareRoot()) }

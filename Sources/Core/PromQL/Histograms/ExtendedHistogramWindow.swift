@@ -107,8 +107,8 @@ extension HistogramSeries {
         }
         guard next > window.first else { return HistogramOutcome(nil) }
         guard next < window.indexes.upperBound else {
-            // The reset hint is removed, because it describes two stored samples, not a value that is used
-            // again.
+            // The last sample is carried forward without its reset hint, because the hint describes the relation
+            // between two stored samples and does not apply to a repeated value.
             var carried = values[next - 1]
             carried.resetHint = .unknown
             return HistogramOutcome(carried)

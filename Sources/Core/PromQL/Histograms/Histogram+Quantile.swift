@@ -71,9 +71,9 @@ extension Histogram {
         }
     }
 
-    /// Narrows a bucket for interpolation.
+    /// Narrows a bucket to the bounds between which the quantile is interpolated.
     ///
-    /// Returns the quantile itself if the bucket's bounds do not allow interpolation.
+    /// - Returns: The quantile itself if the bucket's bounds do not allow interpolation; otherwise nil.
     private func fixedQuantile(_ bucket: inout HistogramBucket) -> Double? {
         guard usesCustomBounds else {
             if bucket.lower < 0, bucket.upper > 0 { bucket = narrowed(bucket) }

@@ -3,8 +3,8 @@ public import MetricsModel
 extension Histogram {
     /// Whether the counter was reset between `previous` and this histogram, which follows it in the series.
     ///
-    /// The hints `reset` and `notReset` are trusted. Otherwise every decrease is a reset, and so is a change of layout
-    /// that a counter never makes.
+    /// The hints `reset` and `notReset` are trusted. Without them, every decrease of a count is a reset. So is a change
+    /// of layout that a running counter never makes, such as a higher schema or a lower zero threshold.
     public func isReset(after previous: Histogram) -> Bool {
         switch resetHint {
         case .reset: return true

@@ -41,7 +41,7 @@ extension Histogram {
 
     /// The zero bucket.
     ///
-    /// If there are observations on only one side of 0, it ends at 0 on the other side.
+    /// If the other buckets have observations on only one side of 0, its bound on the other side is set to 0.
     private var populatedZeroBucket: HistogramBucket {
         let hasPositive = positive.counts.contains { $0 != 0 }
         let hasNegative = negative.counts.contains { $0 != 0 }
@@ -143,7 +143,7 @@ private struct TrimLimits {
 
     /// The remaining part of a bucket that ends at +Inf.
     ///
-    /// All of it may be above the limit.
+    /// The bucket cannot be interpolated, so all its observations are assumed to be above the limit.
     private func keptToInfinity(of bucket: HistogramBucket) -> KeptShare {
         side == .above && limit >= bucket.lower
             ? KeptShare(count: bucket.count, middle: limit) : KeptShare(count: 0, middle: 0)

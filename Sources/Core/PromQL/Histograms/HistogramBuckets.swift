@@ -81,7 +81,7 @@ extension Histogram {
 
     /// The zero bucket for interpolation.
     ///
-    /// If there are other buckets on only one side of 0, it ends at 0 on the other side.
+    /// If the histogram has other buckets on only one side of 0, the zero bucket's bound on the other side is set to 0.
     func narrowed(_ zeroBucket: HistogramBucket) -> HistogramBucket {
         var bucket = zeroBucket
         if negative.isEmpty, !positive.isEmpty {

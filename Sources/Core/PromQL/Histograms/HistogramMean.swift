@@ -6,7 +6,7 @@ struct HistogramMean: Sendable {
     private var count = 1.0
     /// Whether ``state`` is a mean rather than a sum.
     private var isIncremental = false
-    /// An upper limit for the magnitudes of all parts of the sum.
+    /// An upper bound on the magnitude of every number in the sum: its count, sum, zero count and bucket counts.
     private var magnitudeLimit: Double
 
     init(_ first: Histogram) {
@@ -78,7 +78,7 @@ struct HistogramMean: Sendable {
 }
 
 extension Histogram {
-    /// The sum of the magnitudes of all its parts.
+    /// The sum of the magnitudes of the histogram's count, sum, zero count and bucket counts.
     fileprivate var totalMagnitude: Double {
         var total = zeroCount.magnitude + count.magnitude + sum.magnitude
         for count in positive.counts { total += count.magnitude }

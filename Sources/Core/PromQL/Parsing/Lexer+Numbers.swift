@@ -26,8 +26,8 @@ extension Lexer {
             switch byte {
             case UInt8(ascii: "."):
                 position += 1
-                // There can be only one point. Hexadecimal numbers have none, and underscores cannot be next to
-                // it.
+                // A number has at most one decimal point, and a hexadecimal number has none. An underscore must not
+                // come directly before or after the point.
                 if hasPoint || isHexadecimal || acceptAny("_.") { return false }
                 hasPoint = true
             case UInt8(ascii: "e"), UInt8(ascii: "E"):

@@ -106,9 +106,9 @@ struct TypeChecker {
         )
     }
 
-    /// The second argument of `info` is a selector without a name.
+    /// Checks that the second argument of `info` is a selector without a metric name.
     ///
-    /// All its matchers may match the empty string.
+    /// Unlike in other selectors, all its matchers may match the empty string.
     private func checkInfoSelector(_ argument: Expression, in call: Call) throws(ParseError) {
         let type = argument.valueType
         guard type == .vector else {
@@ -259,7 +259,7 @@ struct TypeChecker {
         ParseError(message, at: range.start, in: bytes)
     }
 
-    /// The range that begins at the first byte after the left operand that is not white space.
+    /// The range from the operator's first byte to the start of the right operand.
     private func operatorRange(_ binary: BinaryOperation) -> SourceRange {
         var range = SourceRange(
             start: binary.left.sourceRange.end,

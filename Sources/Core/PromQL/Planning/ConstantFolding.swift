@@ -1,7 +1,7 @@
-/// Replaces arithmetic with number literals by its result, so that it is not repeated at each step.
+/// Replaces arithmetic on number literals by its result, so that it is not repeated at each step.
 ///
-/// The result gets the position of the whole arithmetic without parentheses around it, so that annotations have the same
-/// position.
+/// The resulting literal gets the source range of the expression that it replaces, excluding enclosing parentheses, so
+/// that folding does not change the positions in annotations.
 struct ConstantFolding {
     func fold(_ expression: Expression) -> Expression {
         // Each kind of node has its own function, which keeps the stack small.

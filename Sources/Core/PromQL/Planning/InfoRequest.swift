@@ -9,7 +9,9 @@ struct InfoRequest {
     let nameMatchers: [LabelMatcher]
     /// The matchers on all other labels.
     let dataMatchers: [LabelMatcher]
-    /// `@` and `offset` that all elements of the first argument share; without them, the time of each step is used.
+    /// The `@` and `offset` that all elements of the first argument share.
+    ///
+    /// If they share none, the info series are read at the time of each step.
     let shift: TimeShift
 
     init(_ call: Call) throws(EvaluationError) {

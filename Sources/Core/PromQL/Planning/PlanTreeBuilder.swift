@@ -183,8 +183,8 @@ struct PlanTreeBuilder {
         case .unary, .binary, .call:
             guard expression.valueType == .vector else { return .scalar }
             guard let base = expression.streamedOperand else { return .materialised }
-            // Elements that may become equal without their names have to be computed first, so that they can be
-            // compared.
+            // If dropping the metric name may give several elements the same labels, all elements have to be computed
+            // first, so that their labels can be compared.
             let mayCollide = expression.dropsNames && !base.hasOneName
             return mayCollide && !plan.parameters.features.contains(.delayedNameRemoval)
                 ? .materialised : .streamed
@@ -205,7 +205,7 @@ extension AggregationOperator {
 }
 
 extension Expression {
-    /// The operand whose elements are changed one by one; nil if all of them are needed first.
+    /// The operand whose elements this operation transforms one by one; nil if it needs all elements at once.
     fileprivate var streamedOperand: Expression? {
         switch self {
         case .unary(let node): return node.operand
@@ -236,10 +236,10 @@ extension Expression {
         }
     }
 
-    /// Whether the selector below requires a single name.
+    /// Whether the selector below this expression matches only a single metric name.
     ///
-    /// Even then, elements may differ only in labels for types and units, but this is not known before the
-    /// evaluation.
+    /// Even then, two elements may differ only in `__type__` or `__unit__`, and become equal when these labels are
+    /// dropped with the name. That is not known before the evaluation.
     fileprivate var hasOneName: Bool {
         switch self {
         case .parenthesized(let node): node.expression.hasOneName

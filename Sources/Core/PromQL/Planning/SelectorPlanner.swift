@@ -6,9 +6,9 @@ struct SelectorPlanner {
     private(set) var selectors: [PlannedSelector] = []
     private(set) var selectorIndex: [SourceRange: Int] = [:]
     private(set) var infoIndex: [SourceRange: Int] = [:]
-    /// The index of each list of matchers.
+    /// For each list of matchers, the index of its planned selector.
     ///
-    /// The key is made of bytes, because equal strings may have different bytes.
+    /// The key is made of bytes, because `String` treats canonically equivalent texts with different bytes as equal.
     private var known: [[UInt8]: Int] = [:]
 
     init(parameters: QueryParameters) {
@@ -126,8 +126,8 @@ struct SelectorPlanner {
         var all = [edges(before: 0, windowLength: window)]
         if selector.edges != .plain {
             guard let window, fact == .counter || function == .delta else { return nil }
-            // Anchored and smoothed windows need the samples on both sides of each edge, and count those within the
-            // lookback.
+            // Anchored and smoothed windows need the samples on both sides of each window edge. They also count the
+            // samples within the lookback delta beyond the window, so the limits of the lookback are edges too.
             let lookback = parameters.lookbackDelta
             all += [edges(before: window), edges(before: window.saturatingAdd(lookback))]
             if selector.edges == .smoothed { all.append(edges(before: -lookback)) }

@@ -8,7 +8,7 @@ package struct ShardedAggregations: Sendable {
     /// The one selector of an aggregation.
     struct Operand {
         let index: Int
-        /// Whether the elements lose their names, so that those of different metrics could become equal.
+        /// Whether the elements lose their metric names, so that elements of different metrics could get equal labels.
         var isRenamed = false
     }
 

@@ -5,7 +5,7 @@ internal import MetricsModel
 /// A series of deltas gives misleading results there: steady growth appears flat.
 struct TotalSelectors {
     private(set) var positions: Set<SourceRange> = []
-    /// The selectors whose samples go into the result, which a rule would record as totals.
+    /// The selectors whose sample values reach the query's result; a recording rule would store them as running totals.
     private(set) var passedOn: [SourceRange] = []
 
     /// A selector whose values are passed on to the expression above.

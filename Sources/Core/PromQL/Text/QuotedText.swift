@@ -43,7 +43,7 @@ package enum QuotedText {
 
     /// The text as a string literal that the parser accepts.
     ///
-    /// The lexer takes an unescaped U+FFFD for invalid UTF-8, so this character is escaped as well.
+    /// The lexer treats an unescaped U+FFFD as invalid UTF-8, so this character is escaped as well.
     package static func literal(_ text: String) -> String {
         escapingReplacementCharacter(in: quote(text))
     }

@@ -22,8 +22,8 @@ extension Evaluation {
         }
         var columns = try vector(node.expression, grid)
         switch node.expression.withoutParentheses {
-        // Ties go to the first element. The order of these operands' elements may depend on other steps, so they are
-        // sorted into a fixed order.
+        // Ties between elements go to the one that comes first. If the operand is an aggregation or a binary operation,
+        // the order of its elements may depend on other steps, so the elements are sorted into a fixed order.
         case .aggregation, .binary: columns = ListStream(columns, grid).columns
         default: break
         }
@@ -55,7 +55,8 @@ extension Evaluation {
             let index = plan.selectorIndex[selector.sourceRange],
             plan.selectors[index].countedBy != nil, let groups = sources[index] as? CountedGroups
         else { return try folded(node, grid, CountFold.self, .count, finish) }
-        // Add the missing samples: the statistics need one per series, but the fold counts only one per group.
+        // The query statistics must count one sample per series, but the fold sees only one sample per group, so the
+        // difference is added here.
         samplesProcessed += groups.seriesCount - groups.count
         samplesRead += groups.seriesCount - groups.count
         return try folded(node, grid, SumFold.self, .sum, finish)

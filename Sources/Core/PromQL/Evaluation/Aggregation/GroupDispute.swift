@@ -10,7 +10,9 @@ struct GroupDispute {
         var customBounds: [Double] = []
     }
 
-    /// The first series in label order with a float, with exponential buckets, and with custom buckets.
+    /// The first series in label order that has a float.
+    ///
+    /// The next two properties hold the first series with exponential buckets and the first with custom buckets.
     private var float: Member?
     private var exponential: Member?
     private var custom: Member?
@@ -57,7 +59,7 @@ struct GroupDispute {
         guard let first = custom.map({ Self.first(exponential, $0) }) ?? exponential else {
             return []
         }
-        // Histograms after a float are not added.
+        // If a float comes before all histograms in label order, no histogram is added, so no other annotation arises.
         if let float, Self.precedes(float, first) { return [mixedKinds] }
         var misfit: Member?
         if let exponential, let custom {

@@ -50,8 +50,9 @@ extension Evaluation {
     /// nested calls can multiply their size.
     ///
     /// - Parameters:
-    ///   - parts: Upper bounds for a new value: its bytes of fixed text, and the number of label values in it.
-    ///   - instructionCount: The size of the regular expression that is run on a label.
+    ///   - parts: Upper bounds for what a new label value is made of: `text` bytes of fixed text, and `labels` values
+    ///     copied from the element's labels.
+    ///   - instructionCount: The number of instructions of the regular expression that is run on a label value.
     private func relabeled(
         _ columns: [SeriesColumn],
         _ destination: String,
@@ -102,7 +103,7 @@ extension Evaluation {
     func validLabelName(_ argument: Expression) -> String? {
         let name = string(argument)
         guard !name.isEmpty else { return nil }
-        // In the tree, invalid UTF-8 has been replaced, so the original bytes are checked.
+        // The syntax tree holds U+FFFD in place of invalid UTF-8, so the original bytes of the literal are checked.
         guard name.unicodeScalars.contains("\u{FFFD}") else { return name }
         return String(validating: literalBytes(argument), as: UTF8.self)
     }

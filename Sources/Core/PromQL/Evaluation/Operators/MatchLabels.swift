@@ -63,8 +63,8 @@ struct MatchLabels {
 
     /// Copies a label of the "one" side if it exists.
     ///
-    /// - Parameter partner: A cursor into the labels of the "one" side, after all labels whose names come before
-    ///   `wanted`.
+    /// - Parameter partner: A cursor into the labels of the "one" side. It is advanced past all labels whose names sort
+    ///   before `wanted`, and past the copied label.
     private func append(
         _ wanted: [UInt8],
         of one: UnsafeBufferPointer<UInt8>,

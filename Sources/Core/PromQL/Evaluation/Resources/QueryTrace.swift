@@ -23,7 +23,7 @@ public struct QueryTrace: Sendable {
         ///
         /// If several selectors read a series, its samples count for each.
         public var samplesRead: Int
-        /// The size of the chunks and open pages that were fetched, in bytes.
+        /// The peak memory in bytes that was charged for the fetch, such as for chunks and opened block pages.
         public var size: Int
         /// How long fetching took.
         public var time: Duration

@@ -38,7 +38,8 @@ final class WorkRecorder {
             samplesRead: end.samplesRead - frame.start.samplesRead,
             time: end.time - frame.start.time
         )
-        // A node that is first a stream and then collected counts as one evaluation.
+        // A node that is first evaluated as a stream and then collected has two nested frames, which count as one
+        // evaluation.
         let isOuter = open.last?.node != frame.node
         var work = nodes[frame.node] ?? QueryTrace.NodeWork()
         if isOuter { work.evaluationCount += 1 }

@@ -18,7 +18,7 @@ struct DeltaGrowth {
         }
     }
 
-    /// The floats in the window of a step, or else its histograms.
+    /// The window of a step over the series' floats; if it contains no float, the window over its histograms.
     func window(at step: Int) -> DeltaWindow? {
         window(samples.timestamps, samples.startTimestamps, at: step)
             ?? window(samples.histograms.timestamps, samples.histograms.startTimestamps, at: step)

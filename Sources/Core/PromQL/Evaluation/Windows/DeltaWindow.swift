@@ -85,9 +85,10 @@ struct DeltaWindow {
         return HistogramWindow.seconds(from: starts[first], to: timestamps[last])
     }
 
-    /// The samples in the last interval of the last sender, and its length; nil if the interval cannot be determined.
+    /// The samples in the last reporting interval of the sender that wrote the window's last sample, and the length of
+    /// that interval in seconds; nil if the interval cannot be determined.
     ///
-    /// Other senders that share the series have their samples in between.
+    /// The interval holds several samples if other senders write to the same series during it.
     var lastInterval: (indexes: Range<Int>, seconds: Double)? {
         let last = indexes.upperBound - 1
         func after(_ index: Int) -> (indexes: Range<Int>, seconds: Double) {

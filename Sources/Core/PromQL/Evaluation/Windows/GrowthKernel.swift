@@ -97,7 +97,7 @@ struct Extrapolation: Sendable {
     private var toEnd = 0.0
     /// The number by which to divide: the length of the window in seconds, or 1.
     private var divisor = 1.0
-    /// The factor for the growth from the first to the last sample.
+    /// The extrapolation factor, by which the growth from the first to the last sample is multiplied.
     private(set) var factor = 1.0
 
     init() {}
@@ -133,8 +133,8 @@ struct Extrapolation: Sendable {
 
     /// Whether extrapolating a counter backwards from its first sample might reach 0.
     ///
-    /// Counters are never negative, so the extrapolation must stop at 0. It always subtracts less than twice `growth`,
-    /// so it cannot reach 0 if `first` is at least that large.
+    /// Counters are never negative, so the extrapolation must stop at 0. The extrapolation always subtracts less than
+    /// twice `growth` from `first`, so it cannot reach 0 if `first` is at least twice `growth`.
     @inline(__always)
     static func mayReachZero(_ growth: Double, from first: Double) -> Bool {
         growth > 0 && first >= 0 && first < 2 * growth

@@ -13,7 +13,7 @@ final class GrowthShape: Sendable {
         /// Indexes of the first and the last sample; equal if there are fewer than two.
         var first: Int32 = 0
         var last: Int32 = 0
-        /// The factor for the growth between them.
+        /// The extrapolation factor, by which the growth from the first to the last sample is multiplied.
         var factor = 1.0
     }
 

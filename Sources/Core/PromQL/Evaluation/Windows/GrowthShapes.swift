@@ -206,7 +206,8 @@ final class GrowthShapes: Sendable {
 extension UnsafeBufferPointer<Double> {
     /// Whether there are staleness markers.
     var hasMarkers: Bool {
-        // The loop is branchless, so that the compiler can vectorise it. Only finite values give a difference of 0.
+        // The loop is branchless, so that the compiler can vectorise it. `value - value` is 0 only for finite values,
+        // so the search for markers runs only if there is a NaN or an infinity.
         var differences: UInt64 = 0
         for value in self { differences |= (value - value).bitPattern }
         return differences != 0 && contains(where: \.isAbsent)

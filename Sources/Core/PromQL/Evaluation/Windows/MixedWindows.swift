@@ -81,9 +81,10 @@ struct MixedWindows {
         }
     }
 
-    /// Returns the runs with `pairCount` replaced by the weight of their histograms in the sample statistics.
+    /// Returns the runs of omitted histograms, with `pairCount` set to the number of samples that each run counts as in
+    /// the query statistics.
     ///
-    /// The field can be reused, because no function reads it for these runs.
+    /// `pairCount` can be reused for this, because no range function reads it for these runs.
     private func weighted(_ omitted: [OmittedSamples]) -> [OmittedSamples] {
         omitted.map { run in
             // Omitted histograms have the layout of their neighbours.

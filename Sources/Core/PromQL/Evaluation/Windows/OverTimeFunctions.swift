@@ -34,9 +34,9 @@ enum OverTimeFunctions {
         seconds(window.timestamps[extreme(window) { $0 >= $1 }])
     }
 
-    /// The index of the value that wins all comparisons.
+    /// The index of the window's minimum or maximum, according to the comparison `beats`.
     ///
-    /// NaN loses all of them.
+    /// A NaN is chosen only if all values are NaN.
     private static func extreme(
         _ window: Window,
         _ beats: (_ challenger: Double, _ best: Double) -> Bool

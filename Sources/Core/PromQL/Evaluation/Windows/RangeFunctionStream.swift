@@ -98,7 +98,8 @@ final class RangeFunctionStream: ElementStream {
             if memory.column.hasFloat { function.noteNonCounter(index, of: input.source, memory) }
             return
         }
-        // Skip the shape cache if the windows have gaps: with so many samples per step, a lookup saves no time.
+        // Skip the shape cache if the read skips the samples between the windows. There are then so many samples per
+        // step that a cache lookup saves no time.
         let processed = try run(runner, memory, sharing: windows == nil ? shapes : nil)
         memory.countSteps(in: input.windows)
         try finish(index, processed, memory)

@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// `sum_over_time` and `avg_over_time`.
 ///
-/// Integers have exact sums, from which the samples that leave a window are subtracted.
+/// If all values are integers whose sums are exact, the kernel keeps a running sum and subtracts the samples that leave
+/// the window.
 ///
 /// For other values, short windows are added up again for each step, in order of time. A longer window is split at the
 /// timestamp in it that is a multiple of the window length. Its sum is a precomputed sum from its first sample to the

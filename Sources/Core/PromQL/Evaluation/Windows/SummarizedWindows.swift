@@ -47,7 +47,7 @@ extension WindowRunner {
 struct OmittedCursor {
     private(set) var count = 0
     private(set) var pairCount = 0
-    /// The entries of the window are those from `oldest` up to `next`.
+    /// The runs of omitted samples in the current window are `omitted[oldest..<next]`.
     private var oldest = 0
     private var next = 0
 

@@ -50,7 +50,7 @@ struct WindowGrid: Sendable {
     /// The length of a window in milliseconds.
     let range: Int64
     let edges: WindowEdges
-    /// How many milliseconds anchored and smoothed windows reach farther than plain ones.
+    /// The lookback delta: how many milliseconds anchored and smoothed windows extend beyond plain windows.
     let lookback: Int64
 
     /// The last time of a step's window.

@@ -39,8 +39,8 @@ extension CanonicalText {
         switch shift.offset {
         case 0: return ""
         case Int64.min / 1_000_000:
-            // `offset NaN` becomes `Int64.min` nanoseconds. Print it without negating it, because that value stays
-            // negative when it is negated in 64 bits.
+            // `offset NaN` becomes `Int64.min` nanoseconds. Negating `Int64.min` in 64 bits gives the same negative
+            // value, so this offset is printed without being negated.
             return " offset -" + DurationText.text(milliseconds: shift.offset)
         case ..<0: return " offset -" + DurationText.text(milliseconds: -shift.offset)
         default: return " offset " + DurationText.text(milliseconds: shift.offset)
