@@ -8,7 +8,10 @@ struct BirthCheck {
     let storage: any TrafficStorage
     /// The selectors of the series that are counted.
     let sources: [[LabelMatcher]]
-    /// The selectors that size a longer lookback, which extends back to their samples; nil if that would be too slow.
+    /// The selectors that determine the length of an extended lookback, which reaches back until it includes samples of
+    /// them.
+    ///
+    /// Nil if counting with an extended lookback would be too slow.
     let lookbackSources: [[LabelMatcher]]?
     /// The warning for a target that is scraped again after a long gap.
     let unscraped: ByteString
@@ -71,9 +74,9 @@ struct BirthCheck {
         return try await counts.newTargets.hasRecentSamples(of: sources, before: start, in: storage)
     }
 
-    /// Finds the targets and series that seemed new but may have samples before the lookback.
+    /// Finds the targets and series that seemed new in `counts` but may have samples before the lookback.
     ///
-    /// - Returns: `targets` holds the times at which those targets reappear.
+    /// - Returns: In `targets`, the times at which such targets reappear; in `series`, such series by their labels.
     private func returns(
         in counts: TrafficCounts
     ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return], isComplete: Bool) {

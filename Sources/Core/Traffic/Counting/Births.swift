@@ -6,7 +6,9 @@ internal import MetricsModel
 /// target that is scraped for the first time, or under new labels, may have been counting for weeks.
 struct Births {
     private struct Target {
-        /// The times from the second to the last sample of each uninterrupted run of the target's series.
+        /// The times at which the target was already being scraped.
+        ///
+        /// For each uninterrupted run of samples of the target's series, this covers the second sample to the last.
         var watched = Coverage()
         var interval: Int64?
         var series: [Lifetime] = []
@@ -14,7 +16,7 @@ struct Births {
         /// The highest value with which new series can plausibly appear while the target is being scraped.
         var highestBirth = 0.0
         var end = Int64.min
-        /// The times of the first samples whose values are new.
+        /// The timestamps at which series of the target begin with a first value that counts as new events.
         var newAt: Set<Int64> = []
         var hasJustStarted = false
     }
@@ -23,7 +25,8 @@ struct Births {
     ///
     /// This limits how far back samples must be read, and how many hours of a ``Recording`` a late sample can change.
     static let longestGap = Slots.day
-    /// The extra events that first values may contain and still count as new, whatever the later rate is.
+    /// How many events the first values of series may contain beyond what their later rate explains, and still count as
+    /// new.
     ///
     /// `young` applies to a new pod, `watched` to a pod that was already being scraped, and `job` to a short job.
     private static let burst = (young: 10.0, watched: 10_000.0, job: 100_000.0)
@@ -90,15 +93,22 @@ struct Births {
         }.map(\.span.upperBound)
     }
 
-    /// Whether a first value is clearly higher than the rate after it explains.
+    /// Whether a first value is clearly too high to have been counted at `rate` since a recent start of the process.
+    ///
+    /// - Parameter rate: The rate after the first value, in events per millisecond.
     static func isBurst(_ value: Double, followedBy rate: Double, interval: Int64) -> Bool {
         value > rate * startTime(interval: interval) + burst.young
     }
 
-    /// Returns nil if no series of the target has an interruption; call ``finish(scrapes:)`` first.
+    /// The finder of hidden counter resets for a target; nil if no series of the target has an interruption.
+    ///
+    /// Call ``finish(scrapes:)`` first.
     func hiddenResets(of target: Labels) -> HiddenResets? { targets[target]?.hiddenResets }
 
-    /// Whether the rate of a target explains its first values, without any allowance for a burst.
+    /// Whether the target's first values are low enough to have been counted, at the rate that follows them, since a
+    /// recent start of its process.
+    ///
+    /// The allowance in `burst` is not applied.
     func hasJustStarted(_ target: Labels) -> Bool { targets[target]?.hasJustStarted == true }
 
     /// Whether the first values of the target's series that begin at `time` are new events.
@@ -130,13 +140,14 @@ struct Births {
 
     /// Returns the times of the target's first scrapes if its process has just started; otherwise an empty array.
     ///
-    /// A process has just started if its first values are at most what it then counts in two scrape intervals plus a
-    /// minute, plus the allowance in `burst`. `excess` is the number of events that need this allowance.
+    /// A process has just started if the sum of its first values is at most the number of events that it counts, at the
+    /// rate after them, in two scrape intervals plus a minute, plus the allowance in `burst`. `excess` is the amount by
+    /// which the sum exceeds that number without the allowance.
     private func firstScrapes(of target: Target) -> (times: [Int64], excess: Double) {
         let (start, interval) = (
             target.series.lazy.map(\.start).min() ?? 0, target.interval ?? Slots.minute
         )
-        // Each replica of a Prometheus has its first scrape within one interval.
+        // Each HA replica of a Prometheus scrapes the target for the first time within one scrape interval.
         let first = target.series.filter { $0.start - start <= interval * 9 / 10 }
         let isJob = target.end - start <= Self.jobTime && isWatched(at: target.end + 3 * interval)
         let burst = isWatched(at: start) ? isJob ? Self.burst.job : Self.burst.young : 0

@@ -9,7 +9,7 @@ struct Bucket: Hashable, Comparable, Sendable {
     let lower: Double
     let upper: Double
 
-    /// Stands for all events of a measure without buckets.
+    /// The single bucket that holds all events of a ``Measure`` that has no histogram buckets.
     static let whole = Bucket(lower: 0, upper: .infinity)
 
     static func < (left: Bucket, right: Bucket) -> Bool {

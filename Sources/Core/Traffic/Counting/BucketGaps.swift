@@ -1,7 +1,8 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Finds the buckets of a classic histogram that are missing at some times, because a release has changed them.
+/// Finds the buckets of a classic histogram that are missing at some times, because a release of the application has
+/// changed the bucket bounds.
 struct BucketGaps {
     private let instrument: Instrument
     private let life: Lifetime
@@ -10,7 +11,7 @@ struct BucketGaps {
     /// The samples of the histogram's total; they are read only if a bucket has a gap.
     private var total: CounterReading?
 
-    /// - Parameter life: Describes the total.
+    /// - Parameter life: The lifetime of the histogram's total.
     init(
         of instrument: Instrument,
         _ life: Lifetime,
@@ -26,14 +27,18 @@ struct BucketGaps {
     /// Whether a bucket with samples in `span` begins earlier or ends later than the total.
     func isLongerThanTotal(_ span: ClosedRange<Int64>) -> Bool { isShorter(life.span, than: span) }
 
-    /// Whether a staleness marker has ended a bucket while the total continues, so that waiting for it is useless.
+    /// Whether a staleness marker has ended a bucket's series while the total continues.
+    ///
+    /// The count then need not wait for more samples of that bucket.
     func hasEnded(_ bucket: CounterReading) -> Bool {
         guard let last = bucket.points.last?.time else { return false }
         return last < times.slots.range.upperBound && last < bucket.lastMarker
             && bucket.lastMarker <= life.span.upperBound
     }
 
-    /// Whether a count that leaves out `lag`, the time that only some buckets have, needs a warning.
+    /// Whether a warning is needed because the count ends early and omits `lag`.
+    ///
+    /// - Parameter lag: The time span at the end for which only some of the buckets have samples.
     func isUnusualCutoff(_ lag: ClosedRange<Int64>) -> Bool {
         let range = times.slots.range
         guard lag.length > 0, lag.lowerBound < range.upperBound, lag.upperBound > range.lowerBound
@@ -44,7 +49,8 @@ struct BucketGaps {
 
     /// Whether a bucket has a gap in which the total has samples.
     ///
-    /// A short gap without a staleness marker or a reset is ignored, because the next sample has its events.
+    /// A short gap without a staleness marker or a reset is ignored, because the next sample includes the events of the
+    /// gap.
     mutating func hasGap(_ bucket: CounterReading) throws -> Bool {
         guard let interval = life.interval else { return false }
         let points = bucket.points
@@ -78,7 +84,9 @@ struct BucketGaps {
             && earlyEnd > (times.mayBeInTransit(other.upperBound) ? pause : scrape)
     }
 
-    /// Whether the total continues through a span; a block summary may omit its samples there.
+    /// Whether the total has no pause within `span`.
+    ///
+    /// This is decided from the total's lifetime, because a block summary may omit its samples in that span.
     private func isInOneRun(_ span: ClosedRange<Int64>) -> Bool {
         let next = life.runs.partitioningIndex(where: { $0.upperBound >= span.upperBound })
         return next < life.runs.count && life.runs[next].lowerBound <= span.lowerBound

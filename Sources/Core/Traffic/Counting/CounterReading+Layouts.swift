@@ -1,7 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// A native histogram can lower its resolution without a reset; its samples then differ in their bucket layout.
+/// Handles native histograms whose samples differ in their bucket layout.
+///
+/// A native histogram can lower its resolution without a counter reset.
 extension CounterReading {
     /// Whether the buckets of two samples can be subtracted one by one; true unless both are native histograms.
     @inline(__always)
@@ -13,7 +15,8 @@ extension CounterReading {
             && histograms[left].customBounds == histograms[right].customBounds
     }
 
-    /// The events of a step at the lower resolution of its two samples; nil if the step has only one layout.
+    /// The events between the two samples of a step, at the lower of their two resolutions; nil unless the step has two
+    /// samples with different bucket layouts.
     func eventsAcrossLayouts(of step: Growth.Step) -> Histogram? {
         guard let base = step.base, !haveSameLayout(base, step.point) else { return nil }
         let later = histograms[Int(step.point.histogram)]

@@ -16,7 +16,8 @@ struct CounterReading {
         let replica: UInt16
         /// Whether a summary has omitted the samples before this one.
         var followsOmitted: Bool
-        /// Whether a staleness marker precedes the point, and no other replica has samples of that time.
+        /// Whether a staleness marker precedes the point, and no other HA replica has a sample within the scrape
+        /// interval before the point.
         var followsMarker: Bool
     }
 

@@ -3,9 +3,13 @@ internal import MetricsModel
 /// The time slots in which events are counted, and the range of samples that must be read for them.
 struct CountingTimes: Sendable {
     let slots: Slots
-    /// The intervals in which reporters are compared; the first cell covers the lookback before the slots.
+    /// The time intervals (cells) in which the counts of different reporters are compared.
+    ///
+    /// A reporter is a proxy that reports a request. The first cell covers the lookback before the slots.
     let cells: Slots
-    /// The range to read: samples before the slots show which series are new, and later ones reveal other reporters.
+    /// The time range of the samples to read.
+    ///
+    /// It begins before the slots, to show which series are new, and ends after them, to reveal other reporters.
     let samples: TimeRange
     private let now: Int64
     /// The series that are known to continue from before ``samples``.
@@ -19,9 +23,9 @@ struct CountingTimes: Sendable {
 
     /// A count reads samples at most this many milliseconds before its range; beyond that, it reads only the index.
     static let longestLookback = 32 * Slots.day
-    /// A sample can affect the recorded counts of this many milliseconds after it.
+    /// For how many milliseconds after its timestamp a sample can affect the recorded counts.
     ///
-    /// It exceeds the lookback, because targets may return from a common outage up to a day apart.
+    /// This is longer than ``longestLookback``, because targets may return from a common outage up to a day apart.
     static let longestEffect = longestLookback + Births.longestGap + 2 * Slots.hour
 
     /// - Parameters:
@@ -30,7 +34,7 @@ struct CountingTimes: Sendable {
     init(_ slots: Slots, lookback: Int64 = 2 * CounterReading.longestPause, now: Int64) {
         self.now = now
         let range = slots.range
-        // Long ranges are compared by the hour, for which blocks have summaries.
+        // In long ranges, reporters are compared hour by hour, because blocks have hourly summaries.
         let isCoarse =
             range.length > 6 * Slots.hour && range.length / Int64(slots.count) > 20 * Slots.minute
         let edges = Slots(range, length: isCoarse ? Slots.hour : 5 * Slots.minute).edges

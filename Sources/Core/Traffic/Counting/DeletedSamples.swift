@@ -6,7 +6,7 @@ package import PromQL
 /// A tenant can have any number of processed requests, so only one selector is compiled at a time.
 package struct DeletedSamples: Sendable {
     let range: TimeRange
-    /// Empty if all series were deleted.
+    /// The selectors of the request, as text; empty if all series were deleted.
     private let selectors: [String]
     private let memory: MemoryAccount
 
@@ -18,7 +18,9 @@ package struct DeletedSamples: Sendable {
         try self.memory.charge(selectors.reduce(256) { $0 + 32 + $1.utf8.count })
     }
 
-    /// Returns false only if the equality matchers of each given selector rule out all deleted series.
+    /// Whether the deletion may have affected series that match any of the `wanted` selectors.
+    ///
+    /// Returns false only if the equality matchers of each wanted selector rule out all deleted series.
     package func mayConcern(
         _ wanted: [[LabelMatcher]],
         check: () throws -> Void
@@ -53,7 +55,7 @@ package struct DeletedSamples: Sendable {
 }
 
 extension [DeletedSamples] {
-    /// For each group of series, the times from which samples of any of its members were deleted.
+    /// For each group of series, the time spans in which samples of any of its members were deleted.
     func times(
         of groups: [[Labels]],
         _ memory: MemoryAccount,
@@ -74,7 +76,7 @@ extension [DeletedSamples] {
         return times
     }
 
-    /// For each instrument, the times from which samples of any of its series were deleted.
+    /// For each instrument, the time spans in which samples of any of its series were deleted.
     func times(
         of instruments: [Instrument],
         _ memory: MemoryAccount,

@@ -1,8 +1,8 @@
 /// The events that reporters have seen on one edge (a caller and a callee), for each cell (an interval of time).
 ///
-/// Reporters are ordered by rank, such as source before destination. A later reporter normally repeats the requests of
-/// an earlier one, and adds failed attempts that were retried. Any further events come from callers whose own proxy is
-/// missing or not scraped, and are counted too.
+/// A reporter is a proxy that reports a request. Reporters are ordered by rank, such as source before destination. A
+/// later reporter normally reports the same requests as an earlier one, plus failed attempts that were retried. Any
+/// further events come from callers whose own proxy is missing or not scraped, and are counted too.
 struct EdgeActivity {
     private struct Events {
         var all = 0.0
@@ -20,11 +20,11 @@ struct EdgeActivity {
     /// The maximum number of attempts per request that retries can explain.
     private static let mostAttempts = 11.0
 
-    /// The events of the samples in a cell.
+    /// For each cell, the events of the samples whose timestamps lie in that cell.
     private var exact: [Events]
-    /// For each cell, the most events that another reporter with different scrape times could have in it.
+    /// For each cell, the maximum number of these events that a reporter with other scrape times could assign to it.
     private var possible: [Events]
-    /// For each cell, the earliest cell whose events it may contain because scrapes were missed.
+    /// For each cell, the index of the earliest cell from which it may contain events, because scrapes were missed.
     private var origins: [Int]
 
     init(_ cells: Slots) {
@@ -55,7 +55,9 @@ struct EdgeActivity {
         }
     }
 
-    /// Adds a later reporter's events, weighted by the share of each cell; adds all of them if `shares` is nil.
+    /// Adds the events of a later reporter, multiplied in each cell by that cell's entry in `shares`.
+    ///
+    /// If `shares` is nil, all events are added.
     mutating func add(_ other: EdgeActivity, shares: [Double]?) {
         for cell in exact.indices {
             exact[cell].add(other.exact[cell], times: shares?[cell] ?? 1)
@@ -66,11 +68,12 @@ struct EdgeActivity {
         }
     }
 
-    /// For each cell, the part of these events that earlier reporters do not explain.
+    /// For each cell, the fraction of this reporter's events that the earlier reporters do not account for.
     ///
     /// - Parameters:
     ///   - tolerance: The factor by which two reports of the same events may differ.
-    ///   - mayBeBypassed: Whether the earlier reporters' requests need not pass this one, as sidecars bypass a waypoint.
+    ///   - mayBeBypassed: Whether requests that the earlier reporters saw may bypass this reporter, as requests from
+    ///     sidecars bypass a waypoint proxy.
     func shares(beyond earlier: EdgeActivity, tolerance: Double, mayBeBypassed: Bool) -> [Double] {
         exact.indices.map { cell in
             let (own, missed) = (exact[cell], missed(before: cell, of: earlier))
@@ -87,7 +90,8 @@ struct EdgeActivity {
         }
     }
 
-    /// Whether this reporter exceeds `earlier` over the whole range, by amounts too small to count in any single cell.
+    /// Whether this reporter has more events than `earlier` over the whole range, although the excess in each single
+    /// cell is too small to be counted.
     func hasUncountedExcess(over earlier: EdgeActivity, shares: [Double]) -> Bool {
         let (cells, last) = (exact.indices.dropFirst(), exact.count - 1)
         let own = cells.map { exact[$0].successes * (1 - shares[$0]) }.sum
@@ -100,7 +104,9 @@ struct EdgeActivity {
         return own > 1.02 * most.sum + lead + 10
     }
 
-    /// The events that earlier reporters counted while this reporter was not scraped, and that it may repeat in `cell`.
+    /// The events that earlier reporters counted while this reporter was not scraped.
+    ///
+    /// This reporter may report the same events late, in `cell`.
     private func missed(before cell: Int, of earlier: EdgeActivity) -> Events {
         var missed = Events()
         for index in origins[cell]..<cell {

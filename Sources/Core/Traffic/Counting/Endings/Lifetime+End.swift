@@ -2,7 +2,9 @@ internal import MetricsModel
 
 /// Describes the end of a series, for a comparison with the series that continue.
 extension Lifetime {
-    /// Senders remove an idle series after five minutes or more, so it has no event in this time before its end.
+    /// The minimum time in milliseconds without events before the last sample of a series that has expired.
+    ///
+    /// Senders remove a series only after it has been idle for five minutes or more.
     private static let shortestExpiry = 4 * Slots.minute
 
     /// The tolerance for the time of a scrape, in milliseconds.
@@ -17,14 +19,16 @@ extension Lifetime {
     ///
     /// - Parameter interval: The scrape interval of the target.
     func isBusyAtEnd(interval: Int64, _ times: CountingTimes) -> Bool {
-        // The first sample that was read is an event only if the series began with it.
+        // The first sample that was read counts as an event only if the series is new, and not if it merely continues
+        // from before the range that was read.
         let isNew = start - times.samples.start > 2 * interval
         return max(isNew ? start : .min, lastChange) > span.upperBound - Self.shortestExpiry
     }
 
-    /// Shortens a span that begins with a scrape to the times of its later scrapes.
+    /// Moves the start of `span`, which is the time of a scrape, forward to shortly before the next scrape.
     ///
-    /// When missing samples arrive, the hour before them is not recorded again, so it would keep their warning.
+    /// The result is the time for which missing samples cause a warning. It must not reach into the hour before those
+    /// samples: that hour is not recorded again when they arrive, so it would keep the warning.
     func scrapes(in span: ClosedRange<Int64>) -> ClosedRange<Int64> {
         min(span.lowerBound + (interval ?? 0) * 9 / 10, span.upperBound - 1)...span.upperBound
     }

@@ -3,17 +3,19 @@ internal import PromQL
 
 /// Tells how a group of series continued when another series ended; each look-up takes logarithmic time.
 struct SiblingSeries {
-    /// How far the series reach without a restart.
+    /// The latest times up to which some series of the group continue without a restart.
     struct Reach {
         let lastSample: Int64
-        /// The latest time at which they may have an event.
+        /// The latest time at which any of these series may have an event.
         let lastEvent: Int64
     }
 
     private let restarts: Coverage
     /// The gaps with a staleness marker after which a series has returned.
     private let failedScrapes: Coverage
-    /// The ascending times at which a series begins or restarts, each with the highest reach of the starts so far.
+    /// The times at which a series begins or restarts, ascending.
+    ///
+    /// Each entry has the latest ``Reach`` among all runs of samples that begin at or before its time.
     private var starts: [(time: Int64, reach: Reach)] = []
 
     /// - Parameter series: Each lifetime with the time after which its samples are ignored.
@@ -53,7 +55,7 @@ struct SiblingSeries {
         life.endsWithMarker && !failedScrapes.contains(life.span.upperBound + life.timeTolerance)
     }
 
-    /// The reach of the series that exist at the start of a span; nil if all of them end or restart within it.
+    /// How far the series that exist at the start of `span` continue; nil if all of them end or restart within it.
     func reach(beyond span: ClosedRange<Int64>) -> Reach? {
         let next = starts.partitioningIndex(where: { $0.time > span.lowerBound })
         guard next > 0, starts[next - 1].reach.lastSample > span.upperBound else { return nil }
