@@ -8,7 +8,7 @@ internal import NIOHTTP1
 internal import Synchronization
 internal import Telemetry
 
-/// Takes a request through its attempts: it waits for the concurrency limiter, is signed, sent, and retried.
+/// Performs S3 requests: each request waits for the concurrency limiter, and is then signed, sent and retried.
 final class S3Session: Sendable {
     private let url: BucketURL
     private let address: BucketAddress

@@ -127,7 +127,7 @@ package struct OutgoingRequests: Sendable {
         }
     }
 
-    /// A request got no whole response.
+    /// The error for a request that did not get a complete response.
     package struct Failure: Error, Equatable, CustomStringConvertible {
         package let description: String
 

@@ -35,7 +35,8 @@ struct AnswerLabels: Decodable {
             case "}" where isInLabels:
                 json[index] = UInt8(ascii: "]")
                 isInLabels = false
-            // The last string cannot be the key of the next object: only a colon and spaces may follow a key.
+            // Forget the last string: it is not the key of the next object, because only a colon and spaces may follow
+            // a key.
             case ",", "[": lastText = 0..<0
             default: break
             }

@@ -5,7 +5,7 @@ package import OutgoingHTTP
 
 /// A PromQL query to a server.
 package struct Query: Sendable, Equatable {
-    /// The time that the query is evaluated at; the server checks the texts.
+    /// The evaluation time or range of the query, as text that only the server validates.
     package enum Time: Sendable, Equatable {
         /// An instant query at the given time; nil means now.
         case instant(String?)

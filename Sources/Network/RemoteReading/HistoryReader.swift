@@ -15,7 +15,7 @@ package final class HistoryReader {
     }
 
     package let server: ReadServer
-    /// Why exemplars are no longer asked for.
+    /// The failure after which the reader stopped requesting exemplars; nil if there was none.
     package private(set) var exemplarFailure: ReadFailure?
     private let selectors: [[LabelMatcher]]
     private let readsExemplars: Bool

@@ -26,7 +26,7 @@ struct ReadPace: Equatable {
         calmCount = 0
     }
 
-    /// Notes how many samples a part had.
+    /// Adjusts ``length`` to the number of samples that the last request returned.
     mutating func read(sampleCount: Int) {
         calmCount += 1
         if sampleCount > 4 * Self.usualSampleCount {

@@ -102,7 +102,7 @@ extension ReadServer {
         let end = (day + 1) * Self.dayLength
         var starts = [0, day - 27, day - 5, day][...]
         while true {
-            // Start at 1 s or later, because Cortex asks only its ingesters for a start of 0 or less.
+            // Start at 1 s or later, because Cortex queries only its ingesters if the start time is 0 or less.
             let range = TimeRange(start: max(1000, starts.removeFirst() * Self.dayLength), end: end)
             do {
                 let names = try await json("labels", Self.parameters(range))["data"]

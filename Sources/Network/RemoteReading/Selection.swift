@@ -73,9 +73,12 @@ struct Selection {
         return both.map { Selection(matchers: matchers + [$0], range: range) }
     }
 
-    /// Returns a regular expression for strings that sort before `value`; it stays short for any number of values.
+    /// Returns a regular expression that matches `lower` and all strings that sort before it, but not `value` or any
+    /// string that sorts after it.
     ///
-    /// - Parameter lower: The greatest value that it has to match.
+    /// The expression stays short, however many label values it matches.
+    ///
+    /// - Parameter lower: The greatest label value that the expression has to match.
     static func pattern(below value: String, taking lower: String) -> String? {
         let common = zip(value.unicodeScalars, lower.unicodeScalars).prefix { $0 == $1 }.count
         guard common < maximumPivotLength else { return nil }

@@ -9,7 +9,7 @@ package import Telemetry
 
 /// Sends the spans of a tracer in batches, and logs what is lost.
 ///
-/// Nothing waits for the receiver, except for a moment when the process stops.
+/// No other work waits for the trace receiver, except that the shutdown of the process waits for it briefly.
 package final class SpanSender: Service {
     private struct State {
         /// The spans that have left the queue and are not delivered yet.
@@ -31,7 +31,7 @@ package final class SpanSender: Service {
         help: "Spans that the receiver of traces has taken."
     )
 
-    /// About how many bytes of spans one request has.
+    /// The approximate size in bytes of the spans in one request.
     private static let batchSize = 512 << 10
     /// The number of intervals between requests, unless ``enoughSpans`` are queued sooner.
     ///

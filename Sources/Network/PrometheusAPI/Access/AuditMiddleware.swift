@@ -28,7 +28,9 @@ struct AuditMiddleware: RouterMiddleware {
         }
     }
 
-    /// Whether a request is an operator's change; a GET without parameters is not, if GET is the route's usual method.
+    /// Whether a request calls an admin route to change state.
+    ///
+    /// If GET is the route's usual method, a GET or HEAD request without parameters only reads, and so is not a change.
     private func isChange(_ request: Request) -> Bool {
         guard route.scope == .admin, route.changesState else { return false }
         return ![.get, .head].contains(request.method) || route.methods.first != .get

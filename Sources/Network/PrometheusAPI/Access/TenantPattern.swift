@@ -27,7 +27,8 @@ struct TenantPattern {
 
     func tenants(among known: [TenantID], visible: [LabelMatcher]) async throws -> TenantSet {
         var found: [TenantID] = []
-        // Yield regularly to let other requests run, because per-tenant scheduling needs a known tenant.
+        // Yield regularly to let other requests run. Per-tenant scheduling does not cover this loop, because the
+        // tenants of the request are not known yet.
         let sliceSize = Self.matchesPerSlice / max(1, alternatives.count)
         for (index, tenant) in known.enumerated() {
             if index > 0, index.isMultiple(of: sliceSize) {

@@ -12,7 +12,7 @@ package struct CatalogAPI: Sendable {
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
     let spoolDirectories: [String]
-    /// The querier that warns of data which the catalog may lack; nil if there is none.
+    /// The querier that supplies warnings about lost data; nil if there is none.
     package var querier: Querier?
 
     /// The maximum number of days of one request.

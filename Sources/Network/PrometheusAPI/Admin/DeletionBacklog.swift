@@ -8,7 +8,7 @@ internal import Synchronization
 final class DeletionBacklog: Sendable {
     /// The maximum size of the requests in bytes; see ``SeriesDeletion/size``.
     static let maximumSize = 4 << 20
-    /// The maximum number of bytes that their regular expressions may take.
+    /// The maximum memory in bytes for the regular expressions of a tenant's unprocessed requests.
     static let maximumPatternSize = 64 << 20
 
     private let store: any DeletionStore
@@ -40,7 +40,8 @@ final class DeletionBacklog: Sendable {
             }
         }
         let all = try await store.deletionsInForce(of: tenant, overlapping: .all) + unstored
-        // Always admit a request if the backlog is empty: it has its own size limits, and waiting would free no room.
+        // Always admit a request if the backlog is empty: a single request has its own size limits, and the client
+        // would gain no room by waiting.
         if all.count > 1 { try await checkSize(of: all, tenant) }
         return try await order()
     }

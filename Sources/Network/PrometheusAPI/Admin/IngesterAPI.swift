@@ -5,7 +5,7 @@ package import Ingestion
 
 /// Operations on one ingester.
 package struct IngesterAPI: Sendable {
-    /// Operations that an ingester needs a ring for.
+    /// The operations that are available only if the ingester is a member of a ring.
     package struct Control: Sendable {
         let isReadOnly: @Sendable () -> Bool
         let setReadOnly: @Sendable (Bool) throws -> Void

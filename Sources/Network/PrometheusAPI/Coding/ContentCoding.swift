@@ -8,7 +8,7 @@ enum ContentCoding: String {
     /// The minimum size in bytes of a body that is compressed; smaller bodies fit into one packet.
     static let threshold = 1024
 
-    /// The coding that the client prefers; nil if it prefers none.
+    /// The coding that the client prefers; nil if the response should not be compressed.
     ///
     /// With equal weights zstd wins, because it is much cheaper. `*` means gzip, which every client knows.
     /// - Parameters:

@@ -57,8 +57,8 @@ package struct JSONBuffer {
 
     /// Writes an object of label names and values, in order of name.
     package mutating func labels(_ labels: Labels) {
-        // Without escapes, a label is no longer in JSON than in the series key, so the key's size plus braces is
-        // enough.
+        // Reserve the size of the series key plus two braces. Without escapes, a label takes at most as many bytes in
+        // JSON as in the series key.
         let size = labels.key.count + 2
         let written = bytes.writeWithUnsafeMutableBytes(minimumWritableBytes: size) {
             PlainText.write(labels, to: $0)

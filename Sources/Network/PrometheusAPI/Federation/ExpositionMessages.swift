@@ -33,7 +33,8 @@ struct ExpositionMessages: ExpositionWriter {
             case .float: .untyped
             case .histogram(let value): value.resetHint == .gauge ? .gaugeHistogram : .histogram
             }
-        // Classic histograms get their own family: after one, Prometheus reads the rest of a family as classic too.
+        // Classic histograms get their own family, because once Prometheus has read a classic histogram, it reads the
+        // rest of that family as classic too.
         var isClassic = false
         if case .histogram(let value) = sample.value { isClassic = value.usesCustomBounds }
         let next = (ByteString(name), kind, isClassic)

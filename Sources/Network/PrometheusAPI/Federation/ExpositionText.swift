@@ -6,7 +6,8 @@ internal import TextFormats
 
 /// Writes samples in the text format of Prometheus, or in that of OpenMetrics.
 ///
-/// Native histograms are omitted, as Prometheus does; those with custom bounds become classic ones.
+/// Native histograms with custom bounds are written as classic histograms. Other native histograms are omitted, as in
+/// Prometheus.
 struct ExpositionText: ExpositionWriter {
     var bytes = ByteBuffer()
     private(set) var omittedCount = 0

@@ -29,7 +29,7 @@ enum HistogramJSON {
         json.raw("]")
     }
 
-    /// The code for which bounds belong to the bucket: 0 the upper, 1 the lower, 2 none, 3 both.
+    /// The bucket's boundary rule: 0 if it includes only its upper bound, 1 only the lower, 2 neither, 3 both.
     private static func rule(_ bucket: HistogramBucket) -> Int {
         if bucket.includesLower { return bucket.includesUpper ? 3 : 1 }
         return bucket.includesUpper ? 0 : 2

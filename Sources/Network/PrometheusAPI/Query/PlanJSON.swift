@@ -49,7 +49,7 @@ enum PlanJSON {
         json.raw("}")
     }
 
-    /// Writes nothing if all labels are needed.
+    /// Writes the member `neededLabels` or `ignoredLabels`; writes nothing if all labels are needed.
     private static func needed(_ labels: NeededLabels, _ json: inout JSONBuffer) {
         switch labels {
         case .all: return

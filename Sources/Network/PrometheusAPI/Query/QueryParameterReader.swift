@@ -44,7 +44,7 @@ struct QueryParameterReader {
         }
     }
 
-    /// `partial_response=1`: collects warnings about what is missing in the response; nil without the parameter.
+    /// Returns a collector for warnings about missing data if `partial_response` is true; otherwise nil.
     func partialAnswer() throws -> PartialAnswer? {
         try flag("partial_response") ? PartialAnswer() : nil
     }

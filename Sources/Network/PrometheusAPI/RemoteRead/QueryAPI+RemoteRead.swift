@@ -92,7 +92,7 @@ extension QueryAPI {
         return body
     }
 
-    /// - Returns: Warnings about what the samples may lack.
+    /// - Returns: Warnings about data that may be missing from the response.
     private func run(
         _ query: ReadRequest.Query,
         _ tenants: TenantSet,

@@ -76,7 +76,7 @@ struct Route: Sendable {
     let scope: Scope?
     /// An alternative scope that also grants access.
     var otherScope: Scope?
-    /// Whether it is a method of gRPC, whose responses all have the status 200 on the wire.
+    /// Whether the route is a gRPC method, whose responses all have the HTTP status 200 on the wire.
     var isGRPC = false
     /// Whether the response has only series that the caller may see.
     ///
@@ -120,7 +120,7 @@ struct Route: Sendable {
         self.handler = handler
     }
 
-    /// Whether it stores samples, through the ``WriteEndpoint``.
+    /// Whether the route stores samples, through the ``WriteEndpoint``.
     var isWrite: Bool { scope == .write }
 
     /// A URL that shows what the route answers; nil if its usual method is not GET.

@@ -5,9 +5,9 @@ internal import Hummingbird
 struct UnknownPaths: RouterMiddleware {
     typealias Context = APIContext
 
-    /// Paths of Cortex and Mimir without a counterpart.
+    /// Paths that Cortex or Mimir serves and Engram does not, with advice on what to use instead.
     struct Absent: Sendable {
-        /// The paths themselves, and everything below them.
+        /// The paths; each entry also covers all paths below it.
         let paths: [String]
         /// One or two sentences in Markdown.
         let advice: String

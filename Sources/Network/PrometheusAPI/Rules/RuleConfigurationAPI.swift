@@ -18,7 +18,7 @@ package struct RuleConfigurationAPI: Sendable {
 
     /// The maximum number of versions of a group that are shown, and can be restored.
     private static let maximumHistory = 100
-    /// The path of Mimir, which Grafana appends to the URL of its data source, and those of Cortex.
+    /// The base paths of this API: Mimir's, which Grafana appends to its data source URL, and the two of Cortex.
     private static let bases =
         Route.prefixes.map { $0 + "/config/v1/rules" } + ["/api/v1/rules", "/api/prom/rules"]
 

@@ -11,7 +11,7 @@ struct SearchRequest {
 
     struct Result: Sendable {
         let text: String
-        /// How well it matches, up to 1.
+        /// How well the text matches the search, up to 1.
         let score: Double
     }
 
@@ -110,7 +110,7 @@ struct SearchRequest {
         }
     }
 
-    /// The texts that match, in the order of the response and without its limit.
+    /// Returns all texts that match, in the requested order; ``limit`` is not applied.
     ///
     /// - Parameters:
     ///   - texts: Sorted.

@@ -5,8 +5,9 @@ internal import Scheduling
 
 /// Charges for the memory that a connection uses before the tenant of its request is known.
 ///
-/// That is the read buffer, and the bytes that no handler has yet: the head of a request, a frame of HTTP/2, or
-/// pipelined requests. Small amounts of both are covered by the limit on connections.
+/// This memory is the read buffer, plus the received bytes that have not reached a request handler yet: the head of a
+/// request, an HTTP/2 frame, or pipelined requests. Small amounts are not charged, because the limit on the number of
+/// connections bounds them.
 final class ConnectionMemory: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -76,7 +77,8 @@ final class ConnectionMemory: ChannelInboundHandler {
     }
 
     private func enlargeBuffer(of channel: any Channel) {
-        // Large buffers are only an optimization, so they leave half of the limit for long request heads.
+        // Large buffers are only an optimization, so they are allocated only while connections use less than half of
+        // their memory limit. The other half is left for long request heads.
         guard ledger.size(of: .connections) < ledger.limit(of: .connections) / 2 else { return }
         buffer = ledger.claim(of: .anonymous, for: .connections)
         // Charge for two buffers, because a second one is allocated while a handler still holds the first.

@@ -179,7 +179,7 @@ final class GracefulClose: ChannelDuplexHandler {
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
         guard mode != .input else { return context.close(mode: mode, promise: promise) }
         guard case .open = state else {
-            // It is closing already; `promise` is fulfilled with the end of the connection.
+            // The connection is already closing; `promise` is fulfilled when it has closed.
             return context.channel.closeFuture.cascade(to: promise)
         }
         guard unsentResponses > 0 || isReceivingRequest || !requests.isEmpty else {

@@ -2,9 +2,9 @@ internal import NIOCore
 
 /// Closes a connection of HTTP/2 after its client has received every response, and in bounded time.
 ///
-/// Hummingbird sends GOAWAY with a ping, and closes when the ping is answered and the last stream has ended. That alone
-/// waits forever for a silent client, and drops what a slow client has not received. This handler sees the bytes of the
-/// connection, and does for it what ``GracefulClose`` does for HTTP/1.
+/// Hummingbird sends GOAWAY with a ping, and closes when the ping is answered and the last stream has ended. On its
+/// own, it would wait forever for a silent client, and drop data that a slow client has not received. This handler
+/// works on the raw bytes of the connection, and is the HTTP/2 counterpart of ``GracefulClose``.
 final class HTTP2Close: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundIn = IOData

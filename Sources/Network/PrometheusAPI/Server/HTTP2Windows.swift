@@ -5,10 +5,10 @@ internal import Scheduling
 
 /// Widens the flow-control windows of a connection, so that a distant client can send more than 64 KiB in a round trip.
 ///
-/// The framework has no setting for them (RFC 9113, 6.9). A stream gets its large window only when
-/// its handler reads a long body, and while the ledger has room. Sending WINDOW_UPDATE for a stream
-/// whose last frame has arrived is an error, and the framework does not say when that is; so this
-/// handler reads the frame headers before the framework gets them.
+/// Hummingbird has no setting for the window sizes (RFC 9113, 6.9). A stream gets its large window only when its
+/// request handler reads a long body, and while the memory ledger has room. It is an error to send WINDOW_UPDATE for a
+/// stream whose last frame has arrived, but Hummingbird does not report that arrival. So this handler reads the frame
+/// headers before Hummingbird gets them.
 final class HTTP2Windows: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -102,7 +102,8 @@ final class HTTP2Windows: ChannelInboundHandler {
             send(passedSize, to: id)
             return true
         }
-        // Large windows are only an optimization, so they leave half of the limit for long request heads.
+        // Large windows are only an optimization, so they are granted only while connections use less than half of
+        // their memory limit. The other half is left for long request heads.
         guard ledger.size(of: .connections) < ledger.limit(of: .connections) / 2 else {
             return false
         }

@@ -56,7 +56,7 @@ struct NegotiatedConnections: ServerChildChannel {
     }
 
     func handle(value: Value, logger: Logger) async {
-        // Failed handshakes are reported where TLS is added.
+        // The error is ignored, because the code that adds TLS to the connection reports failed handshakes.
         let version = await withTaskCancellationHandler {
             try? await value.version.get()
         } onCancel: {

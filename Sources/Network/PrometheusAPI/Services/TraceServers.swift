@@ -3,7 +3,9 @@ internal import Synchronization
 
 /// The Jaeger servers that the operator has configured for tenants.
 package final class TraceServers: Sendable {
-    /// Sends the parameters of a search, and returns the body of the response; the closure gets the size of each part.
+    /// A function that sends a search with the given parameters, and returns the body of the response.
+    ///
+    /// Its closure argument is called with the size in bytes of each part of the body.
     package typealias Search =
         @Sendable ([(String, String)], @escaping @Sendable (Int) throws -> Void) async throws ->
         [UInt8]

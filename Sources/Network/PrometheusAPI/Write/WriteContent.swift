@@ -21,7 +21,9 @@ enum WriteContent {
         return compression
     }
 
-    /// Accepts only snappy for remote write; clients that try another compression need the refusal to fall back.
+    /// Returns the compression of a remote write request, and refuses anything but snappy.
+    ///
+    /// A client that tries another compression falls back to snappy only if it gets this refusal.
     static func compression(_ headers: HTTPFields) throws(WriteFailure) -> BodyCompression {
         guard let encoding = headers[.contentEncoding] else { return .snappy }
         guard BodyCompression(name: encoding) == .snappy else {

@@ -19,7 +19,7 @@ package struct WriteEndpoint: Sendable {
     /// Milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64
 
-    /// The maximum size in bytes of a body for which memory is reserved at once.
+    /// The maximum number of bytes that are reserved for a body before they have arrived.
     private static let usualBodySize = 1 << 20
 
     package init(

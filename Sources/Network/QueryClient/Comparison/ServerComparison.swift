@@ -53,7 +53,7 @@ package struct ServerComparison: Sendable {
         self.time = time
     }
 
-    /// The queries that cost the first server the most lately.
+    /// Fetches the most expensive recent queries from the first server.
     ///
     /// - Throws: ``QueryFailure``.
     package func topQueries(

@@ -73,7 +73,7 @@ enum PrettyAnswer {
         return String(heights.map { $0 < 0 ? " " : bars[$0] })
     }
 
-    /// Formats a number with five significant digits, or with all digits before the decimal point.
+    /// Formats a number with five significant digits; numbers from 10,000 to below 10^15 are rounded to an integer.
     private static func short(_ number: Double) -> String {
         guard number.isFinite else { return number.isNaN ? "NaN" : number < 0 ? "-Inf" : "+Inf" }
         return String(format: 1e4..<1e15 ~= number.magnitude ? "%.0f" : "%.5g", number)
