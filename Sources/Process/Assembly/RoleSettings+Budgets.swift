@@ -27,7 +27,8 @@ extension RoleSettings {
         let isShared = roles == .all
         ingestion.maximumMemory = isShared ? max(usable / 3, usable / 2 - 128 << 20) : usable / 2
         ingestion.maximumBlockMemory = usable / (isShared ? 12 : 8)
-        // A block takes about four times its largest series, and a single process may flush and merge at once.
+        // A block needs about four times as much memory as its largest series, and a process with all roles may flush
+        // and merge at the same time.
         let seriesSize = usable / (isShared ? 48 : 16)
         ingestion.maximumSeriesSize = seriesSize
         lower(\.ingestion.pieceSize, to: callBufferSize)

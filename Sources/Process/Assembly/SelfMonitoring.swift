@@ -6,7 +6,7 @@ package import MetricsModel
 internal import ServiceLifecycle
 package import Telemetry
 
-/// Stores the metrics of the process itself, so that a first query finds something.
+/// Stores the metrics of the process itself, so that a new user's first query finds data.
 package struct SelfMonitoring: Service {
     let writer: TenantWriter
     let registry: PrometheusMetricsRegistry

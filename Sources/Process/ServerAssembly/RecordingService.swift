@@ -61,7 +61,7 @@ package final class RecordingService: Service {
             await PeriodicJob(every: .seconds(1), startsAtOnce: true, on: builder.clock).run {
                 [self] in
                 let limits = builder.limits
-                // During an outage the list may lack tenants, so none is forgotten.
+                // Only add to the known tenants, because `allTenants` may omit some during an outage.
                 if limits.defaults.recordServices { known.formUnion(await allTenants()) }
                 let wanted = Set(
                     known.union(limits.overrides.keys).filter {

@@ -12,7 +12,7 @@ package struct RingDistributor: Sendable {
     /// The services that have to stop after the HTTP server, and before the transport.
     package let services: [any Service]
 
-    /// - Parameter process: Where others reach this process.
+    /// - Parameter process: The role and address that this process announces to other processes.
     package init(
         _ server: ServerBuilder,
         as process: KnownProcess,

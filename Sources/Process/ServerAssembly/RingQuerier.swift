@@ -25,7 +25,7 @@ package struct RingQuerier: Sendable {
     package private(set) var ruleServices: [any Service] = []
 
     /// - Parameters:
-    ///   - process: Where others reach this process.
+    ///   - process: The role and address that this process announces to other processes.
     ///   - peers: The queriers that compute parts of large queries; nil if this querier does not split queries.
     ///   - rules: Evaluated only if the process evaluates rules.
     package init(

@@ -122,7 +122,7 @@ struct ServiceProcess {
         )
     }
 
-    /// Where others reach this process.
+    /// The role and address that this process announces to other processes.
     func known(as role: KnownProcess.Role) -> KnownProcess {
         KnownProcess(
             role,

@@ -10,7 +10,7 @@ package import StorageSchema
 /// The store in the configuration: SQLite or PostgreSQL.
 package struct Store: Sendable {
     package let kind: any SQLStore & RoleStore
-    /// nil for SQLite and for commands.
+    /// The watch for failovers of the database; nil for SQLite and for command-line tools.
     private(set) var failover: FailoverWatch?
 
     /// - Parameters:

@@ -46,7 +46,10 @@ struct BucketWatch: Service {
         }
     }
 
-    /// Logs only refusals, because `StoreWatch` reports a database that does not answer.
+    /// Reads the state of the bucket from the catalog; nil if that fails.
+    ///
+    /// An error is logged only if the database refused the read, because `StoreWatch` reports a database that does not
+    /// answer.
     private func readState(_ reminder: inout Reminder) async -> BucketState? {
         do {
             return try await store.objectCatalog.state()

@@ -8,7 +8,7 @@ extension RoleBuilder {
     ///
     /// - Parameters:
     ///   - bucket: nil if no bucket is configured; the process then only checks whether the catalog refers to one.
-    ///   - requests: The requests of the compactor to the same bucket.
+    ///   - requests: The same bucket, wrapped to measure how long the compactor waits for it.
     ///   - compacts: Whether the process compacts, and so also moves blocks and sweeps.
     package func services(
         of bucket: (any ObjectStore)?,

@@ -3,7 +3,7 @@ package import MetricsModel
 internal import PromQL
 
 extension DeletionSupport {
-    /// Reads the selectors of deletion requests as PromQL.
+    /// Creates the deletion support, which parses the selectors of deletion requests as PromQL.
     package static func parsing(
         storeSamples: (@Sendable (TenantID) async throws -> Void)?
     ) -> DeletionSupport {

@@ -4,7 +4,7 @@ package import MetricsModel
 internal import PromQL
 
 extension RetentionSupport {
-    /// Reads the selectors of earlier policies as PromQL.
+    /// Creates the retention support, which parses the selectors of earlier retention policies as PromQL.
     package static func parsing(
         store: any RetentionStore,
         onEvent: @escaping @Sendable (TenantID, RetentionEvent) -> Void

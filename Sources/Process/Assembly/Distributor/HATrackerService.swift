@@ -15,7 +15,7 @@ struct HATrackerService: Service {
     let clock: any ProcessClock
     let logger: Logger
 
-    /// The number of polls per read of all rows; the other polls read only recently written rows.
+    /// One in this many polls reads all election rows; the other polls read only recently written rows.
     private static let pollsForAll = 12
     /// Longest time between two rounds.
     private static let longestTick = Duration.seconds(1)
@@ -31,12 +31,13 @@ struct HATrackerService: Service {
         var isAway = false
         await PeriodicJob(every: tick, startsAtOnce: true, on: clock).run {
             do {
-                // A round without a poll may not call the store at all.
+                // Only a poll shows that the store is available again, because other rounds might not call the store.
                 let isPoll = uptime >= nextPoll
                 if isPoll {
                     let begin = uptime
                     nextPoll = begin + jittered(pollInterval)
-                    // The span gets a 30 s margin, because a transaction can commit rows older than the last poll.
+                    // Read 30 s further back than the last poll, because a transaction that commits after that poll can
+                    // contain rows with an earlier time.
                     let span = polls % Self.pollsForAll == 0 ? nil : lastRead.map { begin - $0 }
                     let rows = try await distributor.readElectionRows(
                         changedWithin: span.map { $0 + .seconds(30) },

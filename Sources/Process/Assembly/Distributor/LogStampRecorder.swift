@@ -5,17 +5,18 @@ internal import HashRing
 internal import ServiceLifecycle
 internal import Synchronization
 
-/// Records the ingesters' log stamps while the ring is unavailable, and sends each ingester its last seen stamp.
+/// Collects the ingesters' log stamps while the ring cannot be read, and sends each ingester the last stamp that was
+/// seen from it.
 ///
-/// A stamp increases as the log grows. So an ingester can detect that it has started from a disk snapshot that was
-/// taken during an outage of the store.
+/// A log stamp is a number that increases as the write-ahead log grows. By comparing stamps, an ingester can detect
+/// that it has started from a disk snapshot that was taken during an outage of the store.
 package final class LogStampRecorder: Service {
     private struct State {
         /// The stamps by log ID; a stamp is dropped when its ingester has confirmed it after the outage.
         var stamps: [String: Int64]
-        /// The logs whose ingesters have not answered the last call yet.
+        /// The log IDs of the ingesters to which a call is in flight.
         var asked: Set<String> = []
-        /// The uptime until which all ingesters are asked.
+        /// The uptime until which all ingesters are asked for their stamps; each failed read of the ring extends it.
         var watchesUntil = Int64.min
     }
 
@@ -33,7 +34,8 @@ package final class LogStampRecorder: Service {
         state = Mutex(
             State(stamps: builder.copies?.load([String: Int64].self, from: .stamps) ?? [:])
         )
-        // Within this time, either the next read of the ring fails too, or heartbeats store the stamps again.
+        // Collect stamps for one heartbeat timeout after a failed read of the ring. By then, either the next read has
+        // failed too, or the ingesters' heartbeats save the stamps in the store again.
         let time = builder.settings.membership.heartbeatTimeout.milliseconds
         watch.observe { [weak self] event in
             guard let self, case .readingFailed = event else { return }

@@ -9,7 +9,7 @@ package protocol ProcessDisk: Sendable {
     /// - Parameter queueSize: The maximum number of bytes that wait to be written.
     func openLog(sync: FileLog.Sync, queueSize: Int) throws -> any ReplayableLog
 
-    /// Reads the identity of the open log; a log without segments of an earlier process gets a new one.
+    /// Reads the identity of the open log; the log gets a new identity if no earlier process has left segments in it.
     func openLogIdentity(hasSegments: Bool) throws -> any LogIdentity
 
     func openFlushArchive() -> any FlushArchive

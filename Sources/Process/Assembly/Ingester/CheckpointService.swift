@@ -10,7 +10,7 @@ struct CheckpointService: Service {
     let clock: any ProcessClock
     let logger: Logger
 
-    /// How often the ingester is asked; it decides whether a checkpoint is due.
+    /// How often the ingester checks whether a checkpoint is due.
     private static let interval = Duration.milliseconds(250)
 
     func run() async throws {

@@ -247,7 +247,8 @@ struct IngesterNode: Sendable {
     ) -> IngestionSettings {
         var ingestion = settings.ingestion
         ingestion.uptime = { [start = clock.uptime] in clock.uptime - start }
-        // A distributor sends a withdrawal only after its slowest replica has answered.
+        // Allow more time for withdrawing refused samples: a distributor withdraws them only after its slowest replica
+        // has answered, which can take the whole write timeout.
         ingestion.withdrawalTime += settings.writeTimeout.milliseconds
         ingestion.pause = { try? await clock.sleep($0) }
         ingestion.flushSpread = min(

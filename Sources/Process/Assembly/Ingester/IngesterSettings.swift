@@ -21,7 +21,7 @@ package struct IngesterSettings: Sendable {
     package var maxMemory = 0
     /// The number of tokens that a new ingester takes on the ring.
     package var tokenCount = TokenChoice.defaultCount
-    /// The limits on how long and how many bytes of flushed blocks stay on the local disk.
+    /// The limits on the age and the total size of the flushed blocks that are kept on the local disk.
     package var keeping = FlushKeeper.Settings()
 
     /// Tenants' flushes are spread over the block duration divided by this value, or over 5 min if that is shorter.

@@ -23,7 +23,8 @@ struct LogStampService: Service {
             let end = node.logEnd
             guard end != stamped, isCompared() else { return }
             do {
-                // The stamp follows the clock, so that a restored disk also overtakes the stamps of its other copies.
+                // The stamp follows the wall clock, so that the next stamp of a restored disk is higher than any stamp
+                // that another copy of that disk has written.
                 let now = clock.wallClock
                 try await node.saveIdentity { state in
                     state.stamp = max(state.stamp + 1, now)

@@ -43,7 +43,7 @@ struct RingMemberService: Service {
         // A failure is harmless: the next run then only has to use the same instance name.
         try? name.remove()
         guard control.wantsStop else { return }
-        // The operator ends the process. If it ended by itself, a supervisor would start it again.
+        // Wait for the operator to stop the process. If the process exited by itself, a supervisor would restart it.
         readiness.set(
             Self.condition,
             .notReady(reason: "left the ring; the process can be stopped")

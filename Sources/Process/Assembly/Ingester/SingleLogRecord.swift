@@ -46,7 +46,7 @@ final class SingleLogRecord: Sendable {
     /// Compares store and log, which records a loss if there is one.
     func begin(isDamaged: Bool) async throws {
         let found = node.identity.initial
-        // A `FlushKeeper` stores lost blocks again, so with one the store's progress is not compared here.
+        // If there is a `FlushKeeper`, it stores lost blocks again, so the store is not checked for lost flushes here.
         let stored = node.keeper == nil ? found.storedThrough : 0
         let log = SingleLog(id: node.identity.id, stamp: found.stamp, storedThrough: stored)
         try await store.begin(log, isDamaged: isDamaged, at: start)

@@ -4,10 +4,11 @@ internal import HashRing
 internal import MetricsModel
 internal import Synchronization
 
-/// Refuses a tenant's writes to an ingester outside its shard until queriers know that they must ask all ingesters.
+/// Refuses the writes of a tenant whose shard does not include this ingester, until queriers know that they must ask
+/// all ingesters.
 ///
-/// The gate announces this to queriers through a lease, and allows them time to see it. Times are the process uptime in
-/// milliseconds.
+/// The gate tells queriers to ask all ingesters by holding a lease, and allows them time to see that lease. Times are
+/// the process uptime in milliseconds.
 final class StrayWriteGate: Sendable {
     private struct State {
         /// Whether the last read of the ring has succeeded.
@@ -25,7 +26,7 @@ final class StrayWriteGate: Sendable {
     private let clock: any ProcessClock
     private let state = Mutex(State())
 
-    /// How long after a refusal the sender's next attempt is expected.
+    /// For how long after a refused write the gate expects the client to retry, in milliseconds.
     private static let retryTime: Int64 = 3_600_000
 
     init(on watch: RingWatch, _ builder: RoleBuilder) {

@@ -52,7 +52,8 @@ final class RingMemory: Sendable {
 
     /// Finds the ingester registrations that the database has lost, and records them in the database.
     ///
-    /// An ingester calls it before each registration, which could give out a lost epoch again.
+    /// An ingester calls this method before each registration, because the database could otherwise assign the epoch of
+    /// a lost registration again.
     func compare() async throws {
         let known = known
         guard !known.instances.isEmpty else { return }

@@ -23,7 +23,8 @@ struct CatalogWatch: Service {
                 // The result is ignored, because `LossWatch` reports the recorded losses.
                 _ = try await store.checkCatalog(onlyIfDue: true)
             } catch {
-                // Log only refusals, because `StoreWatch` reports a database that does not answer.
+                // Log only if the database refused the check, because `StoreWatch` reports a database that does not
+                // answer.
                 guard let cause = (error as? StoreError)?.refusal else { return }
                 if reminder.isDue(while: true) {
                     logger.warning(

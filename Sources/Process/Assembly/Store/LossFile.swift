@@ -10,9 +10,11 @@ struct LossFile: Sendable {
     struct Contents: Sendable, Equatable {
         /// The random name of the database's cluster.
         var cluster: String
-        /// When this disk was first used with the database, if the database already had blocks; otherwise 0.
+        /// The time at which this disk was first used with the database, if the database already had blocks; otherwise
+        /// 0.
         ///
-        /// The disk knows nothing of those blocks, except that a new database lacks them.
+        /// If the database is later replaced by a new one, everything before this time is recorded as lost, because the
+        /// disk has no details of those earlier blocks.
         var earlierBlocksEnd: Int64
         /// When an import last stored a block in the database, as of the last poll; 0 if none has.
         var latestImport: Int64 = 0

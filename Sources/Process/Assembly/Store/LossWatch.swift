@@ -41,7 +41,8 @@ package struct LossWatch: Service {
                 }
                 try await copy.refresh()
             } catch {
-                // Log only refusals, because `StoreWatch` reports a database that does not answer.
+                // Log only if the database refused the call, because `StoreWatch` reports a database that does not
+                // answer.
                 if let cause = (error as? StoreError)?.refusal, refusals.losses.isDue(while: true) {
                     logger.warning(
                         "cannot update the list of losses",
@@ -54,8 +55,8 @@ package struct LossWatch: Service {
             count.record(losses.count)
             for loss in losses where !reported.contains(loss) { logger.report(loss) }
             reported = Set(losses)
-            // Unknown objects are not saved: the bucket itself is their record, and a recovery ends that loss without
-            // an acknowledgement.
+            // Do not save losses with the cause `objectsUnknown`: the objects in the bucket are the evidence of such a
+            // loss, and a recovery ends it without an operator's acknowledgement.
             known?.losses = losses.filter { $0.cause != .objectsUnknown }
             if let known, known != saved, save(known, &reminder) { saved = known }
         }

@@ -44,7 +44,7 @@ package struct ShardComparison: Service {
             )
             shards.trust(until: state.trustedUntil)
             shards.setAnnounced(state.mayWrite)
-            // Ingesters log stray writes themselves.
+            // Ignore the digest that signals writes outside a tenant's shard, because ingesters log those themselves.
             let hasOtherSizes = (others ?? []).contains {
                 $0 != own && $0 != ShardLeases.strayDigest
             }

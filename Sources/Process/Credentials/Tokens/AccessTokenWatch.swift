@@ -46,7 +46,9 @@ package final class AccessTokenWatch: Service {
     ///
     /// It is short, so that new tokens and revocations take effect quickly.
     private static let interval = Duration.seconds(1)
-    /// The number of polls per read of all tokens: a restored backup may have the known version with other tokens.
+    /// One in this many polls reads all tokens, even if the version of the token list has not changed.
+    ///
+    /// A restored backup may have the same version number but different tokens.
     private static let pollsForAll = 30
     /// The maximum number of revoked tokens that are remembered.
     private static let maximumRevoked = 10_000
@@ -152,8 +154,9 @@ package final class AccessTokenWatch: Service {
         }
     }
 
-    /// Logs changes to the tokens; their creator has access to the store, so the servers' logs serve as the audit
-    /// trail.
+    /// Logs which tokens were created and revoked.
+    ///
+    /// The servers' logs serve as the audit trail, because whoever creates tokens can also change the store.
     ///
     /// - Parameter isOnward: Whether the store cannot have lost commits, so that the tokens that are gone were revoked.
     /// - Returns: The IDs of the tokens that are gone.

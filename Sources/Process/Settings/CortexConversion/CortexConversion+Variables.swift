@@ -56,7 +56,7 @@ extension CortexConversion {
         depth: Int = 0
     ) -> YAMLNode {
         guard let entries = node.mapping else { return node }
-        // Limits are below a section and a tenant; only hard limits for all tenants are right below their section.
+        // Limits are nested as `section.tenant.limit`, except for those for all tenants in `hard_limits.limit`.
         let hasLimits = depth == 2 || section == "hard_limits"
         let expanded = entries.compactMap { entry -> YAMLNode.Entry? in
             if let section, hasLimits {

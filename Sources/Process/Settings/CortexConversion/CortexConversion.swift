@@ -120,7 +120,7 @@ package struct CortexConversion: Sendable {
         guard let text = value.text(as: spelling.form ?? Self.key(named: key).property.form) else {
             return omit(place, line, "expected a single value")
         }
-        // Omit 3: it is the default of a cluster, and a single `engram` would refuse it.
+        // Omit a replication factor of 3: it is the default of a cluster, and a single `engram` would refuse it.
         if key == "ring.replicationFactor", text == "3" { return }
         guard spelling.form != .boolean || value.boolean != nil else {
             return omit(place, line, "expected true or false")
