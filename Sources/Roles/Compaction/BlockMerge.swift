@@ -51,7 +51,7 @@ public struct BlockMerge: ~Copyable, Sendable {
 
     /// - Parameters:
     ///   - blocks: At least one. If blocks differ in a sample, the first one wins.
-    ///   - metadata: The metadata of all blocks' metrics; each merged block gets that of its own metrics.
+    ///   - metadata: The metric metadata of all input blocks; each merged block gets the entries for its metrics.
     public init(
         _ blocks: [BlockDirectory],
         of tenant: TenantID,

@@ -27,7 +27,9 @@ public struct CompactionDay: Sendable, Hashable {
         )
     }
 
-    /// Interleaves the days of tenants by their merged bytes, so that a large tenant does not hold up the others.
+    /// Interleaves the days of tenants, so that a large tenant does not hold up the others.
+    ///
+    /// The days are ordered by the total bytes that their tenant will have merged once that day is done.
     ///
     /// - Parameter days: The days in reverse processing order, which is also the order of the result.
     static func interleaved(_ days: [Self], sizes: [Self: Int]) -> [Self] {

@@ -135,7 +135,8 @@ public struct CompactionPlan: Sendable, Equatable {
         guard fresh.count <= settings.maximumInputs else {
             return [.merge(smallest(settings.maximumInputs, of: fresh), level: windowLevel)]
         }
-        // A few more bytes may be rewritten if the day has many small blocks.
+        // If the day already has many blocks, allow rewriting more bytes than the late blocks have, so that small day
+        // blocks do not pile up.
         let spare = merged.count > lateCount ? min(smallSize, size(merged) / 16) : 0
         var left = isQuiet ? max(size(fresh), spare) : 0
         let taken = merged.sorted { ($0.size, $0.id) < ($1.size, $1.id) }
@@ -161,7 +162,8 @@ public struct CompactionPlan: Sendable, Equatable {
         return byWindow.sorted { $0.key < $1.key }.compactMap { number, blocks in
             let (end, overflows) = ((number + 1).multipliedReportingOverflow(by: window))
             let isComplete = !overflows && isOver(end, now, settings.delay)
-            // Results of early merges wait for the complete window, so that samples are not rewritten each time.
+            // A block that was already merged within its window waits until the window is complete, so that its samples
+            // are not rewritten by every early merge.
             let due = blocks.filter {
                 isComplete
                     || $0.level < windowLevel && isOver($0.range.end, flushedUntil, comparisonTime)

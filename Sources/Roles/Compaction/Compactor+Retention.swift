@@ -52,7 +52,8 @@ extension Compactor {
             return try await plan(policy, of: tenant, support)
         }
         let sleep: (Duration) async throws -> Void = { [clock] in try await clock.sleep(for: $0) }
-        // A failover may have lost a longer retention. The check for lost commits then restarts the change delay.
+        // Plan only after the check for lost commits. A failover may have lost a policy with a longer retention, and
+        // the check then restarts the delay before the current policy removes samples.
         return try await follower.inCheckedTerm(sleep: sleep) {
             try await plan(policy, of: tenant, support)
         }

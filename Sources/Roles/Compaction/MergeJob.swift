@@ -13,7 +13,8 @@ struct MergeJob {
     let level: Int
     let lease: Lease
 
-    /// The memory in bytes for a directory, plus that for its label names while the merged block is written.
+    /// The bytes of memory for a block directory, including what its label names need while the merged block is
+    /// written.
     private static func size(of directory: BlockDirectory) -> Int {
         directory.memorySize + 256 * directory.labelNameCount
     }
@@ -84,7 +85,8 @@ struct MergeJob {
         )
         var peakMemory = 0
         var children: [BlockRecord] = []
-        // The maximum is safe, because no parent overlaps a deletion that it has not seen; see `Compactor.jobs(of:)`.
+        // Taking the highest `deletionsSeen` is safe, because no parent overlaps a deletion that still has to be
+        // applied to it; see `Compactor.jobs(of:)`.
         let seen = parents.map(\.deletionsSeen).max() ?? 0
         while true {
             try Task.checkCancellation()

@@ -133,7 +133,8 @@ struct RetentionPass {
             lease: lease
         )
         let children = try await job.stageChildren { _ in }.children
-        // The children have seen the same deletions, and the store refuses if the block has seen more since.
+        // The children keep the block's `deletionsSeen`. The store refuses the replacement if another deletion has been
+        // applied to the block meanwhile.
         try await store.replace([block], with: children, under: lease, grace: settings.grace)
         return children
     }

@@ -3,12 +3,12 @@ internal import MetricsModel
 
 /// Decides which of a tenant's samples retention removes: those that none of its recent policies keeps.
 ///
-/// A block loses a series only when the whole block is past that series' retention period, so the block is rewritten
-/// once for each period.
+/// A series is removed from a block only when the whole block is past that series' retention period. So a block is
+/// rewritten once for each distinct retention period.
 struct RetentionPlan: Sendable {
     /// The blocks that lose the same series.
     struct Step: Sendable {
-        /// The times of the blocks' last samples.
+        /// The time range that contains the last sample of each of these blocks.
         let range: TimeRange
         /// The expired series under each policy, the current policy first; no entry is empty.
         let expired: [ExpiredSeries]
@@ -18,7 +18,10 @@ struct RetentionPlan: Sendable {
         /// The digest that a block is marked with after the step.
         var digest: Int64 { Set(expired.map(\.digest)).reduce(0, &+) }
 
-        /// The marks of blocks that need no rewrite, because the step removes no more than any single policy.
+        /// The digests that mark a block as needing no rewrite in this step.
+        ///
+        /// They include the digest of each single policy, because the step removes only series that all policies
+        /// remove.
         var finishedDigests: [Int64] { [digest] + expired.map(\.digest) }
     }
 

@@ -7,7 +7,7 @@ extension Distributor {
     ///
     /// - Parameters:
     ///   - body: A snappy block with a remote-write request.
-    /// - version: Version of the message in the block.
+    ///   - version: The remote-write version of the message in `body`.
     ///   - now: Wall clock, in milliseconds since the Unix epoch.
     /// - Returns: The counts of written and refused data; written data is on a quorum of ingesters.
     public func push(

@@ -229,7 +229,7 @@ public final class Distributor: Sendable {
 
     /// Decodes a body.
     ///
-    /// Its size is checked and counted before any memory is allocated.
+    /// The decompressed size is checked and counted against the in-flight limit before any memory is allocated.
     func receive(
         _ body: UnsafeRawBufferPointer,
         by reader: some WriteRequestReader,
@@ -280,7 +280,8 @@ public final class Distributor: Sendable {
         of whole: ReceivedRequest,
         from sender: TenantID
     ) -> ReceivedRequest {
-        // Charge without a limit check: the whole request may use up the limit, so every retry would be refused.
+        // Charge without a limit check. The whole request may already use up the limit, and a check would then refuse
+        // this part on every retry.
         let claim = ledger.claim(of: sender, for: .writes)
         claim.add(part.size)
         return ReceivedRequest(

@@ -8,8 +8,9 @@ public struct DistributorSettings: Sendable, Equatable {
     /// Largest body of a request as it arrives, bytes.
     public var maximumRequestSize = 32 << 20
     public var requestLimits = WriteRequestLimits()
-    /// The limit on the compressed plus decompressed bytes of all requests, which count until their last replica has
-    /// answered.
+    /// The in-flight limit on the compressed plus decompressed bytes of all requests.
+    ///
+    /// A request counts until its last replica has answered.
     ///
     /// A single larger request is accepted while there is no other. Tenants with less than their share may exceed the
     /// limit by a quarter; the same holds for the limit on requests.
@@ -24,11 +25,15 @@ public struct DistributorSettings: Sendable, Equatable {
     ///
     /// Beyond that, requests wait for all replicas.
     public var maximumBackgroundWrites = 1024
-    /// The maximum number of series cached as checked and sent, in both generations; an entry takes 21 to 43 bytes.
+    /// The maximum number of series for which the distributor remembers that it has checked and sent their labels.
     ///
-    /// If a tenant has more than half as many series, their labels are checked and sent again at each scrape.
+    /// The limit covers both generations of the cache together; an entry takes 21 to 43 bytes.
+    ///
+    /// If a tenant has more series than half of the limit, their labels are checked and sent again at each scrape.
     public var maximumKnownSeries = 32 << 20
-    /// The maximum number of cached relabelling results, in both generations; an entry takes 32 to 64 bytes.
+    /// The maximum number of cached relabelling results.
+    ///
+    /// The limit covers both generations of the cache together; an entry takes 32 to 64 bytes.
     public var maximumRelabeledSeries = 16 << 20
     /// The `Retry-After` delay that clients get with a temporary error.
     public var retryAfterSeconds = 5

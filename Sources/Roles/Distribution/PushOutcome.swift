@@ -69,7 +69,7 @@ public enum PushError: Error, Equatable, CustomStringConvertible {
     case tooLarge(String)
     /// A limit of this process is reached; a later try succeeds.
     case overloaded(what: String, limit: Int, retryAfterSeconds: Int)
-    /// The tenant has sent more than its rate, and the same request is accepted later; or it may not write at all.
+    /// The tenant has exceeded its rate limit, and a retry is accepted later; or the tenant may not write at all.
     case rateLimited(RateLimited)
     /// A quorum of ingesters did not store it. A later try may succeed, and stores nothing twice.
     case unavailable(accepted: Int, required: Int, cause: String, retryAfterSeconds: Int)

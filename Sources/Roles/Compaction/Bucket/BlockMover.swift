@@ -27,7 +27,8 @@ package struct BlockMover: Sendable {
 
     package init(_ uploader: BlockUploader) { self.uploader = uploader }
 
-    /// Moves all blocks that are due, unless blocks were moved back.
+    /// Moves all blocks that are due to the bucket; does nothing once an operator has moved blocks back to the
+    /// database.
     ///
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere` or ``NotOwner`` if the failure is not specific to
     ///   one block.

@@ -70,7 +70,7 @@ package struct BucketDescriber: Sendable {
     func describe(_ applied: AppliedRetention, in keys: ObjectKeys) async throws {
         let key = keys.retention(named: applied.name)
         do {
-            // A restored database may have an earlier time than the bucket.
+            // Keep the bucket's record unless this one is newer, because a restored database may have an outdated time.
             let stored = try await bucket.objects.document(AppliedRetention.self, at: key)
             if let stored, stored.time >= applied.time { return }
         } catch is DamagedDocument {}
@@ -119,7 +119,8 @@ package struct BucketDescriber: Sendable {
         let retired = try await bucket.catalog.unmarkedObjects(limit: limit)
         guard !retired.isEmpty else { return false }
         try await BucketOwner(bucket).require()
-        // A recovery skips marked objects, so the bucket first needs the policies that have replaced them.
+        // Write the retention policies before the retirement marks: a recovery skips marked objects, so it needs the
+        // policies that removed series from them.
         try await describeRetentions()
         _ = try await retired.mapTogether { object in
             let mark = RetirementMark(successors: object.successors)

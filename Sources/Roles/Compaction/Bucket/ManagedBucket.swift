@@ -6,7 +6,7 @@ package struct ManagedBucket: Sendable {
     package let settings: MovingSettings
     package let catalog: any ObjectCatalog
     package let objects: any ObjectStore
-    /// The time between two rounds of the work.
+    /// The time between two rounds of bucket maintenance.
     let interval: Duration
     let now: @Sendable () -> Int64
     let random: @Sendable () -> UInt64
@@ -17,7 +17,7 @@ package struct ManagedBucket: Sendable {
     static let pageSize = 1000
 
     /// - Parameters:
-    ///   - compaction: Says how leases are held.
+    ///   - compaction: Supplies the holder name and the duration of leases.
     ///   - now: Milliseconds since the Unix epoch.
     ///   - clock: Measures the time until leases are renewed.
     package init(

@@ -4,12 +4,12 @@ internal import RemoteWrite
 
 /// HA deduplication: elections that need the store, and the replay of the failover buffer after them.
 extension Distributor {
-    /// The maximum number of attempts of an action that concurrent elections keep interrupting.
+    /// The maximum number of attempts of a write or a manual election, if concurrent elections keep interrupting it.
     private static let maximumSettlements = 4
     /// The maximum number of elections that are written to the store at the same time.
     private static let maximumConcurrentChanges = 8
 
-    /// Stores or answers a request once the election of its HA cluster is decided.
+    /// Waits until the election of a request's HA cluster is decided, and then stores or deduplicates the request.
     func sendSettled(_ unsettled: UnsettledWrite) async throws(PushError) -> PushOutcome {
         for _ in 0..<Self.maximumSettlements {
             if let failure = await settle(unsettled.claim, at: unsettled.now) {

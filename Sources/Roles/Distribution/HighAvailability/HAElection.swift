@@ -139,7 +139,8 @@ struct HAElection: Sendable, Equatable {
         jitter: Int64,
         by settings: HATrackerSettings
     ) -> HAElectionChange? {
-        // Ages change a little on the way to the store, so small differences are ignored.
+        // Ignore small differences between the two receive times. The time travels to and from the store as an age,
+        // which makes it slightly inexact.
         guard let elected,
             elected.newestSample > elected.storedNewestSample
                 || Self.isMore(
@@ -166,8 +167,8 @@ struct HAElection: Sendable, Equatable {
 
     /// Adopts the row that the store has, unless this distributor knows a newer version.
     ///
-    /// - Parameter expected: The version that a change was to replace, if the row is the answer to that change. If the
-    ///   store has an older version, it was restored from a backup, and its row counts.
+    /// - Parameter expected: If the row is the store's answer to a change, the version that the change expected to
+    ///   replace. A row with an older version means that the store was restored from a backup, and is adopted too.
     /// - Returns: Whether another replica is elected now.
     mutating func adopt(
         _ row: HAElectionRow,
@@ -198,8 +199,8 @@ struct HAElection: Sendable, Equatable {
             new.newestSample = max(new.newestSample, old.newestSample)
             new.startTime = max(new.startTime, old.startTime)
         } else {
-            // Move the start forward: the row's writer may not know the old replica's last samples that were stored
-            // here.
+            // Move `startTime` forward, because the distributor that wrote the row may not know the newest samples that
+            // this distributor has stored from the old replica.
             new.startTime = max(new.startTime, old.newestSample)
         }
         elected = new

@@ -68,7 +68,7 @@ public final class HATracker: Sendable {
                 }
                 add(claim.cluster, to: &state)
             }
-            // Changed in place: a copy for each request would copy all names in it.
+            // Mutate the election in place, because copying it for each request would copy all the names in it.
             let decision = state.clusters[claim.cluster]?.election.receive(
                 from: claim.replica,
                 newestSample: claim.newestSample,
@@ -322,7 +322,8 @@ public final class HATracker: Sendable {
         let hasChanged =
             state.clusters[id]?.election.adopt(row, insteadOf: expected, at: now) ?? false
         if hasChanged {
-            // If this replica was elected only for a moment, its remaining requests may be dropped.
+            // This also cancels the pending replay of a replica that was elected only for a moment, so that its
+            // buffered requests may be dropped.
             state.clusters[id]?.awaitsReplay =
                 state.kept.first(of: id, from: row.replica) != nil
         }

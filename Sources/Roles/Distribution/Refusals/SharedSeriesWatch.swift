@@ -91,7 +91,8 @@ final class SharedSeriesWatch: Sendable {
             if span.last &- span.first < Self.jobTime { restarts = known.restarts }
         }
         if let known, known.isRestarted(by: sample) { restarts = known.restarts + 1 }
-        // Reset the count, because the previous sender may have run for a long time while its series was not watched.
+        // Reset the count in a new sampling period: the series was not watched in between, so the previous sender may
+        // have run for a long time.
         if sample.period != known?.last.period { restarts = 0 }
         if abs(now - queuedAt) >= Self.comparisonInterval, queue(key, of: tenant) { queuedAt = now }
         let others = (known?.senders ?? []).filter { $0 != span.sender }.suffix(Self.maximumSenders)

@@ -307,7 +307,9 @@ extension WritePlan {
 }
 
 extension WritePlan.Target {
-    /// The number that a sample of the batch has in the request; nil if the sample is not in the row that is named.
+    /// Converts the number of a refused sample in the batch to its number in the request.
+    ///
+    /// - Returns: nil if the sample is not in the row that the refusal names.
     fileprivate func requestSample(
         _ refusal: WriteAnswer.Refusal,
         of write: PreparedWrite

@@ -2,7 +2,7 @@ internal import HashRing
 public import MetricsModel
 internal import Synchronization
 
-/// The ring at one moment, with the shards of the tenants that have written since.
+/// A snapshot of the ring, with the cached shards of the tenants that have written since the ring last changed.
 ///
 /// A lookup takes about ten nanoseconds and allocates nothing. The series of the request are then looked up on a ring
 /// that has only the members of the shard.

@@ -2,7 +2,8 @@ internal import HashRing
 
 /// Decides which replicas must withdraw samples that they stored but that the quorum refused.
 ///
-/// A replica keeps a copy on which another request may rely; see `docs/design/merging.md`.
+/// A replica removes a sample only when all requests that wrote it have withdrawn it, because another request may need
+/// the sample for its quorum; see `docs/design/merging.md`.
 struct Withdrawal {
     /// A replica's outcome for its batch.
     enum Reply {

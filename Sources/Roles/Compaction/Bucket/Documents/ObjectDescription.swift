@@ -6,7 +6,7 @@ internal import MetricsModel
 struct ObjectDescription: BucketDocument, Equatable {
     let tenant: TenantID
     let level: Int
-    /// The names of the deletion requests that overlap the block and that the block has already seen.
+    /// The names of the deletion requests that overlap the block and no longer have to be applied to it.
     ///
     /// Names are stored instead of numbers, because a restored or new database reuses numbers for other requests.
     let seenDeletions: [String]

@@ -10,7 +10,9 @@ struct UnconfirmedRequest: BucketDocument, Sendable, CustomStringConvertible {
     let deletion: SeriesDeletion
     /// Whether a restore has brought the deleted series back.
     let isUndone: Bool
-    /// The term that owned the bucket at the time of the request; if it still does, a database copy made the request.
+    /// The term of the database that owned the bucket when the request was made.
+    ///
+    /// If that term still owns the bucket, the request came from a copy of the database.
     let ownerTerm: String
 
     init(_ deletion: SeriesDeletion, isUndone: Bool, in state: BucketState) {

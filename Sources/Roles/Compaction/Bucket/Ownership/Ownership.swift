@@ -3,9 +3,11 @@ internal import JSONCoding
 
 /// Decides whether a database may change its bucket; `docs/design/bucket.md` has the reasons.
 ///
-/// A dump or a copied file knows that it is a copy. A promoted standby looks like a snapshot that runs beside the
-/// original, so in each new term a database first watches the owner mark, and claims it only if nobody renews it. It
-/// need not watch if a process of the former owner has reconnected to it, because a snapshot gets processes of its own.
+/// A restored dump or a copied file has a different identity, so it is recognised as a copy. A promoted standby,
+/// however, looks the same as a disk snapshot that runs beside the original. So in each new term, a database first
+/// watches the owner mark, and claims the bucket only if nobody renews the mark. The wait is skipped if a process that
+/// worked for the former owner has reconnected to this database, because running processes switch to a promoted standby
+/// but never to a snapshot.
 struct Ownership: Equatable, Sendable {
     /// The mark that a database in a new term has found.
     struct Watch: Equatable, Sendable {
@@ -57,7 +59,7 @@ struct Ownership: Equatable, Sendable {
 
     /// - Parameters:
     ///   - found: The mark in the bucket.
-    ///   - fresh: A mark of this database and this moment.
+    ///   - fresh: A new mark with the identity and the current time of this database.
     ///   - former: The database for which this process has last owned the bucket.
     mutating func look(
         at found: OwnerMark?,
@@ -115,7 +117,8 @@ struct Ownership: Equatable, Sendable {
             since: fresh.time
         )
         var watch = watch.flatMap { $0.term == begun.term ? $0 : nil } ?? begun
-        // A renewal of the former term may arrive late, but was written before this term began.
+        // A changed mark shows a rival only if it was written after the watch began. A renewal from this database's
+        // former term may reach the bucket late, but has an earlier time.
         hasRival = found != watch.mark && found.time > watch.began + Self.clockTolerance
         if found != watch.mark || watch.since > fresh.time {
             (watch.mark, watch.since) = (found, fresh.time)

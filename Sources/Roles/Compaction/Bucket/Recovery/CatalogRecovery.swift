@@ -101,7 +101,8 @@ package struct CatalogRecovery: Sendable {
         return report
     }
 
-    /// Adds the policies that have removed series, so that answers from the remaining series keep their warning.
+    /// Adds the retention policies that have removed series to the catalog, so that responses computed from the
+    /// remaining series still carry a warning.
     private func recoverRetentions(
         _ survey: BucketSurvey,
         of keys: ObjectKeys,
@@ -125,7 +126,7 @@ package struct CatalogRecovery: Sendable {
         }
     }
 
-    /// The keys that the store has after the recovery.
+    /// Chooses the object keys that this database uses after the recovery.
     private func chooseKeys(
         _ survey: BucketSurvey,
         _ state: BucketState,
@@ -173,7 +174,7 @@ package struct CatalogRecovery: Sendable {
     private func reclaim(_ state: BucketState) async throws {
         let owner = BucketOwner(bucket)
         guard !bucket.settings.isReadOnly else { return }
-        // A database that has seen the owner at work is a copy, even if the owner is down now.
+        // A database that has seen another one renew the owner mark is a copy, even if that owner is down now.
         let right = try await owner.right(in: state)
         guard right != .owner, right != .copy(.rival) else { return }
         try await owner.succeed(to: state.keys)

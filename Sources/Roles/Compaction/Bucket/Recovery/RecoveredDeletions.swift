@@ -7,15 +7,15 @@ struct RecoveredDeletions: Sendable {
     struct Found: Sendable {
         let deletion: SeriesDeletion
         let name: String
-        /// Whether the database has it, as its own or from an earlier recovery.
+        /// Whether the database has the request, because it made the request or an earlier recovery added it.
         let isKnown: Bool
         /// Whether this database made the request, before or after a restore, so that it applies to the catalog's
         /// blocks.
         let isOwn: Bool
-        /// Whether this recovery brings its series back.
+        /// Whether this recovery undoes the deletion, and so restores the deleted series.
         let isUndone: Bool
 
-        /// Whether it has to be applied to the blocks of the catalog.
+        /// Whether the request has to be applied to the blocks that are already in the catalog.
         var isRepeated: Bool { !isKnown && isOwn && !isUndone }
     }
 
@@ -97,7 +97,8 @@ struct RecoveredDeletions: Sendable {
 
     /// The requests to apply before a block is added to the catalog, and the block's resulting `deletionsSeen`.
     ///
-    /// - Parameter stored: All requests of the tenant in the database; those that are pending apply by themselves.
+    /// - Parameter stored: All requests of the tenant in the database. Pending requests are not returned, because
+    ///   queries and the compactor apply them anyway.
     func toApply(
         to found: FoundBlock,
         stored: [SeriesDeletion]

@@ -23,7 +23,7 @@ package struct RecoveryOptions: Sendable {
 
     package var isDryRun = false
     package var source = Source.predecessor
-    /// Whether deletion requests that the database lacks stay undone.
+    /// Whether the recovery undoes the deletion requests that the database lacks, instead of applying them.
     package var undoesDeletions = false
     /// The operator's choice for unconfirmed requests; without one, a recovery that finds any is refused.
     package var unconfirmed: Unconfirmed?
@@ -51,7 +51,7 @@ package struct RecoveryReport: Sendable, Equatable {
     package var rewrittenCount = 0
     /// The number of blocks in the catalog that recovered blocks had replaced.
     package var replacedCount = 0
-    /// Objects that are not needed, and are removed after the keeping time.
+    /// The number of objects that are not needed, and will be removed after ``MovingSettings/keepingTime``.
     package var releasedCount = 0
     package var undescribedCount = 0
     /// One line for each damaged record of a retention that the operator has chosen to discard.

@@ -27,7 +27,8 @@ struct RecoveryRun {
 
     // MARK: Blocks of the catalog
 
-    /// Applies the deletion requests that a restored database has lost to its blocks, and records all missing requests.
+    /// Applies the deletion requests that a restored database has lost to the blocks of its catalog, and records all
+    /// requests that the database lacks.
     mutating func repeatDeletions(_ onProgress: CatalogRecovery.Progress) async throws {
         let lacking = deletions.all.filter { !$0.isKnown }
         report.deletionCount = lacking.count
@@ -68,7 +69,9 @@ struct RecoveryRun {
         }
     }
 
-    /// Records the losses that the deletions may cause; each listing needs this, because servers keep storing blocks.
+    /// Records a possible data loss for each repeated deletion that overlaps blocks stored after it was requested.
+    ///
+    /// Call it after each listing of the blocks, because servers keep storing new blocks during the recovery.
     private func noteRepeating(_ repeated: [SeriesDeletion], on blocks: [BlockRecord]) async throws
     {
         guard !options.isDryRun else { return }
@@ -253,7 +256,7 @@ struct RecoveryRun {
         try await bucket.catalog.enter(found.block, isDescribed: isRight, insteadOf: lostKey)
     }
 
-    /// Whether the catalog's object for the block is lost, or has seen fewer deletion requests than the found object.
+    /// Whether the catalog's object for the block is lost, or has more deletions left to apply than the found object.
     private func isOutdated(_ same: BlockRecord, by found: FoundBlock) async throws -> Bool {
         guard let key = same.objectKey else { return false }
         guard try await bucket.objects.has(key, size: same.size) else { return true }
@@ -268,7 +271,8 @@ struct RecoveryRun {
             report.undescribedCount += 1
             return
         }
-        // A service with another listing order may list a description apart from its object, so check directly.
+        // Check directly that the object is missing: a service that lists keys in another order than S3 may list a
+        // description apart from its object.
         guard try await !bucket.objects.has(object.key, size: 1) else { return }
         report.fail("the bucket has the description of \(object.key), but the object is lost")
     }

@@ -34,7 +34,9 @@ struct BucketListing {
     private var token: String?
     /// The prefixes that are left to list, beginning with the current one.
     private var prefixes: ArraySlice<String> = [""]
-    /// The pointers to folders that the listing has already covered.
+    /// The keys of pointer objects whose folders need no separate listing, because their blocks were listed already.
+    ///
+    /// See ``ObjectKeys/pointer(to:)``.
     private var needlessPointers: Set<ByteString> = []
     /// The last block of the previous page, held back because the next page may have more of its keys.
     private var unfinished: Block?

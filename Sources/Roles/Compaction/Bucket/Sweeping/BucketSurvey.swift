@@ -146,7 +146,7 @@ package struct BucketSurvey {
         do {
             return try await bucket.objects.document(SeriesDeletion.self, at: key).map {
                 let start = max(0, $0.range.start)
-                // The deletion of a tenant has no end.
+                // The deletion of a whole tenant has an unbounded range, so use the time of the request as its end.
                 let end = $0.range.end == TimeRange.all.end ? $0.requestedAt : $0.range.end
                 return TimeRange(start: start, end: max(start &+ 1, end))
             }

@@ -3,9 +3,10 @@ internal import MetricsModel
 
 /// Compares the bucket with the catalog, and removes the objects that the catalog has released.
 ///
-/// An object is deleted only after the keeping time, so a backup up to that age references only objects that exist.
-/// Release times are in the database, and restoring a backup brings back outdated ones. So each sweep writes its name
-/// to the bucket, and the release times are reset if the next sweep finds a name that its database does not know.
+/// An object is deleted only ``MovingSettings/keepingTime`` after its release, so a database backup up to that age
+/// references only objects that exist. Release times are in the database, and restoring a backup brings back outdated
+/// ones. To detect a restore, each sweep writes its random name to the bucket. If the next sweep finds a name that its
+/// database does not know, it resets the release times.
 package struct BucketSweep: Sendable {
     /// The result of a sweep, in numbers of objects of blocks.
     package struct Report: Sendable, Equatable {
@@ -17,7 +18,7 @@ package struct BucketSweep: Sendable {
         package var result = SweepResult()
         /// The database's right to the bucket; only the owner writes or removes anything.
         package var right = BucketRight.owner
-        /// Whether the bucket was last swept with another state of the database.
+        /// Whether the release times were reset, because the database does not know the last sweep of the bucket.
         package var isRestarted = false
 
         /// The explanation of ``isRestarted`` for operators.
@@ -68,7 +69,9 @@ package struct BucketSweep: Sendable {
             ? false : BucketOwner(bucket).right(in: state) == .owner
     }
 
-    /// Whether the last sweep came too early to tell a lost database from another one that uses the same prefix.
+    /// Whether the last sweep found unknown objects too soon after this database was created to classify them.
+    ///
+    /// They may belong to a lost database, or to a running one that uses the same bucket prefix.
     private func mayHaveMetNeighbour(_ state: BucketState) -> Bool {
         guard state.unknownCount > 0, let age = state.sweepBeganAge else { return false }
         let mark = OwnerMark(state, interval: Int64(bucket.interval / .milliseconds(1)))
@@ -83,7 +86,8 @@ package struct BucketSweep: Sendable {
         report.isRestarted =
             try await catalog.beginSweep(name, found: lastSweep(state.keys), isOwner: isOwner)
             && isOwner
-        // A full bucket refuses the new name; the next sweep also accepts the name that this sweep found.
+        // Ignore the error if a full bucket refuses the new sweep name, because the next sweep also accepts the old
+        // name that this sweep found.
         if isOwner { try? await bucket.objects.put(Array(name.utf8), as: state.keys.sweepMark) }
         var (listing, survey) = (BucketListing(bucket.objects), BucketSurvey(bucket, state))
         var repairs = Repairs()
@@ -110,7 +114,8 @@ package struct BucketSweep: Sendable {
         report.result.unknown = try await survey.finish()
         try await findMissing(name, &report.result)
         try await catalog.finishSweep(name, with: report.result)
-        // Keep the marks if a recovery may follow: it needs those of objects that a restored catalog still refers to.
+        // Keep stale retirement marks if a recovery may follow. The recovery needs the marks of objects that a restored
+        // catalog still refers to.
         if survey.own.count > 0 || !bucket.settings.removesObjects { repairs.staleMarks = [] }
         if isOwner { try await repair(repairs, survey, state.keys) }
         if isOwner, bucket.settings.removesObjects {
