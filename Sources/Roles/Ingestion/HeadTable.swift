@@ -63,7 +63,7 @@ final class HeadTable: Sendable {
         head(of: tenant, limit: .max) { .min }
     }
 
-    /// - Parameter begin: A new head has accepted no samples before this time.
+    /// - Parameter begin: Returns the initial `storedThrough` of a new head: it has accepted no samples before then.
     private func head(of tenant: TenantID, limit: Int, begin: () -> Int64) -> TenantHead? {
         state.withLock { state in
             if let head = state.heads[tenant] { return head }
@@ -130,7 +130,7 @@ final class HeadTable: Sendable {
         return max(forgotten, head?.state.withReadLock { $0.flushedAt } ?? .min)
     }
 
-    /// Notes that samples of any tenant may have been flushed until now.
+    /// Sets the time of the last flush to now for all tenants, because any of them may have been flushed recently.
     func noteFlushOfAll() { state.withLock { $0.flushedAt = settings.uptime() } }
 
     /// Makes all heads, including later ones, refuse samples.

@@ -123,7 +123,7 @@ public final class Ingester: IngesterClient {
         seenRing.withLock { $0 = (Set(instances.map { ByteString($0) }), departure) }
     }
 
-    /// Sets the function that answers ``logStamp(lastSeen:)``; only the owner of the disk knows the stamp.
+    /// Sets the function that implements ``logStamp(lastSeen:)``; only the code that manages the disk knows the stamp.
     package func compareStamps(with compare: @escaping @Sendable (Int64) -> Int64) {
         callbacks.withLock { $0.compareStamp = compare }
     }

@@ -28,7 +28,9 @@ final class IngesterLog: Sendable {
         }
     }
 
-    /// A number for a new cut, larger than all before in this log: the time, or the newest number plus one.
+    /// A number for a new cut, larger than all earlier ones in this log.
+    ///
+    /// It is the current time, or the newest number plus one if that is larger.
     func nextCut() -> UInt64 {
         newestCut.withLock { newest in
             newest = max(newest + 1, UInt64(max(0, now())))

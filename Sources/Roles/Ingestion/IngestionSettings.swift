@@ -46,9 +46,10 @@ public struct IngestionSettings: Sendable {
     package var uptime: @Sendable () -> Int64 = { [start = ContinuousClock.now] in
         Int64((ContinuousClock.now - start) / .milliseconds(1))
     }
-    /// The milliseconds after a write in which a distributor can still withdraw it; see `docs/design/merging.md`.
+    /// How long after a write a distributor can still withdraw it, in milliseconds; see `docs/design/merging.md`.
     package var withdrawalTime: Int64 = 1000
-    /// Waits before a replica stores a cut with new samples, so that refused ones can be withdrawn from it.
+    /// Sleeps before a replica stores a cut with recent samples, so that distributors can still withdraw samples that
+    /// the other replicas refused.
     package var pause: @Sendable (Duration) async -> Void = { _ in }
 
     public init() {}

@@ -29,9 +29,10 @@ final class TenantHead: Sendable {
         /// Used while the old log is being read.
         var replayed = ReplayedReferences()
         var restored = RestoredSeries()
-        /// The ``RepeatedSamples/key(_:_:)`` of each sample that a replay has met twice, and that no withdrawal removes.
+        /// The ``RepeatedSamples/key(_:_:)`` of each sample that the replay found twice in the log.
         ///
-        /// The second write arrived during a replay, when the first was not known.
+        /// Replayed withdrawals do not remove these samples. A sample is logged twice if its second write arrived
+        /// during a replay, when the ingester did not know of the first write yet.
         var loggedTwice: Set<UInt64> = []
         /// Cuts whose blocks are not all stored yet, oldest first.
         var pendingCuts: [UInt64] = []
@@ -70,8 +71,8 @@ final class TenantHead: Sendable {
         }
     }
 
-    /// - Parameter storedThrough: When the head begins to accept samples; the earliest time if it is rebuilt from the
-    ///   log.
+    /// - Parameter storedThrough: The time at which the head begins to accept samples; `Int64.min` if the head is
+    ///   rebuilt from the log.
     init(
         tenant: TenantID,
         settings: IngestionSettings,

@@ -105,7 +105,7 @@ final class BackgroundWrites: Sendable {
 
     init(limit: Int) { self.limit = limit }
 
-    /// Adds some writes if the limit allows it.
+    /// Counts more background writes; returns false, and counts none, if they would exceed the limit.
     func begin(_ writes: Int) -> Bool {
         state.withLock { state in
             guard state.count + writes <= limit else { return false }

@@ -38,7 +38,7 @@ public struct WriteTargets: Sendable {
         self.slots = slots
     }
 
-    /// The part of the ring with some members, by ascending position.
+    /// The targets for a ring of only the given members, which are ascending positions in the ring's list of members.
     func restricted(to members: [Int]) -> WriteTargets {
         WriteTargets(
             ring: ring.restricted(to: members),

@@ -16,7 +16,7 @@ package final class TenantRouter: Sendable {
         fileprivate let now: Int64
     }
 
-    /// The labels that the list of refusals shows instead of a reason.
+    /// Labels that the list of refused series shows instead of a ``DiscardReason``.
     package static let tooManyTenants = "too_many_tenants"
     package static let noMemory = "ingester_memory"
     /// The maximum number of parts of one request that are written at the same time.

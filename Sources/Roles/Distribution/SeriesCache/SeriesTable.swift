@@ -6,9 +6,10 @@ internal import MetricsModel
 /// CPU cache miss.
 struct SeriesTable<Value: RememberedValue> {
     private var entries: [(key: UInt64, value: Value)] = []
-    /// Open addressing, at most three quarters full; 0 is a free slot.
+    /// The hash index, which uses open addressing and is at most three quarters full; 0 is a free slot.
     ///
-    /// A slot has the number of an entry plus one in the bits of ``mask``, and bits of its key in the others.
+    /// In a used slot, the bits of ``mask`` hold the entry's index plus one, and the other bits hold a tag taken from
+    /// the entry's key.
     private var slots = [UInt32](repeating: 0, count: 64)
 
     /// The number of series that are looked up in the index together, so that their memory accesses overlap.

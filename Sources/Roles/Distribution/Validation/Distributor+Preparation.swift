@@ -49,10 +49,10 @@ extension Distributor {
         return PreparedWrite(preparation, of: request, standing: .stored, reservation)
     }
 
-    /// Checks the labels that were not read, unless their series is known.
+    /// Checks the label bytes that the decoder hashed without parsing them, except those of known series.
     ///
-    /// - Returns: The entries of all series in ``KnownSeries``, whose fingerprints are then in the columns; empty if they
-    ///   have to be looked up.
+    /// - Returns: The ``KnownSeries`` entry of each row; the rows' fingerprints are then in `preparation.columns`.
+    ///   Empty if the caller still has to compute the fingerprints and look them up.
     private func confirmLabels(
         of scratch: WriteScratch,
         _ preparation: inout WritePreparation
@@ -81,7 +81,7 @@ extension Distributor {
         return masks
     }
 
-    /// The limits on a tenant's request, and the parts of it that are read.
+    /// The decoder's options for a tenant's request: its size limits, and whether exemplars and labels are parsed.
     func requestLimits(of tenant: TenantID, _ limits: WriteLimits) -> WriteRequestLimits {
         var bounds = settings.requestLimits
         if !limits.keepsExemplars { bounds.maximumExemplars = 0 }
@@ -104,7 +104,7 @@ extension Distributor {
         if let refusal { throw refused(scratch, preparation, refusal) }
     }
 
-    /// Counts and remembers everything in a request that is refused as a whole.
+    /// Records a wholly refused request in the metrics and in the list of refused series, and returns the error.
     private func refused(
         _ scratch: WriteScratch,
         _ preparation: WritePreparation,

@@ -129,9 +129,9 @@ public final class PreparedWrite: Sendable {
         case metadata
     }
 
-    /// The kind and index that a number stands for.
+    /// Converts a number in the common sequence to the kind of data and the index within that kind.
     ///
-    /// Floats come first, then histograms, exemplars and metadata.
+    /// Floats are numbered first, then histograms, exemplars and metadata.
     func place(ofSample sample: Int) -> (kind: SampleKind, index: Int) {
         let histogram = sample - timestamps.count
         guard histogram >= 0 else { return (.float, sample) }

@@ -20,7 +20,7 @@ extension WritePreparation {
         )
     }
 
-    /// The exemplars of a row, which must be the next one.
+    /// The exemplars of a row; the exemplars of all earlier rows must already have been taken or skipped.
     func exemplars(ofRow row: Int, in scratch: WriteScratch) -> ArraySlice<DecodedExemplar> {
         scratch.series.exemplars[nextExemplar...].prefix { $0.row == row }
     }

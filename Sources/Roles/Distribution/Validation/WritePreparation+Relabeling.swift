@@ -8,7 +8,7 @@ extension WritePreparation {
     enum RowFate: UInt8, Sendable {
         /// The row's label bytes are stored as they are.
         case final
-        /// The row is stored with other labels, which are known but not written yet.
+        /// Relabelling changes the row's labels; the new fingerprint is cached, but the new labels are not built yet.
         case relabeled
         case dropped
         /// Dropped, and the series was not known before.
@@ -49,7 +49,7 @@ extension WritePreparation {
         cache.note(learned, tenant: seed, salt: relabeling.salt)
     }
 
-    /// Writes the new labels of rows that are not known, because they have to be checked and sent.
+    /// Builds the new labels of relabelled rows that are not in ``KnownSeries``, so that they can be checked and sent.
     mutating func writeLabels(
         of scratch: WriteScratch,
         masks: [UInt64],

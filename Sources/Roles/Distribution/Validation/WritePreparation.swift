@@ -241,7 +241,7 @@ struct WritePreparation {
         }
     }
 
-    /// Whether another HA replica has delivered the samples of a time.
+    /// Whether samples with this timestamp are dropped because another HA replica has already delivered them.
     func isSuperseded(_ timestamp: Int64) -> Bool {
         guard let supersededTime else { return false }
         return timestamp <= supersededTime

@@ -4,7 +4,7 @@ internal import MetricsModel
 
 /// A record of a checkpoint, in the form that `docs/reference/formats/checkpoint.md` describes.
 ///
-/// A tenant's record is followed by those with its series.
+/// Each `tenant` record is followed by the records with that tenant's series.
 enum CheckpointRecord {
     /// The first record: where the replay of the log continues.
     case begin(start: LogPosition, newestCut: UInt64)
@@ -13,7 +13,7 @@ enum CheckpointRecord {
     case labels(copy: UnsafeRawBufferPointer)
     /// Series as they were at a position; `copy` is what `Head.restoreSeries` reads.
     case series(at: LogPosition, copy: UnsafeRawBufferPointer)
-    /// The last tenant is not complete, and must be ignored.
+    /// Marks the preceding tenant's records as incomplete, so that they must be ignored.
     case interrupted
     /// The last record; without it the checkpoint is not complete.
     case end
@@ -80,9 +80,9 @@ struct CopiedTenant {
     let tenant: TenantID
     /// Records of the log before this position are included.
     let position: LogPosition
-    /// No older segment of the log has exemplars or metadata that are needed.
+    /// The oldest log segment that may have exemplars or metadata that are still needed.
     let oldestSegment: UInt64
-    /// The outline that `Head.restore` reads.
+    /// The head's windows and pending cuts, in the form that `Head.restore` reads.
     let outline: UnsafeRawBufferPointer
     /// Log records with exemplars and metadata.
     let records: [UnsafeRawBufferPointer]

@@ -115,7 +115,9 @@ extension TenantHead.State {
 struct RestoredSeries {
     /// All records of the tenant before this position are included.
     let start: LogPosition
-    /// Series in the order of their numbers, each part with the position at which it was copied.
+    /// The slices in which the series were copied, in the order of series numbers.
+    ///
+    /// `end` is one past the slice's last series number, and `position` is the end of the log when it was copied.
     private var parts: [(end: UInt32, position: LogPosition)] = []
 
     init(start: LogPosition = LogPosition(segment: 0, offset: 0)) { self.start = start }
@@ -127,7 +129,7 @@ struct RestoredSeries {
     /// The numbers of the restored series that already include the log record at `position`.
     func series(including position: LogPosition) -> Range<UInt32> {
         guard let last = parts.last, position < last.position else { return 0..<0 }
-        // Parts that were copied later include more.
+        // Slices that were copied later include more of the log.
         let first = parts.firstIndex { position < $0.position } ?? 0
         return (first == 0 ? 0 : parts[first - 1].end)..<last.end
     }

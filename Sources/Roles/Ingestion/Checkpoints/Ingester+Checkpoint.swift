@@ -110,12 +110,12 @@ struct CheckpointCopy: Sendable {
     private var next = 0
     private(set) var isComplete = false
 
-    /// Slices that are copied before other work gets the thread.
+    /// The number of slices that are copied before the thread is yielded to other work.
     private static let slicesInARow = 16
 
     /// Writes everything but the series.
     ///
-    /// - Returns: nil if the work of a cut is not done yet.
+    /// - Returns: nil if the head is still starting or finishing a cut, and so cannot be copied.
     init?(
         of tenant: TenantHead,
         _ log: any SampleLog,

@@ -7,7 +7,7 @@ struct DeletionSource: Sendable {
     /// Returns the matchers of a PromQL selector.
     let parse: @Sendable (String) throws -> [LabelMatcher]
 
-    /// The deletions of a tenant that wait for ingesters.
+    /// The rules for a tenant's deletion requests that are not processed yet.
     func pending(of tenant: TenantID) async throws -> DeletionRules {
         try DeletionRules(await store.deletionsInForce(of: tenant, overlapping: .all), parse: parse)
     }

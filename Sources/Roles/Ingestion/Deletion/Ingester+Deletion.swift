@@ -113,9 +113,10 @@ extension Ingester {
         return deleted
     }
 
-    /// The metric families that a deletion concerns, and of which no series is left.
+    /// The names of the metric families that a deletion affects and that have no series left in the head.
     ///
-    /// Metadata is often on other ingesters than its series, so a selector that matches the bare name counts too.
+    /// A metric's metadata is often on different ingesters than its series. So a family also counts as affected if a
+    /// deletion's selector matches a series that has only the metric name and no other labels.
     ///
     /// - Parameter removed: The metrics of the series that were removed.
     private func deletedMetadata(

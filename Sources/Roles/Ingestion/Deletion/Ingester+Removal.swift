@@ -27,8 +27,9 @@ extension Ingester {
                     let series = state.head.emptySeries(in: slice)
                         .filter { isMeant($0, state.head) }.map { state.head.fingerprint(of: $0) }
                     guard !series.isEmpty else { return }
-                    // Start a new segment, which will not refer to these series because no flush can run meanwhile. A
-                    // segment that is mostly definitions would not be rotated for its size.
+                    // Start a new segment. It will not refer to these series, because no flush can run meanwhile. The
+                    // rotation is explicit because a segment that consists mostly of series definitions is not rotated
+                    // for its size.
                     if isFirst { log.rotate() }
                     isFirst = false
                     remove(LoggedRemoval(series: series), of: tenant.tenant, from: &state)

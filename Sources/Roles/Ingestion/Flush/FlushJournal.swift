@@ -3,11 +3,12 @@ internal import MetricsModel
 
 /// Tracks the blocks that an ingester has flushed, and which of them the database is known to have.
 ///
-/// A block is *kept* with its bytes at first. The next `StoreMark`, a point in the database's history, becomes its
-/// *receipt*. When the database has got far enough beyond that mark, only a *trace* of the block stays: its tenant and
-/// times.
+/// At first a block is *kept*: the archive has a copy of its bytes. The next `StoreMark`, a point in the database's
+/// history, becomes the block's *receipt*: a database that has reached that mark contains the block. When the database
+/// has advanced far enough beyond the mark, the bytes are dropped and only a *trace* remains, which records the block's
+/// tenant and time range.
 ///
-/// Invariant: blocks and receipts ascend by number, so the blocks without a receipt are the last ones.
+/// Invariant: blocks and receipts are sorted by number, so the blocks without a receipt are the last ones.
 struct FlushJournal {
     /// A flushed block.
     struct Entry: Equatable {
@@ -15,7 +16,7 @@ struct FlushJournal {
         var record: BlockRecord
         /// Whether its bytes are in the archive.
         var isKept: Bool
-        /// The term in which the database had it; nil if that is not known.
+        /// The database term in which the block is known to have been stored; nil if there is no such term.
         var term: String?
     }
 
@@ -81,7 +82,7 @@ struct FlushJournal {
         if let index = entries.lastIndex(where: { $0.number == number }) { dropBytes(at: index) }
     }
 
-    /// Notes that earlier flushes may be missing.
+    /// Notes that the journal may lack earlier flushes.
     mutating func doubtPast() { notes.completeSince = nil }
 
     /// The notes to save, marked as incomplete while some block has neither its bytes nor a trace on disk.
@@ -102,7 +103,9 @@ struct FlushJournal {
         return Set(marks.map(\.term) + [notes.known?.term].compactMap(\.self)).sorted()
     }
 
-    /// The permanent losses in a database whose terms have the given progress.
+    /// The data that the database has lost and that cannot be stored again, because only traces of it remain.
+    ///
+    /// - Parameter terms: How far the database has progressed in each term.
     func losses(given terms: [String: Int64]) -> [DataLoss] {
         Self.united(notes.traces.filter { !$0.mark.isReached(by: terms) }.flatMap(\.losses))
     }

@@ -6,7 +6,7 @@ internal import Telemetry
 
 /// A block store that keeps flushed blocks for a while, and stores them again if a database failover has lost them.
 ///
-/// ``FlushJournal`` decides; see `docs/design/failover.md`.
+/// ``FlushJournal`` decides which blocks are kept and which may be lost; see `docs/design/failover.md`.
 public final class FlushKeeper: BlockStore {
     /// The time and size limits for keeping flushed blocks.
     public struct Settings: Sendable {
@@ -51,7 +51,7 @@ public final class FlushKeeper: BlockStore {
     private let archive: any FlushArchive
     private let workers: any WorkerPool
     private let state: Mutex<State>
-    /// Serializes changes to the saved notes, so that outdated notes cannot undo the mark that they are incomplete.
+    /// Serializes changes to the saved notes, so that saving outdated notes cannot clear their "incomplete" flag.
     let changingNotes = FlushGate()
     private let keptSize = Gauge(
         label: "engram_ingester_kept_blocks_bytes",
@@ -110,9 +110,9 @@ public final class FlushKeeper: BlockStore {
 
     // MARK: Flushing
 
-    /// Stores a block, and then keeps it.
+    /// Stores a block, and then keeps a copy of it in the archive.
     ///
-    /// A block that cannot be kept is no error: a flush must succeed when the disk is full.
+    /// Failing to keep the copy is not an error, because a flush must succeed even when the disk is full.
     public func publish(_ block: NewBlock) async throws -> Bool {
         let (term, seen) = (history.currentTerm, state.withLock { $0.deletionsSeen })
         let isNew = try await store.publish(block)
@@ -157,7 +157,8 @@ public final class FlushKeeper: BlockStore {
     /// Whether this ingester has completed its check in `term`, and restored all lost data that it could.
     public func hasChecked(_ term: String) -> Bool { state.withLock { $0.checkedTerm == term } }
 
-    /// Notes that the disk may lack flushes, as an older copy does; call it before the first check.
+    /// Notes that the archive may lack flushes, for example if the disk is an older copy; call it before the first
+    /// check.
     public func doubtPast() { state.withLock { $0.journal.doubtPast() } }
 
     /// Restores the blocks and deletion requests that the database has lost, and drops expired ones from the archive.
@@ -195,7 +196,7 @@ public final class FlushKeeper: BlockStore {
         }
         let (expired, completeSince) = state.withLock { state in
             state.journal.remember(deletions)
-            // The mark is no receipt for blocks that were just stored again, because it was made before them.
+            // Do not use the mark as a receipt for blocks that were just stored again, because it predates them.
             let isCovering = status.isMarkNew && doubtful.isEmpty
             let expired = state.journal.advance(
                 to: status.mark,
@@ -240,9 +241,10 @@ public final class FlushKeeper: BlockStore {
         state.withLock { $0.journal.goBack(to: terms) }
     }
 
-    /// Stores those of the blocks that the database lacks.
+    /// Checks which of the blocks the database lacks, and stores these again.
     ///
-    /// - Parameter seen: The highest number of a deletion request in this database that the blocks can have seen.
+    /// - Parameter seen: The upper limit for the blocks' `deletionsSeen`, so that all of this database's deletion
+    ///   requests with higher numbers apply to them.
     private func storeAgain(
         _ entries: [FlushJournal.Entry],
         in term: String,
@@ -339,7 +341,7 @@ public final class FlushKeeper: BlockStore {
         await useArchive { try $0.markNotesIncomplete() }
     }
 
-    /// - Returns: Whether the work has succeeded; the next report has its error.
+    /// - Returns: Whether `work` succeeded; if it failed, its error goes into the next report.
     @discardableResult
     private func useArchive(
         _ work: @escaping @Sendable (any FlushArchive) throws -> Void

@@ -22,7 +22,7 @@ public struct FlushShare: Sendable {
         self.writers = writers
     }
 
-    /// The share in one tenant's series.
+    /// This ingester's share of one tenant's series.
     func share(of tenant: TenantID) -> TenantShare {
         TenantShare(
             ring: writers(tenant, ring).map(ring.restricted(to:)) ?? ring,

@@ -45,12 +45,12 @@ struct Flusher: Sendable {
     /// Consecutive failures after which the store counts as unavailable; each may have taken as long as its timeout.
     private static let patience = 3
 
-    /// The flush of one tenant, between its cut and its blocks.
+    /// The state of one tenant's flush after its samples are cut and before its blocks are stored.
     private struct Begun {
         /// Milliseconds since the Unix epoch.
         let time: Int64
         var takesAll = false
-        /// The record of the cut, if there is a new one.
+        /// The ticket of the cut's log record; nil if no new cut was logged.
         var ticket: LogTicket?
         /// The uptime before which the cut is not stored; nil if it has no samples that may still be withdrawn.
         var heldUntil: Int64?
@@ -80,7 +80,8 @@ struct Flusher: Sendable {
                         isUrgent: isUrgent,
                         report: &report
                     )
-                    // Now that the store is known to work, the other tenants are cut together and share one wait.
+                    // This tenant had to wait for possible withdrawals. Now that the store is known to work, cut all
+                    // remaining tenants at once, so that their waits overlap.
                     if begun[index].heldUntil != nil {
                         for other in tenants[begun.count...] {
                             begun.append(await begin(other, before: end))
@@ -167,7 +168,7 @@ struct Flusher: Sendable {
             tenant.state.withLock { $0.head.continueFinishing(limit: Self.seriesPerSlice) }
         }
         tenant.state.withLock { state in
-            // The rest of the cut waits for other replicas.
+            // A cut that is still pending has series that other replicas are expected to store first.
             guard state.pendingCuts.isEmpty else { return }
             // All samples before the last cut are stored now, including those of earlier attempts. Older pending
             // exemplars have no samples left to be stored with, so they expire.

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 
 extension Ingester {
-    /// Stores windows that are over, and what earlier flushes have left.
+    /// Stores the windows that have ended, and the cuts that earlier flushes have left pending.
     ///
     /// The ingester stores its own share of a window at once, and later what no other replica has stored; normally each
     /// sample is stored once. A tenant whose flush has failed is skipped for a while.

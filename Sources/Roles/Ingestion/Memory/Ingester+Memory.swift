@@ -15,16 +15,16 @@ extension Ingester {
 
     /// Compares the memory of all heads with `IngestionSettings.maximumMemory`; call it about once a second.
     ///
-    /// From four fifths of the limit on, the oldest samples of the largest tenants are stored before their window ends.
-    /// If that is not enough, their series without samples leave memory too. From nine tenths on, tenants with more than
-    /// their share cannot add series, and at the limit they cannot write.
+    /// Above 80% of the limit, the oldest samples of the largest tenants are flushed before their window ends. If that
+    /// is not enough, these tenants' series without samples are removed from memory too. From 90%, tenants that use
+    /// more than their share cannot add series, and at the limit they cannot write at all.
     ///
     /// - Returns: The report of the flush; nil if no flush was needed.
     public func watchMemory() async -> FlushReport? {
         metrics.memoryLimit.record(marks.limit)
         let isHigh = measureMemory() > marks.highMark
-        // Do nothing during a replay, which refers to series by number and calls `relieveReplay` when removing them is
-        // safe.
+        // Do nothing during a replay, because the replay refers to series by number. It calls `relieveReplay` itself at
+        // points where series can safely be removed.
         guard isHigh, life.takesReads, relief.withLock({ $0.isDue(at: now()) }) else {
             return nil
         }

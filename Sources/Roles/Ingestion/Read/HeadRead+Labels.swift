@@ -37,7 +37,7 @@ private struct HeadLabelList {
     private(set) var search: LabelSearch?
     /// The copies so far, in no particular order.
     private(set) var strings: [String] = []
-    /// The bytes of the copies while they are sorted.
+    /// The memory in bytes that the copies need while they are being sorted.
     private(set) var size = 0
     /// The position of the next result to copy; nil while the search continues.
     private var position: Int?
@@ -64,7 +64,7 @@ private struct HeadLabelList {
         return next == nil ? .finished : .more
     }
 
-    /// Drops strings that cannot be among the first ones; a short list stays whole, so that it can be cached.
+    /// Keeps only the first `count` strings in sorted order; a short list stays whole, so that it can be cached.
     mutating func keepFirst(_ count: Int) {
         guard size > HeadRead.sliceSize, strings.count / 2 > count else { return }
         strings = Array(strings.sortedByBytes().prefix(count))

@@ -67,7 +67,9 @@ struct HeadRead: Sendable {
         return claim
     }
 
-    /// Tests the values that the head has now; series that are created later are not part of the read.
+    /// Replaces a costly matcher by a cheap one that accepts exactly the matching values that the head has now.
+    ///
+    /// Series that are created later are not part of the read.
     private func restricted(_ matcher: LabelMatcher) async throws -> LabelMatcher {
         func begin() -> ValueScan {
             state.withReadLock { $0.head.scanValues(of: matcher.name, among: request.matchers) }

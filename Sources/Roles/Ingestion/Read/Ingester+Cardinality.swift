@@ -3,7 +3,7 @@ internal import HeadStorage
 internal import MetricsModel
 
 extension Ingester {
-    /// Series with samples in the range, by columns, directly from the head.
+    /// The series that have samples in the range, with their labels in columnar form, read directly from the head.
     ///
     /// A series that is flushed meanwhile may be missing. It is then in a block, and blocks are read after ingesters
     /// are asked.

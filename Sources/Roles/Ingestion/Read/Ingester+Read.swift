@@ -114,7 +114,7 @@ extension Ingester {
             + (head?.state.withReadLock { $0.changes.changes(in: range) } ?? [])
     }
 
-    /// The state that the next run needs if everything in memory is stored when this one ends.
+    /// The value to pass to ``setPast(_:)`` in the next run, provided that this run flushes everything before it ends.
     public var storedPast: StoredPast {
         StoredPast(
             unknownBefore: past.unknownBefore,

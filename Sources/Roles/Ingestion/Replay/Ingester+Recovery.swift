@@ -22,9 +22,9 @@ extension Ingester {
 
     /// Tries to accept writes again after the log has failed.
     ///
-    /// First, all samples in memory are flushed. Some of these may be missing in the log, and were not acknowledged. If
-    /// the client sends them again, the answer must not be that they are durable already. Then the old segments are not
-    /// needed any more, and are deleted to make room for a new one.
+    /// First, all samples in memory are flushed. This is needed because some of them may be missing from the log, and
+    /// so were not acknowledged; if the client resent them, they would be acknowledged as duplicates without being
+    /// durable. After the flush the old segments are no longer needed, and are deleted to make room for a new one.
     ///
     /// - Returns: nil if the log has not failed.
     public func recoverLog() async -> LogRecovery? {

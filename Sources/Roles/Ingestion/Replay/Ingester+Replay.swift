@@ -58,8 +58,8 @@ extension Ingester {
 
     /// Ends the replay; from now on the ingester accepts reads and writes if its state allows it.
     public func finishReplay(_ outcome: ReplayOutcome) {
-        // Invalidate all receipts: a write during the replay may have counted a sample as new that the last run had
-        // stored.
+        // Invalidate all withdrawal receipts: a write during the replay may have treated a sample as new although the
+        // previous run had already stored it.
         if heads.all.contains(where: { $0.state.withReadLock { !$0.loggedTwice.isEmpty } }) {
             repeated.withLock { $0.forget() }
         }

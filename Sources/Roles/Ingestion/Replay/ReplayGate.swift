@@ -19,12 +19,12 @@ final class ReplayGate: Sendable {
         var phase = Phase.open
         var waiting: [CheckedContinuation<Void, Never>] = []
         var rounds = 0
-        /// Batches that had arrived when the last round began.
+        /// The value of `arrivals` when the most recent round began.
         var arrivalsBefore = 0
     }
 
     private let state = Mutex(State())
-    /// Batches that were given temporary heads; some of them may have been closed already.
+    /// The number of batches that were directed to the temporary heads, even if these heads were already closed.
     private let arrivals = Atomic(0)
 
     /// The maximum number of new batches in the last round, low enough that writes wait only briefly while they are
@@ -33,7 +33,7 @@ final class ReplayGate: Sendable {
     /// After this number of rounds writes wait in any case: the log may grow as fast as it is read.
     private static let maximumRounds = 16
 
-    /// One reading of the writes that have arrived since the last one.
+    /// One pass of the replay over the writes that have arrived since the previous pass.
     struct Round {
         /// Whether this is the last round, so that writes wait.
         let isLast: Bool
@@ -54,7 +54,7 @@ final class ReplayGate: Sendable {
         }
     }
 
-    /// The heads for a write; during the last round it waits for the end.
+    /// The heads that a write must go to; during the last round, this waits until the replay has ended.
     ///
     /// - Parameter heads: The permanent heads.
     func heads(_ heads: HeadTable) async throws(IngesterError) -> HeadTable {

@@ -2,8 +2,8 @@ internal import HeadStorage
 
 /// Maps the series references in a segment of the old log to series in the new head.
 ///
-/// References are numbers of the old head's series, so that they are close together. They are found in pages, without
-/// hashing; a damaged reference costs no more than the list of pages.
+/// References are the series numbers of the old head, so they are dense. They are looked up in a paged array, without
+/// hashing. A damaged, very large reference only lengthens the list of pages, because unused pages stay empty.
 struct ReplayedReferences {
     private var segment: UInt64 = 0
     /// Series numbers plus one; 0 if there is no series.

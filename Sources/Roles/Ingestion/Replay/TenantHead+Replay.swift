@@ -25,9 +25,9 @@ extension TenantHead {
         }
     }
 
-    /// Repeats a record with exemplars or metadata that a checkpoint contains.
+    /// Replays an exemplar or metadata record that is stored in a checkpoint.
     ///
-    /// - Parameter segment: The oldest segment of the log that may contain them, too.
+    /// - Parameter segment: The oldest log segment that may also contain these exemplars or this metadata.
     func restore(_ record: LogRecord, segment: UInt64) {
         state.withLock { state in
             switch record {
@@ -40,7 +40,7 @@ extension TenantHead {
 }
 
 extension TenantHead.State {
-    /// Frees what only a replay needs, and notes which cuts it has left.
+    /// Frees the state that only the replay needs, and records which cuts are still pending after the replay.
     mutating func forgetReplay() {
         replayedCuts = Set(pendingCuts)
         replayed.forget()

@@ -37,8 +37,10 @@ struct BatchAppend {
     /// How much more work the current slice may do, in floats.
     private var budget = 0
 
-    /// The work budget of one slice: this many out-of-order samples take tens of milliseconds, and scrapes of known
-    /// series do not count.
+    /// The work budget of one slice, in floats.
+    ///
+    /// Appending this many out-of-order samples takes tens of milliseconds. The fast path for scrapes, with one
+    /// in-order float for each known series, does not use up the budget.
     static let sliceWork = 4096
 
     init(
@@ -220,13 +222,15 @@ struct BatchAppend {
         }
     }
 
-    /// The series of a row that was unknown; nil if the row has no valid key, which is then part of the answer.
+    /// Creates the series of a row that the lookup did not find; nil if the series is refused or has no valid key.
+    ///
+    /// A row without a valid key is reported in `answer`.
     private mutating func create(_ row: Int, in head: inout Head) -> SeriesReference? {
         let fingerprint = batch.fingerprints[row]
         // An earlier row of the batch may have created it.
         if let known = head.reference(of: fingerprint) { return known }
         let range = batch.keyRange(ofRow: row)
-        // If no series can be created whatever its labels, the labels need not be sent.
+        // Check this before asking for the labels: if the limit refuses every new series, they need not be sent.
         if let refusal = limits.refusal(of: head) {
             refuseNew(row: row, refusal)
             return nil

@@ -14,9 +14,9 @@ struct ExemplarAppend {
     private let limitedRows: [UInt32: RefusalReason]
     private(set) var exemplarsStored = 0
     private(set) var exemplarsDuplicate = 0
-    /// Metadata of new metrics that the tenant's limit does not allow.
+    /// The number of metadata entries that were refused because the tenant has metadata for too many metrics.
     private(set) var metadataOfNewMetrics = 0
-    /// Metadata that the limit on the entries of a metric does not allow.
+    /// The number of metadata entries that were refused because their metric has too many entries.
     private(set) var metadataOfFullMetrics = 0
     /// The exemplars whose series are known, each with its number in the batch.
     private var waiting: [(index: Int, row: Int, labels: Labels)] = []

@@ -3,9 +3,9 @@ internal import HeadStorage
 internal import MetricsModel
 internal import WriteAheadLog
 
-/// The samples of a batch that a head has stored, in that order.
+/// The samples of a batch that a head has stored, in the order in which it stored them.
 ///
-/// Samples have their numbers in the batch: floats first, then histograms.
+/// A sample is identified by its number in the batch; floats are numbered first, then histograms.
 struct NewSamples {
     private let batch: WriteBatch
     /// The numbers of the samples; mostly all are in one run.

@@ -1,11 +1,12 @@
 internal import MetricsModel
 
-/// Counts the requests that rely on an ingester's copy of a sample, so that only the last one withdraws it.
+/// Counts the writes that rely on an ingester's copy of a sample, so that it is removed only if all withdraw it.
 ///
-/// These are the request that stored the copy, and each later one that found it as a duplicate: all count it towards
-/// their quorums. If an entry is forgotten, the copy stays in place.
+/// The write that stored the copy relies on it, and so does each later write that found it as a duplicate, because all
+/// of them count it towards their quorums. If an entry is forgotten, the copy is not removed.
 struct RepeatedSamples {
-    /// The entries that one withdrawal has read so far, so that it reads each position once.
+    /// An index of the part of the ring buffer that one withdrawal has scanned, so that it scans each position only
+    /// once.
     struct Reading {
         fileprivate var range: Range<UInt64>
         /// The positions of each key.
@@ -20,7 +21,7 @@ struct RepeatedSamples {
     /// A counter that grows with each key and each receipt; it begins at random, so that no receipt of an earlier
     /// process is valid.
     private var position = UInt64.random(in: 0...UInt64.max / 2)
-    /// For the key of each copy that had to be kept, how often each receipt has released it.
+    /// The releases of copies that other writes still rely on: by sample key, the number of releases for each receipt.
     private var releases: [UInt64: [UInt64: Int]] = [:]
     private var releaseCount = 0
 
