@@ -168,7 +168,8 @@ public final class Querier: Sendable {
         _ read: TenantRead
     ) async throws -> PlanTree {
         var tree = plan.tree
-        // Lift the limit if a token hides series: above it the estimate reads no labels, and would count hidden series.
+        // Lift the label size limit if the access token hides series. Above the limit, the estimate reads no labels,
+        // and so would count the hidden series too.
         let limit =
             read.tenants.visible.isEmpty ? admission.settings.maximumEstimateLabelSize : .max
         for selector in plan.selectors {
@@ -224,12 +225,16 @@ public final class Querier: Sendable {
         await gate.lossWarnings(for: tenants, in: ranges)
     }
 
-    /// The warning that `max_query_lookback` hides samples; it names no time, so that all reads of a request repeat it exactly.
+    /// The warning that `max_query_lookback` hides samples.
+    ///
+    /// It contains no timestamp, so that all reads of one request produce exactly the same text.
     package static func warning(aboutLookback milliseconds: Int64) -> String {
         "max_query_lookback hides the samples older than \(DurationText.text(milliseconds: milliseconds))"
     }
 
-    /// Builds a response; if the tenant's other requests leave too little memory, retries with its reads running alone.
+    /// Runs `respond`, and retries it if the tenant's other requests leave too little memory.
+    ///
+    /// In a retry, its reads do not run at the same time as the tenant's other reads.
     package func repeatingIfCrowded<Value>(
         _ respond: () async throws -> Value
     ) async throws -> Value {

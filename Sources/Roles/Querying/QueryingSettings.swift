@@ -34,8 +34,8 @@ public struct QueryingSettings: Sendable {
     /// The maximum number of queued queries per tenant, unless ``limits`` sets a smaller one; further queries are
     /// refused.
     public var maximumWaiting = Int.max
-    /// The maximum number of threads of the worker pool that wait in the middle of a query while another
-    /// tenant's is computed.
+    /// The maximum number of worker threads that may be suspended in the middle of a query to let another tenant's
+    /// query run.
     ///
     /// The pool needs these threads in addition to one for each core.
     public var maximumParked = 0
@@ -68,7 +68,7 @@ public struct QueryingSettings: Sendable {
     package var fewestCounted = 10_000
     /// The age from which samples may be in a bucket, where each read takes tens of milliseconds; nil without a bucket.
     package var bucketAge: Int64?
-    /// Returns a warning if the catalog may lack blocks or deletions without knowing it.
+    /// Returns a warning if the catalog may lack blocks or deletions, because it was not compared with the bucket yet.
     package var bucketDoubt: @Sendable () async -> String? = { nil }
 
     /// Milliseconds since the Unix epoch, for rules about the age of samples.

@@ -30,8 +30,9 @@ extension BlockReader {
 
     /// Estimates what ``select(_:memory:check:)`` would read.
     ///
-    /// Series are selected by their labels, which the query needs as well and which stay in the cache. If a block
-    /// has more than `maximumLabelSize` bytes of these labels, all of its series of the metrics are counted.
+    /// Series are selected by reading label pages, which the query needs as well and which stay in the cache. If a
+    /// block has more than `maximumLabelSize` bytes of such pages, they are not read, and all series of the metrics
+    /// that may match are counted.
     func estimate(
         _ request: SelectRequest,
         maximumLabelSize: Int,
@@ -95,7 +96,7 @@ extension StoredEstimate {
         count(block, series: found.count, samples: found.reduce(0) { $0 + $1.sampleCount })
     }
 
-    /// Adds all series of metrics that may match.
+    /// Counts all series of the metrics that may match, without testing their labels.
     fileprivate mutating func addUntried(_ selection: BlockSelection, in block: LocatedBlock) {
         let (seriesCount, samples) = selection.candidates
         untriedSeriesCount += seriesCount

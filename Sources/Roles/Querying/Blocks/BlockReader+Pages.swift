@@ -217,7 +217,7 @@ extension BlockReader {
 }
 
 extension LocatedBlock {
-    /// Whether all its samples are in a range.
+    /// Whether all samples of the block are within a range.
     func isInside(_ range: TimeRange) -> Bool {
         range.start <= directory.minTime && directory.maxTime < range.end
     }

@@ -16,7 +16,7 @@ final class StoredSelection: Sendable {
     private let samples: BlockSamples?
     /// The position of the samples of each series that has only plain floats; nil for other series.
     private let floats: [FloatPosition?]
-    /// The longest slots of the block's summaries that the query can use; nil if it needs all samples.
+    /// The longest slot length at which the query can use the block's summaries; nil if it needs all samples.
     let summarySlot: SummarySlot?
     private let summaries: BlockSummaries?
     /// For each series the summary that is read instead of its samples; empty if there are none.
@@ -33,7 +33,7 @@ final class StoredSelection: Sendable {
         let directory = block.directory
         if var use, directory.hasSummaries,
             use.needs.isEmpty || !selection.tables.hasLabels(in: .temporality),
-            // Summaries keep pairs of samples only for series with frequent samples.
+            // A summary has the sample before a window's last one (`.pairs`) only if the series has frequent samples.
             !use.needs.contains(.pairs)
                 || selection.series.contains(where: { $0.floatCount >= Self.fewestForPairs })
         {
@@ -97,10 +97,11 @@ final class StoredSelection: Sendable {
     }
 
     private static let samplesPerKept = 32
-    /// The minimum number of samples for using a summary's pairs: most of a day at intervals of 30 s.
+    /// The number of samples that a series needs for a summary to provide `.pairs`: most of a day at 30 s intervals.
     private static let fewestForPairs = 2000
-    /// The minimum number of floats per series and edge at which omitting samples saves time; a histogram counts as
-    /// two.
+    /// The minimum number of floats per series and window boundary at which omitting samples saves time.
+    ///
+    /// A histogram counts as two floats.
     private static let samplesPerEdge = 16
 
     /// The boundaries of the query's windows in the block; nil unless it is faster to read only the samples around
@@ -149,7 +150,7 @@ final class StoredSelection: Sendable {
         return true
     }
 
-    /// Summarizes a series from its samples, for the edges of one query.
+    /// Summarizes a series while decoding its samples, keeping those around the window boundaries of one query.
     ///
     /// - Parameter windows: The query's windows; if they are short, decoding all their samples is faster than
     ///   summarizing.

@@ -17,7 +17,7 @@ final class CatalogCache: Sendable {
     }
 
     private struct Entry {
-        /// When the read began, as time since the start.
+        /// When the read began, as time since the cache was created.
         let readAt: Duration
         var blocks: [BlockRecord] = []
         var deletions: [SeriesDeletion] = []

@@ -7,9 +7,9 @@ public struct SeriesStatistics: Sendable, Equatable {
     public var labelPairCount: Int
     /// Chunks in ingesters and blocks that overlap the range, including replicated ones.
     public var chunkCount: Int
-    /// From the first to one past the last timestamp of what was counted.
+    /// The time range of the counted data, from its first timestamp to one past its last.
     ///
-    /// Exceeds the requested range by at most a chunk or block; empty if there is nothing.
+    /// It exceeds the requested range by at most one chunk or block, and is empty if nothing was counted.
     public var range: TimeRange
     public var seriesByMetric: CountRanking
     /// Distinct values per label name.

@@ -2,11 +2,11 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Synchronization
 
-/// Ingesters whose answers have to be complete without blocks.
+/// A directory of ingesters for queries that have to be answered completely without reading blocks.
 ///
-/// An ingester that no longer has all its samples of the requested times counts as missing.
+/// An ingester that no longer has all its samples of the requested time range counts as missing.
 ///
-/// An acknowledged sample is in as many failure domains as a write needs. As long as fewer domains than that are
+/// An acknowledged sample is stored in a write quorum of failure domains. As long as fewer domains than that quorum are
 /// missing, one of the others has the sample in memory; see `docs/design/catalog.md`.
 final class CompleteIngesters: IngesterDirectory {
     private let base: any IngesterDirectory
@@ -22,7 +22,7 @@ final class CompleteIngesters: IngesterDirectory {
 
     /// Whether an ingester has seen a change of the ring that this querier has missed.
     ///
-    /// The database may be unreachable for this querier alone. No answer is complete then.
+    /// This can happen if only this querier cannot reach the database. No answer then counts as complete.
     var isRingOutdated: Bool { hasMissedChange.load(ordering: .relaxed) }
 
     func readers() -> ReadSet {
@@ -58,9 +58,10 @@ final class CompleteIngesters: IngesterDirectory {
         return needed.first == .max ? nil : needed.first
     }
 
-    /// The ingesters on the ring, of which at least one failure domain has to answer, however few there are.
+    /// The ingesters on the ring, with the failure tolerance lowered so that at least one failure domain has to answer.
     ///
-    /// Only a member that answers shows that the ingesters which have left had no samples of the requested times.
+    /// One answer is always needed, because only a current member can confirm that the ingesters that have left had no
+    /// samples in the requested time range.
     private func readersWithOneRequired() -> ReadSet {
         var set = base.readers()
         if set.members.isEmpty, set.missing.isEmpty {

@@ -5,8 +5,8 @@ internal import PromQL
 
 /// Leaves out the series that have only deleted samples in the range of a label query.
 ///
-/// A deletion ends at the time of its request, and most label queries reach beyond that. So the ranges alone do not
-/// decide: the series has to be looked for in the time ranges that are not deleted.
+/// A deletion's range ends at the time of its request, and most label queries extend beyond that time. So comparing the
+/// ranges is not enough: each series has to be checked for samples in the time ranges that are not deleted.
 extension Fetcher {
     /// The rules for the series that a label query has to omit from some blocks.
     func listRules(

@@ -21,7 +21,7 @@ struct FetchSummary: Sendable {
 /// series.
 enum FetchScope: Sendable {
     case all
-    /// All series, unless these selectors turn out to be large.
+    /// Fetches all series, but aborts if the probe finds that these selectors select too much data.
     case probing(Set<Int>, SizeProbe)
     case shards(SeriesShards, of: Set<Int>)
     case allBut(Set<Int>)

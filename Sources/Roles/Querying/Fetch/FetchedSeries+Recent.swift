@@ -25,7 +25,7 @@ extension FetchedSeries {
             guard chunk.minTime > newest,
                 try Self.decodeValues(of: page.view(of: chunk), into: &values, &times)
             else { return false }
-            // A longer series takes the path that charges for its memory.
+            // Leave a longer series to the general read path, which charges for its memory.
             guard values.count <= Self.maximumSamplesPerChunk / 8 else { return false }
             newest = chunk.maxTime
         }

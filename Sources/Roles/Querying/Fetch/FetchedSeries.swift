@@ -33,7 +33,7 @@ struct FetchedSeries: SizedSource {
     /// For each block, the times around which samples are read, or nil to read all; empty if all samples of all blocks
     /// are read.
     var kept: [KeptTimes?] = []
-    /// Whether samples may be omitted only from series with exact sums.
+    /// Whether the query needs sums, so that samples may be omitted only from series whose sums are exact.
     var needsSums = false
     private let recent: SeriesPages
     /// Pointers to the items of the pages in `recent`.

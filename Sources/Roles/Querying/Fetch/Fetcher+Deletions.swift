@@ -76,7 +76,7 @@ extension Fetcher {
 
     /// Calls `body` with the deletions of a request's range that a recovery has found in the bucket.
     ///
-    /// Undone deletions are included, because the bucket may no longer have had their samples.
+    /// Deletions that were undone are included, because their samples may already have been removed from the bucket.
     func forEachPageOfRecoveredDeletions(
         _ request: SelectRequest,
         _ body: ([SeriesDeletion]) async throws -> Void

@@ -28,8 +28,9 @@ extension Fetcher {
 }
 
 extension StoredEstimate {
-    /// The number of samples that a series would have in the part of the range after all blocks, at the rate of the
-    /// blocks.
+    /// The estimated number of samples per series in the part of the range after the last block.
+    ///
+    /// It assumes the same sample interval as in the blocks.
     fileprivate func samplesPerSeries(in range: TimeRange) -> Int? {
         guard let interval else { return nil }
         let start = max(range.start, end)

@@ -82,8 +82,9 @@ extension Fetcher {
     ) async throws -> [[String]] {
         var found = recent
         var whole: [BlockRecord] = []
-        /// Blocks that contain a retention cutoff or an end of the range, each with its result if timestamps are
-        /// ignored.
+        /// Blocks that contain a retention cutoff or an end of the range.
+        ///
+        /// `atMost` is the block's result if timestamps are ignored, and so a superset of its true result.
         var cut: [(block: LocatedBlock, atMost: [String])] = []
         let rules = try await listRules(request, known, located.map(\.record))
         func visibleTexts(of block: LocatedBlock) async throws -> [String] {
@@ -210,7 +211,9 @@ extension Fetcher {
 }
 
 extension TimeRange {
-    /// The overlap with another range, rounded inwards and outwards, so that it is stable while that range moves a little.
+    /// The intersection with another range, with its ends rounded inwards (`inner`) and outwards (`outer`).
+    ///
+    /// Rounding keeps both results the same while the other range moves a little.
     fileprivate func rounded(part other: TimeRange) -> (inner: TimeRange, outer: TimeRange) {
         let part = intersection(other)
         guard !part.isEmpty, start > .min / 4, end < .max / 4 else { return (part, part) }

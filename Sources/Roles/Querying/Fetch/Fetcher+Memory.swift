@@ -101,7 +101,7 @@ extension Fetcher {
                 "\(cause); without it no samples can be answered yet, because ingesters or this querier "
                 + "have started, or ingesters have left, a short time ago"
         }
-        // Round up, because the text has whole seconds and an earlier time would be refused again.
+        // Round up to whole seconds, as the message shows them; a query from an earlier time would be refused again.
         let first = PartialAnswer.text(time + 999)
         return
             "\(cause); without it only samples from \(first) on can be answered, "

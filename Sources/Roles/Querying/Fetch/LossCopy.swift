@@ -83,15 +83,16 @@ public final class LossCopy: Sendable {
 
     /// The warnings for an answer that has read these time ranges.
     ///
-    /// Call it after the answer was fetched: ingesters answer again only some time after they have recorded a loss.
+    /// Call it after the answer was fetched. An ingester that has recorded a loss resumes answering only some time
+    /// later, so the loss is known by then.
     public func warnings(for tenants: [TenantID], in ranges: [TimeRange]) async -> [String] {
         let known = state.withLock { $0 }
         var failure: [String] = []
         if known.readAt.map({ uptime() - $0 > maximumAge }) ?? true || known.revision != revision()
         {
             do { try await refresh() } catch {
-                // An outage needs no warning, because no loss can be recorded during it. A missing permission to read
-                // losses does.
+                // Warn only if the store refuses the read, as for a missing permission. An outage needs no warning,
+                // because no loss can be recorded during it.
                 let cause = known.readAt == nil ? (error as? StoreError)?.refusal : nil
                 failure = cause.map { [LossWarning.unreadable.text("\($0)")] } ?? []
             }

@@ -28,7 +28,8 @@ struct LabelPages {
             return PageDemand(block: block, pages: Array(pages.prefix(count)))
         }
 
-        /// The first series whose labels fit into a number of bytes, but at least one.
+        /// The longest prefix of `series` whose labels fit into `size` bytes; it has at least one series if any are
+        /// left.
         func prefix(ofSize size: Int) -> ArraySlice<BlockSeries> {
             var sum = 0
             let fitting = sizes[series.indices].prefix {
@@ -137,7 +138,7 @@ struct LabelPages {
         }
     }
 
-    /// The bytes of the labels of one block that are taken together.
+    /// Each block's share of the label bytes that are taken at a time.
     private var blockShare: Int { size / max(1, sources.count) }
 
     /// The labels up to which series can be taken from all blocks together; nil if all remaining series fit.

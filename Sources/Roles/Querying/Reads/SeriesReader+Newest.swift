@@ -68,7 +68,7 @@ extension SeriesReader {
         return warnings + deltas.texts(advice: "federate a recorded rate instead")
     }
 
-    /// Label names that sort before all others, so that series are sorted by their values first.
+    /// Temporary label names that sort before all others, so that series are sorted by metric name and then by kind.
     private static let firstLabel = "\u{1}"
     private static let secondLabel = "\u{2}"
 }

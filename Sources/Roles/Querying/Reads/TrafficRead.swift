@@ -11,7 +11,9 @@ struct TrafficRead: TrafficStorage {
     /// The fetch options; nil to use `read.fetchOptions`.
     var options: TenantSelection.Options?
 
-    /// A rule's time may lie in the past, because its `query_offset` waits for a late sender.
+    /// The current time, but for a rule no later than its query time.
+    ///
+    /// A rule's query time may be in the past, because its `query_offset` allows for senders that are late.
     var now: Int64 { read.subject.isForRule ? min(read.now, read.subject.end) : read.now }
 
     var isWholeTenant: Bool { read.tenants.tenants.count == 1 && read.tenants.visible.isEmpty }

@@ -9,8 +9,8 @@ extension Fetcher {
     ///
     /// Answers are in the order of the members.
     ///
-    /// Once the answers are complete, the other ingesters get a little more time. So one slow ingester does not make
-    /// every query slow.
+    /// Once enough ingesters have answered for the result to be complete, the others get only a little more time. This
+    /// keeps one slow ingester from slowing down every query.
     ///
     /// - Parameter range: The time range of the request, for the warning on a partial answer.
     /// - Throws: ``QueryError/unavailable(_:)`` if more ingesters are missing than an answer tolerates.
@@ -143,10 +143,11 @@ extension Fetcher {
         case waitedEnough
     }
 
-    /// Answers by index of the member, and the errors of the others.
+    /// Asks all members concurrently, and returns the answers by member index and the errors of the members that
+    /// failed.
     ///
-    /// - Parameter longerWait: Gets the members that are not needed and have not answered in time; returns how much
-    ///   longer they are waited for.
+    /// - Parameter longerWait: Called with the members that are not needed and have not answered in time; returns how
+    ///   much longer to wait for them.
     func askAll<Answer: Sendable>(
         _ readers: ReadSet,
         longerWait: (Set<Int>) -> Duration = { _ in .zero },
@@ -175,7 +176,7 @@ extension Fetcher {
                     progress.record(index, hasAnswered: true)
                 case .answered(_, .failure(is MemoryLimitExceeded)),
                     .answered(_, .failure(is QueryError)), .answered(_, .failure(is ReadAbort)):
-                    // The read fails whatever the others answer.
+                    // These errors fail the whole read, regardless of what the other ingesters answer.
                     return group.cancelAll()
                 case .answered(let index, .failure(let error)):
                     failures.append("\(readers.members[index].instance): \(error)")
@@ -216,7 +217,8 @@ extension Fetcher {
 
     /// How long to wait for ingesters whose answers are not needed: twice as long as the others took, within limits.
     ///
-    /// Two equal replicas nearly always both answer in this time, and people hardly notice it.
+    /// Of two equally fast replicas, the second nearly always answers within this time, and users hardly notice the
+    /// wait.
     static func lastWait(after duration: Duration) -> Duration {
         min(max(duration * 2, .milliseconds(20)), .milliseconds(500))
     }

@@ -35,7 +35,7 @@ extension Fetcher {
         return asked
     }
 
-    /// Lists of label sets, which may have some in common.
+    /// The ingesters' label sets, as several lists that may overlap.
     private func seriesLists(_ request: SelectRequest) async throws -> Asked<[[Labels]]> {
         try await withReaders(of: request.tenant) { readers in
             // With a limit, each ingester sends a different subset of series, so their digests cannot be compared.

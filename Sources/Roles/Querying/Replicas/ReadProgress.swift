@@ -2,8 +2,8 @@ internal import ClusterInterface
 
 /// Tracks which ingesters have answered a request, and whether the answers are complete.
 ///
-/// Every acknowledged sample is in as many failure domains as a write needs. So the answers have all samples as long
-/// as fewer domains than that are missing.
+/// Every acknowledged sample is stored in a write quorum of failure domains. So the answers have all samples as long as
+/// fewer domains than that quorum are missing.
 struct ReadProgress {
     enum Verdict: Equatable {
         /// Answers are still needed.

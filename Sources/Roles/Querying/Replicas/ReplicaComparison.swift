@@ -44,8 +44,8 @@ struct ReplicaComparison {
 
     /// The series to fetch next, by member; empty when the answer is complete, which it is after two rounds.
     ///
-    /// The first round fetches each version of a series from one member. If it has changed there meanwhile, the second
-    /// round fetches it from the others.
+    /// The first round fetches each version of a series from one member that has it. If the series has changed on that
+    /// member in the meantime, the second round fetches it from the other members.
     ///
     /// - Parameter isNear: Whether a member is in the zone of the querier.
     mutating func nextRound(isNear: (Int) -> Bool) -> [Int: [Fingerprint]] {

@@ -36,7 +36,9 @@ final class ReplicaReads: Sendable {
         var deadline: Duration?
     }
 
-    /// How long a sender that is not needed may be silent; sending series is far more work than sending digests.
+    /// How long an ingester that sends series may be silent, if the quorum does not need it.
+    ///
+    /// It gets this extra time because sending series is far more work than sending digests.
     private static let longestSilence = Duration.milliseconds(250)
 
     private let seed: TenantSeed

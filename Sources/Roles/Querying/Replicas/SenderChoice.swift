@@ -23,7 +23,7 @@ final class SenderChoice: Sendable {
 
     func isNear(_ member: ReadSet.Member) -> Bool { !zone.isEmpty && member.zone == zone }
 
-    /// The members of one failure domain, which have each series at most once.
+    /// Chooses the members of one failure domain as senders, because together they have each series at most once.
     ///
     /// Domains whose members all answer are preferred, then those in the querier's zone; ties are broken round-robin.
     func senders(among readers: ReadSet) -> Set<Int> {

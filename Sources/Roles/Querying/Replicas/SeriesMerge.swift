@@ -98,9 +98,9 @@ struct SeriesMerge {
     /// Series that arrived before are valid in both cases.
     mutating func end(_ stream: Int) { streams[stream].isOver = true }
 
-    /// Goes on without the ingesters that have nothing to merge yet.
+    /// Lets the merge continue without waiting for the ingesters that have no pieces buffered.
     ///
-    /// What they send later is still merged.
+    /// Pieces that they send later are still merged.
     mutating func passLaggards() {
         for index in streams.indices where !streams[index].isOver && streams[index].pieces.isEmpty {
             streams[index].isBehind = true

@@ -66,7 +66,8 @@ struct JoinedResult {
 
     /// Whether a single evaluation of all parts would give the same info annotations, apart from their numbers.
     ///
-    /// A cached result has the infos of all steps that were evaluated with it.
+    /// This can be uncertain because a cached result carries the infos of all steps that were evaluated together with
+    /// it, including steps outside this query.
     var hasCertainInfos: Bool { !infosDiffer && (infos.isEmpty || hasOwnInfos) }
 
     private mutating func add(_ part: [QueryResult.ResultSeries]) {

@@ -21,8 +21,9 @@ struct ResultsCache: Sendable {
         let samples: TimeRange
         /// The version of these samples.
         let version: SampleVersion.Part
-        /// Changes when the database may have reverted to an earlier state, because an earlier version may then return
-        /// with fewer samples.
+        /// A number that changes when the database may have reverted to an earlier state.
+        ///
+        /// It is part of the key because, after a revert, an earlier `version` may recur with fewer samples.
         var storeRevision = 0
         /// For each selector, the digest of the series that retention rules hide; empty if they hide none.
         var expired: [Int64] = []

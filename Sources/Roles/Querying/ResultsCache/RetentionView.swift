@@ -2,10 +2,10 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Synchronization
 
-/// What retention hides of a query's selectors at one moment.
+/// The samples of a query's selectors that retention hides at one moment.
 ///
-/// A result can be cached if no cutoff is within its samples: it then stays the same while the cutoffs move. So only the
-/// pieces at a cutoff are computed each time.
+/// A result can be cached if no retention cutoff lies within the time range of its samples, because it then stays the
+/// same while the cutoffs advance. So only the pieces that contain a cutoff are recomputed for each query.
 struct RetentionView {
     /// How much the clocks of queriers that share a query may differ, in milliseconds.
     private static let margin: Int64 = 60_000

@@ -20,9 +20,10 @@ struct StepPieces: Sendable, Equatable {
     private static let maximumCount: Int64 = 400
     /// The shortest range that is cached; for shorter ones, a lookup takes about as long as the evaluation.
     private static let shortestKept = 60 * minute
-    /// The maximum number of pieces shorter than a day; more would leave less to compute, but more to join.
+    /// The maximum number of pieces if they are shorter than a day.
     ///
-    /// So a query over 6, 12 or 24 hours has 24 of them.
+    /// More pieces would leave fewer steps to compute, but more results to join. With this limit, a query over 6, 12 or
+    /// 24 hours has 24 pieces.
     private static let mostShort: Int64 = 25
 
     /// The pieces whose results are cached; nil if caching is not worthwhile.

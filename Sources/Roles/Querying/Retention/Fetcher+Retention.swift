@@ -18,7 +18,10 @@ extension Fetcher {
         try await removalHistories?.history(of: tenant, under: retention.policy(tenant))
     }
 
-    /// The times before which former policies may have removed some series of the selectors, and whole blocks.
+    /// The cutoffs of earlier retention policies.
+    ///
+    /// - Returns: The times before which their rules may have removed some series of the selectors (`ofRules`), and the
+    ///   time before which they may have removed whole blocks (`ofBlocks`).
     func formerCutoffs(
         of tenant: TenantID,
         matching selectors: [[LabelMatcher]],

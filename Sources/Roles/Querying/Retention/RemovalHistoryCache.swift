@@ -39,7 +39,8 @@ final class RemovalHistoryCache: Sendable {
 
     func history(of tenant: TenantID, under policy: RetentionPolicy?) async throws -> History {
         let (now, current) = (elapsed(), policy?.digest)
-        // A recovery adds to the history, and its loss warning may end sooner than an entry would expire.
+        // Bypass the cache while a recovery from the bucket is outstanding. The recovery adds to the history, and its
+        // loss warning may end before a cached entry would expire.
         let awaitsRecovery = losses?.losses.contains { $0.cause == .objectsUnknown } ?? false
         if let entry = entries[tenant], entry.current == current, now < entry.expiry,
             !awaitsRecovery

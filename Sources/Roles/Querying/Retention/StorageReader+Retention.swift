@@ -108,7 +108,7 @@ extension StorageReader {
             var builder = BlockSeriesLabels()
             return series.map { cutoffs.rule(of: builder.labels(of: $0)) }
         }
-        /// Only series with their cutoff inside the block are decoded.
+        /// The series whose cutoff lies inside the block; only these have to be decoded.
         var cut: [Int] = []
         for (index, rule) in rules.enumerated() where cutoffs.times[rule] > range.start {
             if cutoffs.times[rule] >= range.end {

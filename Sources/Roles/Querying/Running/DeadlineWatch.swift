@@ -57,7 +57,7 @@ final class DeadlineWatch: Sendable {
 
     func remove(_ id: Int) { state.withLock { $0.queries[id] = nil } }
 
-    /// Whether a new task has to be started for this time.
+    /// Whether `time` is earlier than the current wake-up, so that a new task is needed; if so, it becomes the wake-up.
     private static func isFirst(_ time: Duration, _ state: inout State) -> Bool {
         if let wake = state.wake, wake <= time { return false }
         state.wake = time

@@ -127,7 +127,9 @@ final class ReadGate: Sendable {
         }
     }
 
-    /// Runs a request; if the tenant's other requests leave too little memory, retries with its reads running alone.
+    /// Runs `respond`, and retries it if the tenant's other requests leave too little memory.
+    ///
+    /// In a retry, its reads do not run at the same time as the tenant's other reads.
     func repeatingIfCrowded<Value>(_ respond: () async throws -> Value) async throws -> Value {
         var attempt = 1
         while true {
@@ -143,7 +145,7 @@ final class ReadGate: Sendable {
 
     /// Warnings that an answer over these time ranges may lack lost samples, or may show deleted ones.
     func lossWarnings(for tenants: TenantSet, in ranges: [TimeRange]) async -> [String] {
-        // The warning applies to any range, because the bucket also has the deletions of recent days.
+        // This warning applies to any time range, because the bucket also holds the deletion requests for recent days.
         let doubt = settings.bucketAge == nil ? nil : await settings.bucketDoubt()
         let losses = await settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
         return [doubt].compactMap(\.self) + losses
@@ -255,8 +257,8 @@ final class ReadGate: Sendable {
 
     /// Starts a separate task, which the deadline can cancel without cancelling the caller.
     ///
-    /// It does not start immediately: a client that sends one small query after the other would never leave its
-    /// thread to other clients.
+    /// The task is enqueued instead of starting immediately on this thread. Otherwise a client that sends one small
+    /// query after another would never yield its thread to other clients.
     private func start<Value: Sendable>(
         _ read: TenantRead,
         isAlone: Bool,
@@ -288,7 +290,7 @@ final class ReadGate: Sendable {
     ) async throws -> Value {
         try await withTaskCancellationHandler {
             let result = await task.result
-            // If the query was told to end, the reason for that is the error, whatever the query returned.
+            // If the query was refused, cancelled or timed out, report that, regardless of what the task returned.
             if let refusal = deadline.refusal { throw refusal }
             if deadline.wasCancelled || Task.isCancelled { throw QueryError.cancelled }
             if deadline.hasExpired { throw deadline.timeout }

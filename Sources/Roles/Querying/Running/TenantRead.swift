@@ -124,7 +124,8 @@ final class TenantRead: Sendable {
 
     /// Returns a warning if `max_query_lookback` hides a part of the ranges that a client has asked for.
     private func lookbackWarnings(for ranges: [TimeRange]) -> [String] {
-        // Skip service reports: they read far beyond their own range, and warn about its coverage themselves.
+        // Skip service reports: they read far beyond the requested range, and give their own warning if that range is
+        // not fully covered.
         guard subject.measured != .services,
             let lookback = tenants.smallest(
                 \.maxQueryLookbackMilliseconds,

@@ -149,7 +149,8 @@ struct TenantSelection: Sendable {
         // Check `deletions(_:)` first, because it is cached and is complete unless the tenant has processed deletions.
         let latest = try await fetcher.deletions(request)
         guard latest.contains(where: { $0.phase == .done }) else { return try await body(latest) }
-        // A restored database does not know what its pending deletions removed after the backup.
+        // Include requests from before the last recovery even if they record no removed samples: a database restored
+        // from a backup does not know what its pending deletions removed after that backup.
         let recoveredAt = try await fetcher.removalHistory(of: tenant)?.recoveredAt ?? 0
         try await fetcher.forEachPageOfDeletions(request) { page in
             try await body(

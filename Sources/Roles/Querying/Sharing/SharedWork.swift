@@ -4,7 +4,7 @@ internal import PromQL
 internal import Scheduling
 internal import Synchronization
 
-/// Hands the parts of one query to queriers, and computes here what they do not deliver in time.
+/// Distributes the parts of one query among queriers, and computes locally the parts that they do not deliver in time.
 final class SharedWork: Sendable {
     typealias Peer = QuerierPeers.Peer
 

@@ -13,7 +13,7 @@ struct EvaluationStage: Sendable {
     ) async throws -> QueryResult {
         let (plan, start) = (query.plan, query.start)
         let prepared = ContinuousClock.now
-        // A sample of a group takes about 16 bytes.
+        // Convert the bytes of the partial aggregates to samples, at about 16 bytes per sample.
         let size = sources.reduce((aggregates?.size ?? 0) / 16) { $0 + $1.size }
         var result = try await run(query, size, memory) {
             control,

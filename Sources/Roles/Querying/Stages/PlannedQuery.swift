@@ -40,6 +40,6 @@ struct PlannedQuery: Sendable {
 }
 
 extension QueryPlan {
-    /// Whether it has a ``TrafficMetric``, which reads other series and times than its selector names.
+    /// Whether the plan selects a ``TrafficMetric``, which reads other series and times than its selector specifies.
     var countsTraffic: Bool { selectors.contains { TrafficMetric($0.matchers) != nil } }
 }

@@ -109,8 +109,9 @@ struct ResultsCacheStage: Sendable {
         _ query: PlannedQuery
     ) async throws -> [ResultsCache.Key?]? {
         let request = query.request
-        // Each selector must name one metric. Otherwise `rate` can give two series the same labels, which is an error
-        // even if they have no step in common.
+        // Each selector must name one metric. Otherwise `rate`, which drops the name, can give two series the same
+        // labels. That is an error even if they have no step in common, which separately cached pieces would not
+        // detect.
         guard !request.tenants.isFederated, request.tenants.visible.isEmpty,
             query.plan.selectors.allSatisfy({ $0.matchers.contains(where: \.isName) })
         else { return nil }

@@ -19,7 +19,7 @@ struct SplitStage: Sendable {
     /// Combining pieces saves round trips, and fewer blocks are read twice. Queries of fewer days skip the size
     /// estimate.
     private static let together = (days: 16, size: 256 << 20)
-    /// The bytes that a series of a block takes beside its samples, and a generous estimate for a sample.
+    /// Size estimates in bytes: for one series of a block without its samples, and (generously) for one sample.
     private static let (seriesSize, sampleSize) = (512, 8)
 
     func run(_ query: PlannedQuery) async throws -> QueryResult {

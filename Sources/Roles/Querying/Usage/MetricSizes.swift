@@ -4,9 +4,9 @@ internal import MetricsModel
 
 /// Divides the bytes of one block among its metrics.
 ///
-/// Labels, values, histograms and start timestamps are in the order of metrics. So the pages between the first and the
-/// last one of a metric are its own, and only these two are shared with neighbours. The label pages at the borders
-/// between metrics tell which they are; no page with samples is read.
+/// A block stores labels, values, histograms and start timestamps sorted by metric. So only a metric's first and last
+/// page can be shared with neighbouring metrics, and the pages in between belong to it alone. The label pages at the
+/// borders between metrics show which pages are first and last, so no page with samples has to be read.
 struct MetricSizes {
     /// The label pages in which a metric begins or ends, in the order of the block.
     let neededPages: [NeededPage]
@@ -46,7 +46,7 @@ struct MetricSizes {
             default: continue
             }
         }
-        // The rest is shared out: the timestamps that series have in common, exemplars, and all other sections.
+        // Distribute the remaining bytes among the metrics: shared timestamps, exemplars, and all other sections.
         Self.share(max(0, Double(block.record.size) - sizes.reduce(0, +)), by: samples, &sizes)
         return Self.rounded(sizes, toSum: block.record.size)
     }
