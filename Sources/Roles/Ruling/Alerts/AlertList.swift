@@ -124,7 +124,7 @@ package struct AlertList: Sendable, Equatable, Codable {
         }
     }
 
-    /// The alerts that are due to be sent, as they were before this call.
+    /// Marks the alerts that are due as sent, and returns them with their previous `sentAt`.
     ///
     /// - Parameters:
     ///   - delay: How long after it was sent an alert is sent again, in milliseconds.
@@ -173,7 +173,7 @@ package struct AlertList: Sendable, Equatable, Codable {
     }
 }
 
-/// The alerts of a rule that do not end, because samples are missing.
+/// The alerts of a rule that are kept firing because samples are missing.
 struct AlertHold {
     /// The explanation for the recipients of the alert.
     var reason: String
@@ -226,7 +226,9 @@ extension Alert {
         }
     }
 
-    /// Fires the alert after its `for` duration, and makes it pending again if that duration was raised beyond its age.
+    /// Fires a pending alert once it has been active for the rule's `for` duration.
+    ///
+    /// A firing alert becomes pending again if `for` was raised above the time that it has been active.
     fileprivate mutating func advance(at time: Int64, after pendingTime: Int64) {
         let isOldEnough = time - activeAt >= pendingTime
         if state == .pending, isOldEnough {

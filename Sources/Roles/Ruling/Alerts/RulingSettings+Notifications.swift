@@ -45,9 +45,10 @@ extension RulingSettings {
 }
 
 extension TextMap {
-    /// Sets the label with the tenant.
+    /// Sets the label `name` to the tenant's name.
     ///
-    /// Another value of that label moves to `exported_NAME`, as in a scrape, so that different alerts stay different.
+    /// If the label already has a different value, that value moves to `exported_NAME`, as in a Prometheus scrape, so
+    /// that different alerts stay different.
     fileprivate func naming(_ tenant: TenantID, by name: String) -> TextMap {
         var added = [(name, tenant.name)]
         if let own = self[name], !own.hasSameBytes(as: tenant.name) {

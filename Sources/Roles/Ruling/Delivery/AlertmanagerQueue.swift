@@ -54,7 +54,7 @@ struct AlertmanagerQueue: ReceiverQueue {
 
     mutating func finish(_ batch: AlertBatch, _ outcome: BatchOutcome, at now: Int64) {
         guard outcome != .failed else { return }
-        // Alerts that are no longer at the front were dropped meanwhile.
+        // Skip alerts of the batch that are no longer at the front of the queue: they were dropped during the request.
         for alert in batch.alerts where order.first == alert.labels {
             order.removeFirst()
             guard let entry = entries[alert.labels], entry.alert == alert else {

@@ -76,7 +76,8 @@ struct TenantQueues: Sendable {
                 memory: ledger.claim(of: group.tenant, for: .notifications),
                 turn: turn
             )
-        // Most alerts replace queued ones, so reserving only a part of their size is often enough.
+        // Halve the reservation until it fits. Most alerts replace queued ones, so a part of their size is often
+        // enough.
         var wanted = alerts.reduce(0) { $0 + $1.size }
         while wanted > 0, (try? lane.memory.take(wanted)) == nil { wanted /= 2 }
         lane.queue.capacity = min(empty.capacity, max(lane.memory.size, QueueLimits.leastCapacity))

@@ -3,8 +3,9 @@ internal import MetricsModel
 
 /// The alerts of a tenant that a webhook has yet to receive, in one message for each rule name.
 ///
-/// A webhook is told that an alert fires, then that it is resolved, each once, and again after ``repeatInterval`` while it
-/// fires. Rules hand over the same alerts much more often, with the receipts that they have stored.
+/// A webhook is notified once when an alert fires and once when it is resolved. While the alert fires, the notification
+/// is repeated every ``repeatInterval``. Rules pass the same alerts to this queue much more often, together with their
+/// stored delivery receipts.
 struct WebhookQueue: ReceiverQueue {
     /// Identifies one firing of an alert.
     private struct Key: Hashable {
@@ -29,7 +30,7 @@ struct WebhookQueue: ReceiverQueue {
 
         func fires(at now: Int64) -> Bool { !alert.isResolved && alert.endsAt > now }
 
-        /// What the webhook is told next.
+        /// The next notification to send; it reports the alert as firing if the webhook has not been told that yet.
         var next: AlertNotification {
             var next = alert
             if receipt.status == .nothing { next.isResolved = false }

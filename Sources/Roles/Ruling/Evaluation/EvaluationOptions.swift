@@ -5,17 +5,19 @@ internal import Scheduling
 package struct EvaluationOptions: Sendable {
     /// Whether a later evaluation is already due; firing alerts are then not sent yet.
     package var isCatchUp = false
-    /// Whether the group may never reach the present, so that its alerts are sent even during a catch-up.
+    /// Whether the group may never catch up with the current time; its alerts are then sent even during a catch-up.
     var isFallingBehind = false
     /// How many milliseconds this evaluation time lies before the newest one that is due.
     package var delay: Int64 = 0
     /// Whether the results may be stored already, by an evaluation that was interrupted.
     package var mayBeRepeated = false
-    /// Whether a rule that cannot read or write now fails alone, instead of postponing its group.
+    /// Whether a rule that cannot read or write at the moment fails by itself, instead of postponing its whole group.
     package var skipsUnavailable = false
     /// The timestamp of the newest sample that clients have sent for the tenant; nil if that is not known.
     package var newestSent: Int64?
-    /// Whether the recording of a metric may have stopped, during an outage or just after it; nil at other times.
+    /// Returns whether an outage may have stopped the recording rule for a metric name.
+    ///
+    /// It is set only during an outage and shortly after it.
     package var mayLackRecording: (@Sendable (ByteString) -> Bool)?
     package var hasSeveralTenants = false
     /// The claim that is charged for the alerts and series of the group; nil if they have no limit.

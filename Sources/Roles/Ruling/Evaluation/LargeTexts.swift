@@ -2,8 +2,9 @@ internal import MetricsModel
 
 /// Bounds the memory that the rules of a group use for labels and annotations.
 ///
-/// An alert or a recorded series may have ``ordinarySize`` bytes of them, so that the number of results alone never
-/// reaches this limit. The bytes beyond that are its *excess*, which is summed over the group.
+/// Each alert or recorded series may have ``ordinarySize`` bytes of labels and annotations without counting towards the
+/// limit, so that a large number of results alone never reaches it. The bytes beyond that are its *excess*, and the
+/// limit applies to the total excess of the group.
 enum LargeTexts {
     static let ordinarySize = 2048
     static let maximumExcess = 16 << 20

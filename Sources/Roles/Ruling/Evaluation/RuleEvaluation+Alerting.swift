@@ -26,8 +26,8 @@ extension RuleEvaluation {
                 try await result(of: rule.expression, at: sampleTime).elements
             )
         }
-        // A gap that an outage left in recorded series says nothing about the tenant's systems, so it raises no new
-        // alerts.
+        // Raise no new alerts if an outage has left a gap in recorded series, because that gap says nothing about the
+        // tenant's systems.
         if let hold, hold.alerts == nil { drafts.removeAll { !active.contains($0.labels) } }
         try state.alerts.update(
             with: drafts,

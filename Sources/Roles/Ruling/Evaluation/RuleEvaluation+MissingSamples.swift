@@ -19,10 +19,11 @@ extension RuleEvaluation {
     /// The maximum time for which rules wait for a sender that is down, in milliseconds.
     static let maximumSilence: Int64 = 3_600_000
 
-    /// The ``RuleState/gapSearchStart`` after a result whose samples are not found to be missing.
+    /// The next ``RuleState/gapSearchStart``, if this evaluation has found no missing samples.
     ///
-    /// During an outage it stays behind, because a recording may have stopped without changing the result yet. The
-    /// distance is limited, because a tenant that rarely sends samples is always in an outage.
+    /// During an outage it does not advance, because a recording rule may have stopped without affecting this rule's
+    /// result yet. It lags by at most ``maximumSilence``, because a tenant that rarely sends samples always appears to
+    /// be in an outage.
     var nextGapSearchStart: Int64 {
         guard options.mayLackRecording != nil else { return sampleTime }
         return max(gapSearchStart, sampleTime - Self.maximumSilence)
@@ -76,8 +77,8 @@ extension RuleEvaluation {
     private func missingOfSender() async throws -> MissingSamples? {
         guard let newest = options.newestSent,
             (1..<Self.maximumSilence).contains(sampleTime - newest),
-            // Count the group's delay as silence too, because a short range selector is empty before a sender counts as
-            // down.
+            // Count the group's catch-up delay as silence too. Otherwise a selector with a short range would already be
+            // empty before the sender counts as down.
             sampleTime + options.delay - newest >= Self.silence,
             try await hadSeries(at: newest)
         else { return nil }

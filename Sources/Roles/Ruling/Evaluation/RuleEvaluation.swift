@@ -111,7 +111,7 @@ struct RuleEvaluation {
         }
     }
 
-    /// Postpones the group, or lets only this rule fail.
+    /// Handles a rule's error: throws to postpone the whole group, or lets only this rule fail.
     ///
     /// - Returns: The text of the error.
     func fail(

@@ -14,10 +14,10 @@ enum GroupForm {
         "interval", "query_offset", "evaluation_delay", "for", "keep_firing_for",
     ]
 
-    /// The group with Mimir's old name of `query_offset` replaced.
+    /// The group with `evaluation_delay`, Mimir's older name for `query_offset`, renamed to `query_offset`.
     ///
-    /// Earlier versions stored a field that was null with the text "null" or "~". If that text cannot be the intended
-    /// value, the field is dropped.
+    /// Groups stored by earlier releases can have the text "null" or "~" in a field that was null. Such a field is
+    /// dropped if that text cannot be the intended value.
     static func adapted(_ group: YAMLNode) -> YAMLNode {
         guard var entries = group.mapping?.filter({ !isNullDuration($0) }) else { return group }
         let hasOffset = entries.contains { $0.key == "query_offset" }

@@ -6,7 +6,7 @@ internal import YAMLCoding
 struct RuleFileReader {
     /// The maximum number of entries of mappings and lists in one file.
     static let maximumEntryCount = 300_000
-    /// The maximum number of bytes that the labels of groups take once each rule has its copy of them.
+    /// The maximum total size in bytes of group labels after they have been copied into each rule of their group.
     static let maximumInheritedSize = 64 << 20
     /// The bytes that a copy of a label takes in addition to its name and value.
     private static let labelOverhead = 64
@@ -27,9 +27,9 @@ struct RuleFileReader {
     /// The group and the rule that are being read.
     var place = ""
     var entryCount = 0
-    /// The bytes of the objectives that were read, whose rules are far larger than their text.
+    /// The memory size in bytes of the objectives read so far; their generated rules are far larger than their text.
     var objectivesSize = 0
-    /// Charges the bytes of each objective before the next one is built; false ends the building.
+    /// Called with the size in bytes of each objective before the next one is built; returns false to stop building.
     var charge: (Int) -> Bool = { _ in true }
     private var inheritedSize = 0
 

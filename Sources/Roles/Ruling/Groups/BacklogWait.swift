@@ -1,7 +1,7 @@
-/// Holds back the evaluations of a group after an outage or a delay of samples, until what they read has caught up.
+/// Delays a group's evaluations after an outage or after late samples, until the data that they read has caught up.
 ///
-/// The tenant's senders have to deliver their backlog, and other groups have to record what they have missed. Otherwise
-/// the evaluations would see the samples from before the outage, or none.
+/// The tenant's senders have to deliver their backlog, and other groups have to catch up on the recording rule
+/// evaluations that they have missed. Otherwise this group would see only the samples from before the outage, or none.
 ///
 /// Times are milliseconds since the Unix epoch.
 struct BacklogWait: Sendable {
@@ -63,8 +63,8 @@ struct BacklogWait: Sendable {
         self.start = start
         guard now - start < Self.maximumWait else { return nil }
         var limits: [Int64?] = []
-        // Wait for senders that lag more than usual, unless they are long gone; a large lag may stem from an earlier
-        // outage.
+        // Wait for senders that lag more than usual, unless they have been silent for very long. The usual lag is the
+        // smaller of the last and the learned lag, because a large lag may stem from an earlier outage.
         if let arrival, arrival.lag < RuleEvaluation.maximumSilence,
             arrival.newest < now - min(arrival.lag, arrival.usualLag ?? .max) - Self.slack
         {

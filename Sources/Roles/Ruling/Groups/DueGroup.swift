@@ -24,6 +24,6 @@ package struct DueGroup: Sendable {
     /// See ``ScheduledGroup/unfinishedCount``.
     let unfinishedCount: Int?
 
-    /// Whether the last turn has not brought the group closer to the present.
+    /// Whether at least as many evaluation times are due now as in the group's previous, unfinished turn.
     var isFallingBehind: Bool { unfinishedCount.map { times.count >= $0 } ?? false }
 }

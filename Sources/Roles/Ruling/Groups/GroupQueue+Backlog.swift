@@ -38,7 +38,10 @@ extension GroupQueue {
         return (entries[key]?.backlog != nil, hasBecomeLate)
     }
 
-    /// Makes all groups of a tenant wait, because even a group that is due after the samples arrive may lack recordings.
+    /// Makes all groups of a tenant wait for the backlog.
+    ///
+    /// Even a group that is due only after the samples have arrived may read recorded series that have not caught up
+    /// yet.
     private mutating func beginWait(of tenant: TenantID) {
         for key in entries.keys where key.tenant == tenant && entries[key]?.backlog == nil {
             entries[key]?.backlog = BacklogWait()

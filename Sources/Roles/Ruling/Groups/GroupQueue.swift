@@ -46,7 +46,7 @@ package struct GroupQueue: Sendable {
         }
     }
 
-    /// Whether there is nothing to evaluate or to end for any worker.
+    /// Whether no worker has any work: there are no groups, no removed groups to clean up, and no loading tenants.
     package var isEmpty: Bool { groups.isEmpty && removed.isEmpty && loading.isEmpty }
 
     package func isInForce(_ key: RuleGroupKey) -> Bool { groups[key] != nil }
@@ -57,8 +57,9 @@ package struct GroupQueue: Sendable {
     ///
     /// - Parameters:
     ///   - storedAt: When groups were written to the store; groups from files have no entry.
-    ///   - loading: Tenants that may have more groups than these; their stored states wait for a later call.
-    /// - Returns: The quarantined groups among those that this call has resumed from a waiting state.
+    ///   - loading: Tenants that may have more groups than these; their stored states without a group are kept for a
+    ///     later call.
+    /// - Returns: The groups that this call has resumed from such kept states and that are quarantined.
     @discardableResult
     package mutating func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],

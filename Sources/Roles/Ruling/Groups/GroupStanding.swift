@@ -1,6 +1,6 @@
-/// Whether a group may be evaluated: not after it has crashed processes, and not after its tenant was deleted.
+/// Tracks whether a group is suspended, because it has crashed processes or because its tenant was deleted.
 ///
-/// Either suspension lasts until the group changes.
+/// Either suspension lasts until the group's definition changes.
 struct GroupStanding: Sendable, Equatable, Codable {
     var version: GroupVersion
     /// Since when this version is in force, in milliseconds since the Unix epoch.

@@ -46,7 +46,7 @@ struct ScheduledGroup: Sendable {
         awaitsAlerts = state.rules.contains(where: \.mayHaveEarlierAlerts)
     }
 
-    /// Switches to a new schedule, without catching up on the time in which the old schedule had no evaluation due.
+    /// Switches to a new schedule, skipping its evaluation times before the next one of the old schedule.
     mutating func reschedule(_ new: EvaluationSchedule, at now: Int64) {
         defer { schedule = new }
         guard new != schedule, let last = state.lastSlot else { return }

@@ -43,8 +43,10 @@ final class ObjectiveEvaluation: Sendable {
         return result
     }
 
-    /// Writes the results of a rule; error budgets are written together with the burn rates, because a write costs more
-    /// than the counting.
+    /// Writes the results of a rule.
+    ///
+    /// The error budgets are written in the same request as the burn rates, because a write costs more than counting
+    /// the events.
     func write(
         _ series: [SampledSeries],
         of rule: Rule,

@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Traffic
 
-/// An objective, and the expressions of its group whose results follow from its counts without a query.
+/// An objective, with shortcuts that compute the results of its group's expressions from event counts, without a query.
 ///
 /// It is a class because the ruler copies groups often.
 final class ObjectiveRules: Sendable {
@@ -14,10 +14,10 @@ final class ObjectiveRules: Sendable {
         case series(String)
         /// The budgets whose burn rate exceeds the factor in both windows of any pair.
         case burning([Windows])
-        /// `absent` of the counters of all events.
+        /// The result of `absent()` on the counters of total events.
         case absent
 
-        /// Returns nil if the expression has to be evaluated after all.
+        /// The result of the expression; nil if it has to be evaluated by a query after all.
         func elements(in sample: ObjectiveSample, at time: Int64) -> [SampledSeries]? {
             switch self {
             case .series(let name):

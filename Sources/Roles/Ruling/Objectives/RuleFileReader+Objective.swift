@@ -74,7 +74,8 @@ extension RuleFileReader {
 
     /// Parses a period or a window into milliseconds.
     ///
-    /// - Parameter shortest: The lower limit that the message names, if the caller checks a stricter one.
+    /// - Parameter shortest: The minimum to name in the error message, for callers that enforce a stricter one than
+    ///   this function.
     mutating func length(_ node: YAMLNode, _ name: String, shortest: String = "1m") -> Int64 {
         guard let length = try? RuleDuration.milliseconds(node.text ?? ""),
             Objective.lengths.contains(length)

@@ -192,7 +192,7 @@ extension RuleFileReader {
                 labels
             )
         }
-        // Pyrra waits as long as a total outage would take to raise its first alert.
+        // As in Pyrra, an absence alert waits as long as a total outage would take to raise the first burn rate alert.
         let (first, allowed) = (
             Self.pyrraAlerts[0], 1 - (Double(spec["target"]?.text ?? "") ?? 100) / 100
         )
@@ -200,7 +200,8 @@ extension RuleFileReader {
             first.factor * ((0...1).contains(allowed) ? allowed : 0) * scaled(first.long)
             + scaled(first.pending)
         let absent = (flag("absent", of: node) == false ? [] : indicator.watched).map { matchers in
-            // Move `le` from the selector to the alert's labels, so that a differently spelled bound raises no alert.
+            // Move `le` from the selector to the alert's labels, so that a series with another spelling of the same
+            // bound (`1` and `1.0`) does not count as absent.
             let bound = matchers.first { $0.name == "le" && $0.operation == .equal }.map {
                 node.scalar(Self.template(of: $0.value))
             }

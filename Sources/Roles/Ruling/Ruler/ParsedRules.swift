@@ -12,9 +12,9 @@ final class ParsedRules: Sendable {
         var snapshot = RuleSnapshot()
         /// The rows that no task has taken yet.
         var pending: [TenantID: [RuleGroupKey: RuleGroupRow]] = [:]
-        /// The last task of each tenant that has unparsed rows; at most one other task runs before it.
+        /// The most recently started task of each tenant with unparsed rows; at most one other task runs before it.
         var tasks: [TenantID: Task<Void, Never>] = [:]
-        /// The tenants whose ``pending`` rows include some of the first read.
+        /// The tenants whose ``pending`` rows include rows from this process's first read of the store.
         var pendingFirstRead: Set<TenantID> = []
         var isChanged = false
     }
@@ -59,7 +59,10 @@ final class ParsedRules: Sendable {
         await state.withLock { $0.tasks[tenant] }?.value
     }
 
-    /// The task is unstructured because it serves every request and poll, and must outlive the one that read the rows.
+    /// Starts a task that parses the tenant's pending rows after `previous` has finished.
+    ///
+    /// The task is unstructured because all requests and polls share it, so it must outlive the caller that read the
+    /// rows.
     private func startTask(
         of tenant: TenantID,
         after previous: Task<Void, Never>?

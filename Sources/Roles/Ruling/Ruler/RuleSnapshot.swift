@@ -11,7 +11,10 @@ struct RuleSnapshot: Sendable {
     /// The ``loading`` tenants whose groups have not been complete since the process started.
     var starting: Set<TenantID> = []
 
-    /// The groups that may be evaluated; a starting tenant has none, because its groups can replace or read each other.
+    /// The groups that may be evaluated.
+    ///
+    /// All groups of ``starting`` tenants are excluded, because a group that is not parsed yet may replace one of them
+    /// or record series that they read.
     var readyGroups: [RuleGroupKey: RuleGroup] {
         groups.filter { !starting.contains($0.key.tenant) }
     }

@@ -129,13 +129,13 @@ package final class Ruler: Sendable {
         if !queue.withLock({ $0.isEmpty }) { await leases?.beat(isStoreAway: isStoreAway) }
     }
 
-    /// Takes over the groups of processes that have died while the store is unavailable, from states that were read
-    /// before.
+    /// Takes over the groups of dead processes during a store outage, using states that were read before the outage.
     ///
-    /// - Parameter isRestart: Whether this run has never reached the store; a single process then starts all groups.
+    /// - Parameter isRestart: Whether this run has never reached the store; a process that is the only ruler then
+    ///   starts all groups.
     func share(from states: () -> [RuleStateRow], isRestart: Bool, at now: Int64) async {
-        // Other partitions wait for the store: after a short failure, an old copy of a state would overwrite a newer
-        // stored one.
+        // Start no other partitions until the store is back: after a short outage, an old copy of a state would
+        // overwrite a newer stored state.
         let new = newPartitions().filter { isBorrowed($0) || isRestart && leases == nil }
         if !new.isEmpty { await begin(new, with: states(), at: now) }
     }
@@ -295,7 +295,9 @@ package final class Ruler: Sendable {
 
     // MARK: Groups that are gone
 
-    /// Ends the series and alerts of groups that have been gone for two intervals, unless another group has continued them.
+    /// Marks the series of removed groups as stale and resolves their alerts, two intervals after the removal.
+    ///
+    /// Series and alerts that another group has taken over are left alone.
     func endRemovedGroups(at now: Int64) async {
         let removed = queue.withLock { $0.takeRemoved(at: now) { mayBegin($0) && !isBorrowed($0) } }
         for (tenant, groups) in Dictionary(grouping: removed, by: \.key.tenant).sorted(by: {

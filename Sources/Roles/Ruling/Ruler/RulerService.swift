@@ -17,11 +17,13 @@ package struct RulerService: Service {
     private static let interval = Duration.milliseconds(250)
     /// How often to look for alerts that no evaluation has sent, in milliseconds.
     private static let alertInterval: Int64 = 2000
-    /// A longer gap between two checks, in milliseconds, means that the process was paused and accepted no writes.
+    /// The longest normal gap between two checks, in milliseconds.
+    ///
+    /// A longer gap means that the process was paused and accepted no writes.
     private static let longestPause: Int64 = 5000
     /// The maximum number of states that are stored between two checks of the leases.
     private static let maximumSaves = 100
-    /// How often groups and states are copied for an outage, in milliseconds.
+    /// How often a copy of the groups and their states is saved for use during a store outage, in milliseconds.
     private static let copyInterval: Int64 = 30_000
 
     package init(

@@ -20,8 +20,8 @@ struct TemplateCall {
 
     /// Charges the budget for the bytes that the function reads.
     ///
-    /// A function writes at most a few times as many. Functions that can do more charge the rest themselves: `printf`,
-    /// `sortByLabel`, and those with a ``TemplatePattern``.
+    /// Most functions write at most a few times as many bytes as they read. Those that can do more work charge for it
+    /// themselves: `printf`, `sortByLabel`, and the functions that use a ``TemplatePattern``.
     private func spendOnArguments() throws(TemplateFault) {
         switch function {
         case .args, .len, .not: break

@@ -32,8 +32,8 @@ struct TemplatePattern {
             // In Go's expressions the dot matches no line break.
             expression = try RegularExpression("(?-s:\(pattern))")
         } catch {
-            // Charge the rest of the budget, because detecting an oversized pattern takes as long as a whole template
-            // may.
+            // Use up the remaining budget, because detecting an oversized pattern takes as much time as the budget
+            // allows for a whole template.
             if error.code == .patternTooLarge {
                 try call.budget.spend(bytes: TemplateBudget.maximumBytes - call.budget.bytes)
             }

@@ -20,9 +20,9 @@ struct FormattedText {
         var verb: Character = "v"
     }
 
-    /// The rest of a format.
+    /// The unparsed rest of a format string.
     ///
-    /// It consists of scalars, because a `Character` would join a `%` with a following accent.
+    /// It consists of Unicode scalars, because a `Character` would join a `%` with a following combining accent.
     private typealias Format = Substring.UnicodeScalarView
 
     private var result = ""

@@ -4,7 +4,7 @@ indirect enum TemplateNode: Sendable {
     /// `{{ $value | humanize }}`; a pipeline that sets variables prints nothing.
     case output(TemplatePipeline)
     case condition(TemplateBranch)
-    /// Like a condition, but the dot becomes the value.
+    /// `{{ with … }}`: like a condition, but sets the dot (`.`) to the value of the pipeline.
     case with(TemplateBranch)
     case range(TemplateBranch)
     /// `{{ template "name" $value }}`.
@@ -47,7 +47,7 @@ enum TemplateLiteral: Sendable {
     case bool(Bool)
     case integer(Int)
     case float(Double)
-    /// `2i`; nobody needs it, but it is valid.
+    /// An imaginary literal such as `2i`, which is supported only because it is valid in Go's templates.
     case imaginary(Double)
     case text(String)
 }
