@@ -4,7 +4,10 @@ package import MetricsModel
 ///
 /// PromQL cannot do that, because it hides staleness markers.
 package protocol StalenessReader: Sendable {
-    /// How the matching series end within the lookback periods of `times`; the result is the highest of their endings.
+    /// The kind of the last sample that the matching series have within the lookback periods of `times`.
+    ///
+    /// If the series differ, the result is the greatest case: a value ranks above a staleness marker, and a marker
+    /// above no sample.
     func ending(
         matching matchers: [LabelMatcher],
         of tenant: TenantID,

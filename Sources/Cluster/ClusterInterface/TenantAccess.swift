@@ -8,8 +8,8 @@ public protocol ExpressionEvaluator: Sendable {
     /// Evaluates an expression at one time, with the features and limits of the tenant.
     ///
     /// - Parameters:
-    ///   - sources: The tenants whose data is read together, and whose names are the label `__tenant_id__` of all series;
-    ///     empty for the data of the tenant alone.
+    ///   - sources: The tenants whose data is read together; each series gets its tenant's name as the label
+    ///     `__tenant_id__`. If the list is empty, only the data of `tenant` is read.
     ///   - time: Milliseconds since the Unix epoch.
     /// - Returns: The elements of the instant vector, each with one sample of that time. A scalar is one element without
     ///   labels.
@@ -44,7 +44,9 @@ public protocol ExpressionEvaluator: Sendable {
     /// - Throws: If too few ingesters answer.
     func newestSent(by tenant: TenantID) async throws -> Int64?
 
-    /// Runs long work on results, such as templates, on the query cores when the scheduler picks the tenant.
+    /// Runs lengthy processing of query results, such as expanding templates, on the cores that run queries.
+    ///
+    /// The work starts when the scheduler picks the tenant.
     ///
     /// - Parameter work: Must call its argument often; that call yields to other work, and throws if the work has to stop.
     func compute<Value: Sendable>(
@@ -103,7 +105,7 @@ public struct ExpressionResult: Sendable {
     public var samplesRead: Int?
     /// A warning that samples may be lost, or that the expression may not compute what its author intends.
     package var warning: String?
-    /// Why the elements should not be recorded.
+    /// A warning that applies only if a recording rule stores the elements; nil if there is none.
     package var recordingWarning: String?
 
     public init(elements: [SampledSeries], samplesRead: Int? = nil) {

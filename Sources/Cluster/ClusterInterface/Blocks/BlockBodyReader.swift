@@ -2,8 +2,9 @@ internal import MetricsModel
 
 /// Reads the bytes of blocks from where they are: in the database, or in the bucket.
 ///
-/// A record may be older than a move in either direction. The catalog is asked again only if bytes are not where their
-/// record says, so a read of blocks in the database takes no further round trip.
+/// A block may have moved to the bucket, or back to the database, since its ``BlockRecord`` was read. The catalog is
+/// asked again only if the bytes are not where the record says, so a read of blocks in the database takes no further
+/// round trip.
 package struct BlockBodyReader: Sendable {
     private let catalog: any ObjectCatalog
     private let bucket: (any ObjectStore)?
@@ -19,7 +20,7 @@ package struct BlockBodyReader: Sendable {
 
     /// See ``BlockStore/read(_:)``.
     ///
-    /// - Parameter isBackground: Whether no request of the tenant waits for the bytes.
+    /// - Parameter isBackground: true for background work; false if a request of the tenant is waiting for the bytes.
     /// - Throws: ``StoreError``, ``ObjectStoreError``, ``BlockElsewhere``.
     package func read(_ wanted: [BlockRead], isBackground: Bool) async throws -> [[[UInt8]]] {
         guard let tenant = try wanted.oneTenant() else { return [] }

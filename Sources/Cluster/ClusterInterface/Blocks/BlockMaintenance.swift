@@ -2,8 +2,9 @@ public import MetricsModel
 
 /// The operations that compaction needs from a store in addition to ``BlockStore``.
 ///
-/// Blocks that are retired are not found by queries any more, but their bytes can be read until they are removed,
-/// by queries that were planned before. All times are those of the store's clock; every call throws ``StoreError``.
+/// Queries no longer find a *retired* block. Its bytes stay readable until the block is removed, so queries that were
+/// planned before the retirement can still finish. All times are those of the store's clock; every call throws
+/// ``StoreError``.
 public protocol BlockMaintenance: BlockStore {
     /// The same as ``BlockCatalog/tenantsWithBlocks(after:limit:)``.
     ///
@@ -28,9 +29,10 @@ public protocol BlockMaintenance: BlockStore {
     /// - Throws: Also ``StoreError/leaseLost(_:)``.
     func stage(_ block: NewBlock, under lease: Lease) async throws
 
-    /// Makes the children live and retires the parents, in one transaction; a block that is both stays live.
+    /// Replaces old blocks (`parents`) by new blocks (`children`) in one transaction.
     ///
-    /// Children get the level of their record. If this throws, nothing has changed.
+    /// The children become live and the parents are retired; a block that is in both lists stays live. Each child gets
+    /// the level that its record in `children` has. If this throws, nothing has changed.
     ///
     /// - Parameter grace: How long the parents' bytes can still be read.
     /// - Throws: ``StoreError/leaseLost(_:)`` if the lease's epoch is not the current one,

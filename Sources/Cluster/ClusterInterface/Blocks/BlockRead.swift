@@ -25,7 +25,8 @@ extension BlockStore {
 extension [BlockRead] {
     /// The tenant of all blocks; nil if there are none.
     ///
-    /// - Throws: ``StoreError/corrupt(_:)`` if they belong to several tenants: no transaction sees rows of two.
+    /// - Throws: ``StoreError/corrupt(_:)`` if the blocks belong to several tenants, because a transaction can see the
+    ///   rows of only one tenant.
     public func oneTenant() throws(StoreError) -> TenantID? {
         guard let tenant = first?.block.tenant else { return nil }
         for other in self where other.block.tenant != tenant {

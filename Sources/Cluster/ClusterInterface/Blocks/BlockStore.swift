@@ -6,9 +6,10 @@ public import MetricsModel
 public protocol BlockStore: Sendable {
     /// Stores the bytes and the catalog row in one transaction.
     ///
-    /// A retired block with the same id becomes live again, whatever happened to its samples before. If
-    /// ``NewBlock/deletionsSeen`` is set, that includes a block that was deleted, and processed deletions that the block
-    /// has not seen apply again.
+    /// A retired block with the same id becomes live again, even if a merge has copied its samples to another block. If
+    /// that block has not seen a deletion, it is revived only if ``NewBlock/deletionsSeen`` is set; otherwise the call
+    /// throws. If that value is set, processed deletions with higher numbers are reopened, so that they are applied to
+    /// the block.
     ///
     /// - Returns: false if a live block with this tenant and id already exists. The store is then unchanged, so a flush
     ///   can be repeated.
@@ -69,7 +70,10 @@ public struct BlockRecord: Sendable, Equatable {
     public var size: Int
     /// The position of the directory in the body.
     public var directory: Range<Int>
-    /// The number of the newest deletion that no longer applies to the block, or 0; see ``SeriesDeletion``.
+    /// The number of the newest deletion that the block has *seen*, or 0; see ``SeriesDeletion``.
+    ///
+    /// A block has seen a deletion if it holds no samples that the deletion must remove, so only deletions with higher
+    /// numbers apply to it.
     ///
     /// The store sets it when a block is published.
     public var deletionsSeen: Int64
@@ -107,8 +111,8 @@ public struct NewBlock: Sendable {
     public var body: [UInt8]
     /// The number of the newest deletion that does not apply to the block's samples.
     ///
-    /// It is nil if the publishing ingester has missed no deletion, that is, it flushed for each one like all other
-    /// ingesters.
+    /// It is nil if the publishing ingester has missed no deletion, that is, if it flushed its samples for every
+    /// deletion request, as the other ingesters did.
     public var deletionsSeen: Int64?
 
     public init(

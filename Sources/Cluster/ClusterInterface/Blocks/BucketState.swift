@@ -9,7 +9,7 @@ package struct BucketState: Sendable, Equatable {
     package var isMovedBack = false
     /// Any block that is in the bucket; nil if none is.
     package var movedBlock: BlockRecord?
-    /// Milliseconds since the newest sweep began; nil if none has.
+    /// Milliseconds since the newest sweep (the periodic cleanup of unused objects) began; nil if none has.
     package var sweepBeganAge: Int64?
     /// Milliseconds since a sweep last finished; nil if none has.
     package var sweepFinishedAge: Int64?
@@ -21,11 +21,11 @@ package struct BucketState: Sendable, Equatable {
     package var unknownCount = 0
     /// Up to a thousand live blocks whose objects had unexpected contents at their last check.
     package var damagedBlocks: [BlockRecord] = []
-    /// Whether a sweep has begun and finished in the current term of the database.
+    /// Whether a sweep has begun and finished since the last restart, failover or restore of the database.
     package var isSweptInTerm = true
     /// Whether the database owned the bucket during that sweep, so that the sweep could remove objects.
     package var isSweptByOwner = true
-    /// The database's record of the owner of the bucket, as JSON; empty before it has claimed it.
+    /// The database's record of the bucket's owner, as JSON; empty until the database has claimed the bucket.
     package var ownership = ""
     package var database = DatabaseIdentity(origin: "", term: "")
     /// When the database got its schema, and its current time, in milliseconds since the Unix epoch.
@@ -36,9 +36,10 @@ package struct BucketState: Sendable, Equatable {
 
     /// Throws unless a process with this bucket can read moved blocks; usually needs one small request.
     ///
-    /// A bucket with another name is accepted if it has the objects, as after a copy. A single lost object is not an
-    /// error here. But if the owner mark and the sweep mark are missing too, this is a different bucket with the same
-    /// name at another endpoint.
+    /// A bucket with another name is accepted if it has the objects, as after a copy. In a bucket with the expected
+    /// name, a single lost object is not an error here. But if ``ObjectKeys/ownerMark`` and ``ObjectKeys/sweepMark``
+    /// are missing too, the process is using a different bucket with the same name at another endpoint, and the call
+    /// throws.
     ///
     /// - Throws: ``ObjectStoreError``, ``BlockElsewhere``.
     package func check(_ bucket: (any ObjectStore)?) async throws {

@@ -2,6 +2,9 @@ package import MetricsModel
 
 /// The database's records of the bucket, and the transactions that move bytes between database and bucket.
 ///
+/// A *sweep* is the periodic cleanup of the bucket. An object is *released* when the catalog stops referring to it,
+/// which allows a later sweep to delete it; see `docs/design/bucket.md`.
+///
 /// Ages are by the database's clock, and every call throws ``StoreError``. The steps of a sweep throw
 /// ``StoreError/leaseLost(_:)`` unless that sweep is the newest.
 package protocol ObjectCatalog: Sendable {
@@ -14,7 +17,7 @@ package protocol ObjectCatalog: Sendable {
 
     // MARK: Reading
 
-    /// Like ``BlockStore/read(_:)``, but moved blocks are ``StoreError/missing(_:)``.
+    /// Like ``BlockStore/read(_:)``, but throws ``StoreError/missing(_:)`` for a block that has moved to the bucket.
     func readFromDatabase(_ wanted: [BlockRead]) async throws -> [[[UInt8]]]
 
     /// The current rows of blocks of one tenant, live or retired; removed blocks are omitted.
@@ -36,7 +39,8 @@ package protocol ObjectCatalog: Sendable {
 
     /// Records that a block is about to be uploaded as `key`.
     ///
-    /// - Returns: false if the block is no longer live or no longer in the database, or if blocks are moved back.
+    /// - Returns: false if the block is no longer live or no longer in the database, or if an operator has stopped all
+    ///   moves to the bucket (``BucketState/isMovedBack``).
     func beginMove(of block: BlockRecord, to key: String) async throws -> Bool
 
     /// Records that a block that is not in the catalog yet is about to be uploaded as `key`.
@@ -48,10 +52,13 @@ package protocol ObjectCatalog: Sendable {
     /// there is none.
     func ageOfLateBlocks(of tenant: TenantID, in range: TimeRange) async throws -> Int64?
 
-    /// Points the block's row to its announced, verified and described object, and deletes its bytes from the database.
+    /// Makes the block's row refer to its object in the bucket, and deletes the block's bytes from the database.
     ///
-    /// - Returns: false, without a change, for the reasons of ``beginMove(of:to:)``, if the bucket is no longer the adopted
-    ///   one, or if a sweep has taken the upload for abandoned: then the object may be deleted already.
+    /// Before the call, the upload must have been recorded with ``beginMove(of:to:)``, the object verified, and its
+    /// description written to the bucket.
+    ///
+    /// - Returns: false, without a change, if ``beginMove(of:to:)`` would return false, if `location` is no longer the
+    ///   adopted bucket, or if a sweep has treated the upload as abandoned and so may have deleted the object already.
     func finishMove(of block: BlockRecord, to key: String, in location: String) async throws -> Bool
 
     // MARK: Moving back
@@ -69,7 +76,7 @@ package protocol ObjectCatalog: Sendable {
 
     // MARK: Describing
 
-    /// The deletion requests that overlap a range; those that a recovery has found have the number 0.
+    /// The deletion requests that overlap a range; requests that a recovery found in the bucket have the number 0.
     ///
     /// - Parameter tenant: nil for all tenants.
     func deletions(
@@ -82,9 +89,10 @@ package protocol ObjectCatalog: Sendable {
 
     func noteDescribed(_ deletion: SeriesDeletion) async throws
 
-    /// The policies that have removed series, of all tenants.
+    /// The retention policies of all tenants that have removed series.
     ///
-    /// - Parameter onlyUndescribed: Whether to omit those that the bucket already has with their latest time.
+    /// - Parameter onlyUndescribed: Whether to omit the policies that have already been written to the bucket with
+    ///   their latest ``AppliedRetention/time``.
     func appliedRetentions(onlyUndescribed: Bool) async throws -> [AppliedRetention]
 
     /// Adds an applied retention if the database lacks it, and records that the bucket has it.
@@ -95,7 +103,7 @@ package protocol ObjectCatalog: Sendable {
 
     func noteDescribed(_ block: BlockRecord) async throws
 
-    /// The released objects that still need a retirement mark.
+    /// The released objects that still need a retirement mark, which tells a recovery to skip the object.
     ///
     /// An object is listed only once all live blocks of its tenant that overlap it are in the bucket.
     func unmarkedObjects(limit: Int) async throws -> [RetiredObject]
@@ -106,16 +114,16 @@ package protocol ObjectCatalog: Sendable {
 
     /// Records a sweep as the newest one.
     ///
-    /// - Parameter found: The name of the sweep in the bucket; empty if there is none.
-    /// - Returns: Whether this database does not know that sweep, because it was restored. The lost state of the
-    ///   catalog may have referenced any object until now, so the release time of all released objects is reset to
-    ///   now.
+    /// - Parameter found: The sweep name that the bucket's ``ObjectKeys/sweepMark`` holds; empty if there is none.
+    /// - Returns: true if this database does not know the sweep `found`, because the database was restored. The catalog
+    ///   rows that the restore lost may have referenced any object until now, so the release time of all released
+    ///   objects is then reset to now.
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool
 
     /// Looks up objects in the catalog by key.
     func lookUp(_ keys: [String]) async throws -> KnownObjects
 
-    /// Records that objects exist.
+    /// Records that a sweep has seen these objects in the bucket.
     func note(_ keys: [String], in sweep: String) async throws
 
     /// Returns the keys that were released more than `age` ago, and prevents their uploads from finishing.
@@ -143,26 +151,32 @@ package protocol ObjectCatalog: Sendable {
 
     // MARK: Recovering
 
-    /// Adopts other object keys for this store, together with their ownership record.
+    /// Makes this store use other object keys, and stores the ownership record that belongs to them.
     ///
-    /// Adopting the keys of another database records a loss, because the bucket lacks the blocks that were still in it.
+    /// Adopting the keys of another database records a data loss, because the bucket lacks the blocks that had not yet
+    /// moved out of that database.
     func adoptKeys(_ keys: ObjectKeys, location: String, ownership: String) async throws
 
-    /// Records a possible loss if a deletion request that is about to be repeated overlaps blocks stored after it.
+    /// Records a possible data loss before a deletion request runs a second time.
+    ///
+    /// The loss is recorded only if the request's range overlaps blocks that were stored after the request was made.
     func noteRepeating(_ deletion: SeriesDeletion) async throws
 
-    /// Records a deletion request from the bucket that affects no live block; blocks in its range get new descriptions.
+    /// Records a deletion request that a recovery found in the bucket and that does not have to be applied to live
+    /// blocks.
     ///
-    /// A request in the phase `ordered` is recorded as undone, and stays in that phase.
+    /// The descriptions of the live blocks in its range are marked as outdated, so that they are written again. A
+    /// request in the phase `ordered` is recorded as undone, which means that a restore has brought its series back; it
+    /// stays in that phase.
     func noteRecovered(_ deletion: SeriesDeletion) async throws
 
     /// Adds a live block for an existing object, and reopens the processed deletions that were not applied to it.
     ///
-    /// If the catalog has that block already, it keeps its bytes, and the new object is released.
+    /// If the catalog has that block already, the block keeps its current bytes, and the new object is released.
     ///
     /// - Parameters:
     ///   - isDescribed: Whether the description in the bucket is still right.
-    ///   - lostKey: An object of the same block that is lost; the new one takes its place.
+    ///   - lostKey: The key of a lost object of the same block; the new object takes its place.
     func enter(_ block: NewBlock, isDescribed: Bool, insteadOf lostKey: String?) async throws
 
     /// Releases the object of a block that is not in the catalog, and makes the staged `children` live instead.

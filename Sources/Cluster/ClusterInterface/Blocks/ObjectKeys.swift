@@ -9,9 +9,9 @@ package struct ObjectKeys: Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
         /// The bytes of a block.
         case block
-        /// The description of the block object with this key.
+        /// The description of the block object with this key; a recovery reads it to rebuild the catalog.
         case description(String)
-        /// The retirement mark of the block object with this key.
+        /// The retirement mark of the block object with this key; it tells a recovery to skip the block.
         case retirement(String)
         /// A deletion request, by its name.
         case deletion(String)
@@ -19,7 +19,8 @@ package struct ObjectKeys: Sendable, Equatable {
         case unconfirmed(String)
         /// An ``AppliedRetention``.
         case retention
-        /// Says that there are objects with this prefix; see ``ObjectKeys/pointer(to:)``.
+        /// A pointer to objects with this prefix, which a listing of the bucket may omit; see
+        /// ``ObjectKeys/pointer(to:)``.
         case pointer(String)
         case probe
     }
@@ -29,7 +30,7 @@ package struct ObjectKeys: Sendable, Equatable {
     /// The key prefixes that this store used before, or has recovered.
     package let formerStores: [String]
 
-    /// Bytes of the name of a sweep.
+    /// The size of a sweep's name in bytes.
     package static let sweepNameSize = 16
 
     package init(store: String, formerStores: [String] = []) {
@@ -56,7 +57,8 @@ package struct ObjectKeys: Sendable, Equatable {
 
     /// The key of the pointer object for a block's folder; nil if the block appears in every listing of the bucket.
     ///
-    /// Earlier versions put the blocks of the tenant `sweep` below ``sweepMark``, where MinIO lists them only by day.
+    /// Earlier versions put the blocks of the tenant `sweep` below the object ``sweepMark``. MinIO lists these blocks
+    /// only when it is asked for the exact prefix of their day's folder, so a pointer object names each such folder.
     package static func pointer(to key: String) -> String? {
         let parts = key.split(separator: "/")
         return parts.count == 4 && parts[1] == "sweep"
@@ -92,7 +94,9 @@ package struct ObjectKeys: Sendable, Equatable {
         Self.parse(key).map { $0.kind == .block && owns(store: $0.store) } ?? false
     }
 
-    /// The store and the meaning of a key; nil for the two marks of a store, and for keys that Engram does not write.
+    /// Parses a key into the prefix of its store and the kind of object.
+    ///
+    /// - Returns: nil for ``ownerMark`` and ``sweepMark``, and for keys that Engram does not write.
     package static func parse(_ key: String) -> (store: String, kind: Kind)? {
         let parts = key.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
         guard (3...4).contains(parts.count),

@@ -35,7 +35,7 @@ public struct DeletionRules: Sendable {
     private init() { rules = [] }
 
     /// - Parameters:
-    ///   - deletions: Processed ones apply to blocks that have not seen them.
+    ///   - deletions: May include processed deletions, which still apply to blocks that have not seen them.
     ///   - parse: Returns the matchers of a selector.
     public init(
         _ deletions: [SeriesDeletion],
@@ -85,7 +85,9 @@ public struct DeletionRules: Sendable {
         hidden(of: labels, in: place).contains { $0.start <= range.start && range.end <= $0.end }
     }
 
-    /// The selectors of the deletions that apply in `place`; a series is selected if it passes all matchers of one.
+    /// The selectors of the deletions that apply in `place`.
+    ///
+    /// A series is selected if it passes all matchers of at least one selector.
     public func selectors(in place: Place) -> [[LabelMatcher]] {
         rules.filter { Self.holds($0, place) }.flatMap {
             $0.selectors.isEmpty ? [[]] : $0.selectors

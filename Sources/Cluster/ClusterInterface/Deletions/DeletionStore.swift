@@ -50,8 +50,8 @@ public protocol DeletionStore: Sendable {
 
     /// Moves a deletion on to a later phase.
     ///
-    /// Nothing happens if the deletion does not exist or is already further, or if it would be processed while a live block
-    /// of its range has not seen it.
+    /// Nothing happens if the deletion does not exist or is already in a later phase. A deletion also does not become
+    /// processed while a live block in its range has not seen it (see ``BlockRecord/deletionsSeen``).
     ///
     /// - Returns: Whether it was moved.
     @discardableResult
@@ -70,7 +70,8 @@ public protocol DeletionStore: Sendable {
     /// Replaces a block by blocks without the deleted samples.
     ///
     /// - Parameters:
-    ///   - children: Staged blocks; none if no samples are left, the parent itself if it lost none.
+    ///   - children: The staged replacement blocks; empty if no samples are left, and the parent itself if no sample
+    ///     was deleted from it.
     ///   - seen: The newest deletion that was applied.
     ///   - removed: The number of samples that each deletion removed, by number of the deletion.
     /// - Throws: ``StoreError/leaseLost(_:)``, ``StoreError/notLive(_:)``, ``StoreError/missing(_:)``; then nothing

@@ -2,12 +2,12 @@ public import MetricsModel
 
 /// A tenant's request to delete the samples of some series in a time range.
 ///
-/// It concerns samples that exist when it is made. Samples that are acknowledged after ``Phase/stored`` is reached stay, even
-/// if they are in the range.
+/// The request applies to the samples that exist when it is made. Samples that are acknowledged after it has reached
+/// ``Phase/stored`` are kept, even if they are in the range.
 public struct SeriesDeletion: Sendable, Equatable, Codable {
     /// The progress of a deletion.
     public enum Phase: String, Sendable, CaseIterable, Codable {
-        /// Pending: ingesters may have samples that it concerns. They are hidden in memory and in blocks.
+        /// Pending: ingesters may still hold affected samples, so these are hidden both in memory and in blocks.
         case ordered
         /// Flushed: all affected samples are in blocks, to which the deletion has yet to be applied.
         case stored

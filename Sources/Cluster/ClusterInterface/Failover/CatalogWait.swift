@@ -1,7 +1,8 @@
 /// Decides whether queries may rely on the catalog, which may lack blocks at the beginning of a term.
 ///
-/// Queries wait a moment until the ingesters have checked the catalog. If commits are known to be lost, queries do not
-/// use it until every ingester has stored its blocks again, or has been given up.
+/// A term begins with each restart, failover or restore of the database; see ``StoreHistory``. Queries then wait
+/// briefly until the ingesters have checked that the catalog lists their blocks. If commits are known to be lost,
+/// queries do not use the catalog until every ingester has either stored its blocks again or is no longer waited for.
 struct CatalogWait {
     enum Verdict: Equatable {
         case usable
@@ -18,7 +19,7 @@ struct CatalogWait {
 
     /// The newest term that this process has seen, and the process uptime when it first saw that term.
     private var seen: (term: String, at: Int64)?
-    /// The term of the last status.
+    /// The term of the last ``StoreStatus`` that this process has read.
     private var checkedTerm: String?
     private var waiting: [StoreStatus.Unchecked] = []
     /// The ingesters whose last blocks a promoted standby may lack; queries proceed with a warning.
@@ -26,7 +27,7 @@ struct CatalogWait {
     /// The term in which the database refused the status query, for example because a grant is missing.
     private(set) var refusal: (term: String?, cause: String)?
 
-    /// - Parameter unchecked: The ingesters that have neither checked the catalog nor were given up.
+    /// - Parameter unchecked: The ingesters that have not checked the catalog yet and are still waited for.
     mutating func note(_ status: StoreStatus, waitingFor unchecked: [StoreStatus.Unchecked]) {
         checkedTerm = status.mark.term
         refusal = nil

@@ -20,7 +20,8 @@ public struct DataLoss: Sendable, Hashable {
         public static let blockDropped = Cause(rawValue: "block_dropped")
         /// The catalog has fewer rows than were written, as after an incomplete copy of the database.
         package static let catalogIncomplete = Cause(rawValue: "catalog_incomplete")
-        /// The bucket has blocks that the catalog lacks; the record ends when a recovery has added them.
+        /// The bucket has blocks that the catalog lacks; the loss is deleted once a recovery has added them to the
+        /// catalog.
         package static let objectsUnknown = Cause(rawValue: "objects_unknown")
         /// A deletion ran again after the database went back, so it also removed samples written since its first run.
         package static let deletionRepeated = Cause(rawValue: "deletion_repeated")
@@ -77,7 +78,9 @@ public struct DataLoss: Sendable, Hashable {
         self.init(arrivedIn: gap.times(at: wallClock, margin: 0), cause: .ingestersRemoved)
     }
 
-    /// Creates the loss for a database whose missing blocks nobody knows; late samples and imports can have any age.
+    /// Creates the loss for a database that lacks an unknown set of blocks.
+    ///
+    /// The loss covers all times before `now`, because out-of-order and imported samples can have any age.
     package init(ofUnknownBlocksBefore now: Int64) {
         self.init(tenant: nil, range: TimeRange(start: 0, end: now), cause: .databaseWentBack)
     }
@@ -93,9 +96,10 @@ public struct DataLoss: Sendable, Hashable {
         (self.tenant ?? tenant) == tenant && self.range.overlaps(range)
     }
 
-    /// Whether a time range may lack samples that are older than ``range`` but arrived in it.
+    /// Whether `times` may lack late samples: samples that arrived during ``range``, but have timestamps before it.
     ///
-    /// `limits.maxSampleAge` does not bound their age: it may have changed since, and recordings of traffic ignore it.
+    /// `limits.maxSampleAge` does not bound the age of such samples: the limit may have changed since, and it does not
+    /// apply to recordings of mesh traffic.
     package func affectsLateSamples(in times: TimeRange) -> Bool {
         let isByArrival =
             cause == .logsLost || cause == .ingestersRemoved || cause == .databaseWentBack
@@ -109,8 +113,9 @@ public struct DataLoss: Sendable, Hashable {
 public protocol DataLossStore: Sendable {
     /// Records a loss; the call may be repeated.
     ///
-    /// Nothing happens if the range is empty, or if a loss of the same tenant and cause includes it. An unacknowledged
-    /// one that overlaps or touches it is widened. Acknowledged losses with a lower number than this one are ignored.
+    /// Nothing happens if the range is empty, or if a recorded loss of the same tenant and cause already includes it.
+    /// In this comparison, acknowledged losses with a lower number than `loss` are ignored. If an unacknowledged loss
+    /// of the same tenant and cause overlaps or touches the range, that loss is widened instead of adding a new one.
     func record(_ loss: DataLoss) async throws
 
     /// The losses that no operator has acknowledged, by number.

@@ -16,10 +16,10 @@ public protocol FlushArchive: Sendable {
     /// Replaces the notes.
     func save(_ notes: FlushNotes) throws
 
-    /// Marks that the saved notes lack a flush: until the next save, they are loaded without
-    /// ``FlushNotes/completeSince``.
+    /// Marks the saved notes as incomplete, because they do not record one of the flushes.
     ///
-    /// It has to work on a full disk.
+    /// Until the next save, the notes are loaded without ``FlushNotes/completeSince``. The call has to work on a full
+    /// disk.
     func markNotesIncomplete() throws
 }
 
@@ -51,7 +51,7 @@ public struct FlushArchiveContents: Sendable {
     }
 }
 
-/// An ingester's record of its flushes, apart from the blocks that it keeps.
+/// An ingester's records about its flushes, which the archive stores in addition to the copies of blocks.
 public struct FlushNotes: Sendable, Equatable {
     /// Records that a database that has reached `mark` contains the archived blocks numbered up to `through`.
     public struct Receipt: Sendable, Equatable {
@@ -64,7 +64,7 @@ public struct FlushNotes: Sendable, Equatable {
         }
     }
 
-    /// The tenants and times of blocks that are no longer kept.
+    /// The tenants and time ranges of flushed blocks whose copies were removed, kept so that a loss can be reported.
     public struct Trace: Sendable, Equatable {
         /// The ``StoreMark/progress`` of the earliest ``Receipt`` for these blocks.
         public var firstProgress: Int64
@@ -80,15 +80,21 @@ public struct FlushNotes: Sendable, Equatable {
         }
     }
 
-    /// The newest mark of a term in which everything was checked; nil before the first contact with a database.
+    /// The newest database mark from a term for which the ingester has completed its check of the catalog.
+    ///
+    /// It is nil before the first contact with a database.
     public var known: StoreMark?
-    /// The database progress since which all flushes are recorded; nil until the next contact with a database.
+    /// The ``StoreMark/progress`` since which these notes record every flush.
+    ///
+    /// If it is nil, it is set at the next contact with a database.
     public var completeSince: Int64?
     /// The receipts, oldest first.
     public var receipts: [Receipt] = []
     /// The traces, oldest first.
     public var traces: [Trace] = []
-    /// The recent deletion requests of all tenants, oldest first; only tenant, selectors, range and time count.
+    /// The recent deletion requests of all tenants, oldest first.
+    ///
+    /// Only their tenant, selectors, range and request time are meaningful.
     public var deletions: [SeriesDeletion] = []
 
     public init() {}

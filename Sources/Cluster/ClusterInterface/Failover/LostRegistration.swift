@@ -5,9 +5,13 @@ package struct LostRegistration: Sendable, Equatable {
     package var epoch: Int64
     /// Whether queries have to wait for this ingester; false if the ring already lists it with the same log.
     package var isAwaited: Bool
-    /// A time before all its lost registrations, in milliseconds since the Unix epoch; 0 if none is known.
+    /// A lower bound on the time of the instance's first lost registration, in milliseconds since the Unix epoch.
+    ///
+    /// It is 0 if no bound is known.
     package var joinedAt: Int64
-    /// When the last registration was first seen; a term with later progress began after the loss.
+    /// When this process first saw the instance's last registration.
+    ///
+    /// A database term whose progress is later than this time began after the registration was lost.
     package var seenAt: Int64
 
     /// The maximum difference between `joinedAt` or `seenAt` and the database's clock, in milliseconds.

@@ -2,9 +2,11 @@
 ///
 /// Every call throws ``StoreError``.
 package protocol RingRecovery: Sendable {
-    /// Makes queries wait for the ingesters that the database of a term has forgotten.
+    /// Makes queries wait for the ingesters whose registrations the database lacks in the given term.
     func listForgottenIngesters(in term: String) async throws
 
-    /// Whether all queriers have read a ring that has this ingester, or do not need its memory any more.
+    /// Whether all queriers have had time to read a ring that lists this ingester.
+    ///
+    /// It is also true once the ingester has flushed everything and left the ring, because queries no longer need it.
     func isKnownToQueriers() async throws -> Bool
 }

@@ -9,11 +9,12 @@ public final class StoreFollower: Sendable {
         public var status: StoreStatus
         /// Whether the last check found a new term; data that the process read earlier may then be outdated.
         public var isNewTerm = false
-        /// The mark that this process knew but the database has lost; nil if it was not lost.
+        /// The mark that this process had seen but the database has not reached, which proves lost commits; otherwise
+        /// nil.
         public var lostMark: StoreMark?
         /// The ingesters that are no longer waited for; their time ranges are recorded as lost.
         public var givenUp: [StoreStatus.Unchecked] = []
-        /// The given-up ingesters that were dead, and were removed from the ring.
+        /// The ingesters of ``givenUp`` that were dead, and were removed from the ring.
         package var removed: [String] = []
     }
 
@@ -38,7 +39,7 @@ public final class StoreFollower: Sendable {
     private static let maximumAttempts = 4
 
     /// - Parameters:
-    ///   - timeout: How long after a loss of commits an ingester is given up, in milliseconds.
+    ///   - timeout: How long to wait for an ingester after commits were lost, in milliseconds.
     ///   - uptime: Milliseconds of a clock that does not go back.
     public convenience init(
         history: any StoreHistory,
@@ -50,7 +51,7 @@ public final class StoreFollower: Sendable {
     }
 
     /// - Parameters:
-    ///   - ring: The ring from which dead ingesters are removed when they are given up.
+    ///   - ring: The ring from which dead ingesters are removed when the wait for them ends.
     ///   - listForgotten: See ``RingRecovery/listForgottenIngesters(in:)``.
     package init(
         history: any StoreHistory,
@@ -74,7 +75,9 @@ public final class StoreFollower: Sendable {
         return [.checking, .unknown].contains(verdict(in: term))
     }
 
-    /// A counter that changes whenever a check may have recorded losses, before queries use the catalog again.
+    /// A counter that changes whenever a check may have recorded data losses.
+    ///
+    /// It changes before queries may use the catalog again.
     public var revision: Int { state.withLock { $0.revision } }
 
     /// The warning for answers that use a catalog which could not be checked; nil if it could.
@@ -91,7 +94,8 @@ public final class StoreFollower: Sendable {
 
     /// Checks the database; call it about once a second, and never concurrently.
     ///
-    /// - Parameter isCheckedLocally: Whether an ingester of this process that is on no ring has checked a term.
+    /// - Parameter isCheckedLocally: Returns whether this process's own ingester has checked its flushed blocks in a
+    ///   term. It is needed for a single-process `engram`, whose ingester is on no ring.
     public func look(
         isCheckedLocally: (_ term: String) -> Bool = { _ in true }
     ) async throws -> Report {
@@ -207,9 +211,9 @@ public final class StoreFollower: Sendable {
 
     /// Records the loss of what an ingester may have flushed, and removes the ingester from the ring if it is dead.
     ///
-    /// A rolled-back ring may list ingesters that have since left permanently. Two of them would fail every query,
-    /// and would block each other's removal. The loss covers all samples that they may have held according to their
-    /// rows.
+    /// A rolled-back ring may list ingesters that have since left permanently. Two such ingesters would make every
+    /// query fail, and neither could be removed as long as the other is listed. The recorded loss covers all samples
+    /// that a dead ingester may have held according to its row in the ring.
     private func giveUp(_ ingester: StoreStatus.Unchecked, _ report: inout Report) async throws {
         var ingester = ingester
         let status = report.status

@@ -1,7 +1,8 @@
 extension StoreHistory {
-    /// Waits as long as a server would for the ingesters to check whether a failover has lost commits.
+    /// Waits until the ingesters have checked whether a failover has lost commits, at most as long as a query would.
     ///
-    /// It is meant for commands, which know no earlier state of the database and so cannot notice a loss themselves.
+    /// It is meant for command-line commands, which know no earlier state of the database and so cannot notice a loss
+    /// themselves.
     package func waitForChecks(sleep: (Duration) async throws -> Void) async throws {
         let pause: Int64 = 250
         for _ in 0..<CatalogWait.patience / pause {

@@ -22,8 +22,8 @@ public protocol StoreHistory: Sendable {
 
     /// Notes that commits were lost, so that queries wait for the unchecked ingesters.
     ///
-    /// The first call in a term also skips the numbers of leases, deletions, limits and rules that may have been given
-    /// out. Each call starts the wait anew.
+    /// The first call in a term also advances the sequences that number leases, deletions, limits and rules, so that
+    /// numbers from the lost commits are not used again. Each call restarts the wait for the ingesters.
     func noteWentBack() async throws
 
     /// Ends the wait for an ingester, unless the term is over.
@@ -38,7 +38,7 @@ public protocol StoreHistory: Sendable {
     /// The deletions of all tenants that were requested since a time, newest first.
     func deletions(requestedSince time: Int64, limit: Int) async throws -> [SeriesDeletion]
 
-    /// Commits a lost deletion request again, with a new number and its old time.
+    /// Commits a lost deletion request again, with a new number and its original request time.
     ///
     /// - Returns: false if the database has the request, or if an operator has restored the database since.
     func orderAgain(_ deletion: SeriesDeletion) async throws -> Bool
@@ -111,7 +111,7 @@ public struct StoreStatus: Sendable, Equatable {
     }
 
     public var mark: StoreMark
-    /// Whether this call has made the mark.
+    /// Whether the call that returned this status has advanced the term's progress to ``mark``.
     public var isMarkNew: Bool
     public var now: Int64
     /// When a process first noted that this term lacks commits of an earlier one; nil if none has.

@@ -1,7 +1,8 @@
 /// Accounts for the memory of a response while it is built or received.
 ///
-/// Only the caller knows how long it keeps a response, and only the callee knows how large it gets. So the caller sets
-/// a task-local account, which heads and remote clients charge piece by piece in every method.
+/// Only the caller knows how long it keeps a response, and only the callee knows how large the response gets. So the
+/// caller sets a task-local ``Account``. In every method, heads and remote clients charge each piece of the response to
+/// that account.
 package enum AnswerMemory {
     /// Counts some bytes, or throws an error that ends the call.
     package typealias Account = @Sendable (_ bytes: Int) throws -> Void

@@ -68,24 +68,25 @@ public protocol IngesterClient: Sendable {
     /// - Returns: nil if the ingester cannot answer that; ``select(_:)`` can.
     func groupCounts(_ request: SelectRequest, by labels: [String]) async throws -> [GroupCount]?
 
-    /// The time since which this ingester has every sample of a tenant that it accepted in memory, in milliseconds since
-    /// the Unix epoch.
+    /// The timestamp from which all samples that this ingester accepted for a tenant are still in its memory.
     ///
-    /// No sample from this time on is only in a block. The time never decreases while the ingester runs.
+    /// The result is in milliseconds since the Unix epoch. No sample from this time on is only in a block. The time
+    /// never decreases while the ingester runs.
     ///
-    /// - Parameter departure: Samples received before this time, in milliseconds, may have gone to ingesters that have left
-    ///   the ring and flushed everything. The result is after all timestamps that such samples can have.
+    /// - Parameter departure: The last time at which an ingester may have left the ring, in milliseconds. Samples
+    ///   received before it may have gone to such an ingester, which has flushed them. So the result is later than
+    ///   every timestamp that these samples can have.
     func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64
 
-    /// The time since which this ingester has every sample of a tenant, for a querier that cannot read the ring.
+    /// Like ``wholeSince(_:departure:)``, for a querier that cannot read the ring.
     ///
-    /// This ingester may still be able to read the ring, so the departures that it has seen count too.
+    /// This ingester may still be able to read the ring, so it also takes into account the departures that it has seen.
     ///
     /// - Parameters:
-    ///   - known: The ingesters on the querier's copy of the ring; empty if it does not name them.
+    ///   - known: The ingesters on the querier's copy of the ring; empty if the querier does not send their names.
     ///   - start: The earliest timestamp that the query needs.
-    /// - Returns: nil if this ingester has seen another one join or leave that may have samples for the query, and the
-    ///   querier has not.
+    /// - Returns: nil if the querier has missed a ring change that this ingester has seen: another ingester that may
+    ///   have samples for the query has joined or left.
     func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
@@ -93,17 +94,18 @@ public protocol IngesterClient: Sendable {
         forQueryFrom start: Int64
     ) async throws -> Int64?
 
-    /// The timestamp of the newest sample that a client has sent for a tenant, but not later than its arrival.
+    /// The timestamp of the newest sample that a client has sent for a tenant, capped at the time of its arrival.
     ///
     /// - Returns: Milliseconds since the Unix epoch; nil if none has come since the ingester started.
     func newestSent(by tenant: TenantID) async throws -> Int64?
 
-    /// Returns the stamp of the ingester's log.
+    /// Returns the stamp of the ingester's write-ahead log, a number that increases as the log grows.
     ///
-    /// If the log has never had the stamp `lastSeen`, the ingester is running on an old copy of its disk.
+    /// `lastSeen` is the stamp that the caller saw last. If the log has never had that stamp, the ingester is running
+    /// on an old copy of its disk.
     func logStamp(lastSeen: Int64) async throws -> Int64
 
-    /// Reports that another ingester has missed writes, so that this one may hold under-replicated samples.
+    /// Tells this ingester that writes have not reached `instance`, so some of its own samples may lack a replica.
     func noteMissedWrites(of instance: String) async throws
 
     /// Stores one line of sender information per series, and returns the lines that these replace.
@@ -117,10 +119,11 @@ public protocol IngesterClient: Sendable {
     /// Each heartbeat begins with the name of its process and a space.
     func ruleHeartbeats(adding own: String) async throws -> [String]
 
-    /// The changes of a tenant's samples in memory, the latest last.
+    /// The changes to a tenant's samples in memory, ordered so that the latest change comes last.
     ///
-    /// Begins with the start of the ingester, which counts as a change of all times. Contains the latest change, whatever
-    /// its time is. Each change is recorded before its samples can be read.
+    /// The first entry stands for the start of the ingester, which counts as a change to the samples of all times. The
+    /// latest change is always included, even if it lies outside `range`. Each change is recorded before its samples
+    /// can be read.
     ///
     /// - Parameter range: Changes at other times may be omitted.
     /// - Returns: Nothing if the ingester does not record changes.
@@ -135,7 +138,7 @@ public protocol IngesterClient: Sendable {
     var unreachableCause: String? { get }
 }
 
-/// The defaults give the same results in a slower way, or they throw.
+/// Default implementations, which either give the same results in a slower way or throw.
 extension IngesterClient {
     /// Returns nil by default, so the caller has to stream the series.
     public func pages(_ request: SelectRequest) async throws -> SeriesPages? { nil }
@@ -215,7 +218,7 @@ extension IngesterClient {
         throw IngesterError.invalidRequest("it cannot flush the samples of a tenant")
     }
 
-    /// Returns `Int64.max` (never) by default, for clients that do not know which samples they had before.
+    /// Returns `Int64.max` by default, which means that no time range is known to be completely in memory.
     public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 { .max }
 
     /// By default an ingester knows nothing of the ring.

@@ -28,10 +28,10 @@ extension IngesterDirectory {
     /// By default any ingester may hold samples of any tenant.
     public func readers(of tenant: TenantID) -> ReadSet { readers() }
 
-    /// By default the ingesters are always the same.
+    /// Does nothing by default, which suits a fixed set of ingesters.
     public func refresh() async throws {}
 
-    /// By default the ingesters are always the same.
+    /// Does nothing by default, which suits a fixed set of ingesters.
     public func refreshNow() async throws {}
 }
 
@@ -69,9 +69,10 @@ public struct ReadSet: Sendable {
     /// The number of failure domains that may be missing: the write quorum minus one, so that at least one copy of each
     /// acknowledged sample is read.
     public var tolerated: Int
-    /// No ingester other than those listed here has left since this time, in milliseconds since the Unix epoch.
+    /// The time after which no ingester has left the ring, except those in this set, in milliseconds since the Unix
+    /// epoch.
     ///
-    /// An ingester that leaves has flushed all its samples. `Int64.min` if ingesters never leave.
+    /// An ingester that leaves has flushed all its samples. The value is `Int64.min` if ingesters never leave.
     public var knownSince: Int64
 
     public init(

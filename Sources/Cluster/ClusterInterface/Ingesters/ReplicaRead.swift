@@ -22,7 +22,7 @@ public struct ReplicaRead: Sendable, Equatable {
         case only([Fingerprint])
     }
 
-    /// The period in milliseconds for which responses report that a flush has removed samples from memory.
+    /// How long after a flush responses still report that it removed samples from memory, in milliseconds.
     public static let flushNoticeTime: Int64 = 10_000
 
     public var request: SelectRequest
@@ -48,7 +48,7 @@ extension ReplicaRead {
 
 /// How a ``ReplicaRead`` has ended.
 public enum ReplicaReadEnd: Sendable, Equatable {
-    /// The ingester does not know the call, or cannot answer it for these series; other calls can.
+    /// The ingester does not support this call, or not for these series; the caller has to use the other read methods.
     case unsupported
     /// - Parameter hasFlushedLately: Whether samples of the tenant may have left memory within
     ///   ``ReplicaRead/flushNoticeTime`` before the last piece was made.
@@ -81,7 +81,7 @@ public struct SeriesDigests: Sendable, Equatable {
     public var fingerprints: [Fingerprint]
     /// For each series, a hash of its fingerprint and of the bytes of its chunks.
     public var checksums: [UInt64]
-    /// Whether the series never left this process, and so need no check.
+    /// Whether the series come from an ingester in this process, and so need no validation.
     package var isLocal = false
 
     /// Empty digests that accompany the series of a read from a single local replica.

@@ -16,8 +16,8 @@ public protocol SampleLog: Sendable {
 
     /// Queues a record after all earlier ones; cheap enough to be called under the lock that orders appends.
     ///
-    /// - Parameter definitionsSize: Bytes of the record that define references. Segments with many definitions become
-    ///   longer, since the next segment has to repeat them.
+    /// - Parameter definitionsSize: The number of bytes in the record that define series references. A segment with
+    ///   many definitions is allowed to grow longer, because the next segment has to repeat them.
     /// - Returns: A ticket to wait for, or nil if `segment` is no longer current: then encode the record again.
     func append(
         _ record: [UInt8],
@@ -27,7 +27,7 @@ public protocol SampleLog: Sendable {
 
     /// Returns once the record is as durable as the sync mode promises (`batch`: after fsync).
     ///
-    /// - Throws: Why the log cannot write; that lasts until ``restart()``.
+    /// - Throws: The reason why the log cannot write; the failure lasts until ``restart()``.
     func waitUntilDurable(_ ticket: LogTicket) async throws
 
     /// Starts a new segment.
@@ -44,7 +44,7 @@ public protocol SampleLog: Sendable {
     /// It blocks the thread.
     func trim(_ tenant: TenantID, to trim: TenantTrim) throws
 
-    /// The trims that earlier processes have left.
+    /// The trims that earlier runs of the ingester have saved with ``trim(_:to:)``.
     var earlierTrims: [TenantID: TenantTrim] { get }
 
     /// Starts again after a failure with a new segment, and deletes all others; without a failure it does nothing.
@@ -68,7 +68,7 @@ public protocol SampleLog: Sendable {
 
 /// A checkpoint that is being written.
 ///
-/// Without ``finish()`` it is dropped, and the one before stays.
+/// If ``finish()`` is not called, the new checkpoint is discarded and the previous checkpoint stays.
 public protocol CheckpointWriter: AnyObject, Sendable {
     func append(_ record: [UInt8]) throws
 
@@ -83,7 +83,8 @@ extension SampleLog {
 
     public func beginCheckpoint(from start: LogPosition) throws -> (any CheckpointWriter)? { nil }
 
-    /// Does nothing by default: the log's records hold the same information as trims, unless they are damaged.
+    /// Does nothing by default, because a replay gets the same information from the log's records unless they are
+    /// damaged.
     public func trim(_ tenant: TenantID, to trim: TenantTrim) throws {}
 
     public var earlierTrims: [TenantID: TenantTrim] { [:] }

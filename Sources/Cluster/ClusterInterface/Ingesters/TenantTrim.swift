@@ -1,7 +1,8 @@
 /// The first log segments whose records one tenant still needs.
 ///
-/// Segments stay as long as any tenant needs them, so they may contain samples that were stored and then deleted. A
-/// replay skips the tenant's older records, whether or not it can read the later ones that say what became of them.
+/// Segments stay as long as any tenant needs them, so they may contain samples that were flushed and then deleted. A
+/// replay skips the tenant's records in older segments. Deleted samples therefore do not come back even if the later
+/// records that mark them as flushed are damaged.
 public struct TenantTrim: Sendable, Equatable {
     /// The first segment needed for samples; all samples in earlier segments are in blocks.
     public var samples: UInt64

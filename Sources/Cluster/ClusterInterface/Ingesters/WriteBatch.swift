@@ -31,9 +31,10 @@ public struct WriteBatch: Sendable, Equatable {
     public var metadata: [MetricMetadata] = []
     /// False for samples that Engram has made itself, such as results of rules.
     public var isFromClient = true
-    /// If set, the batch withdraws its samples from the write that returned this ``WriteAnswer/receipt``.
+    /// If set, the batch undoes a write: its samples are removed instead of stored.
     ///
-    /// The response then has a refusal for each row in which some of the samples may remain.
+    /// The value is the ``WriteAnswer/receipt`` of the write that stored them. The response then has a refusal for each
+    /// row in which some of the samples may remain.
     package var withdrawnReceipt: UInt64?
 
     public init(tenant: TenantID) { self.tenant = tenant }
@@ -114,7 +115,7 @@ public struct WriteAnswer: Sendable, Equatable {
     public var unknownRows: [UInt32]
     /// Samples, exemplars and metadata that were refused; a retry cannot succeed.
     public var refusals: [Refusal]
-    /// Lets the caller withdraw samples of this write; nil from an earlier version.
+    /// Lets the caller withdraw samples of this write; nil if the ingester runs an earlier version.
     package var receipt: UInt64?
 
     /// Compares two responses, ignoring their receipts, which are random.

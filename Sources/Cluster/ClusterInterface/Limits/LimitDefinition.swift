@@ -62,7 +62,7 @@ public struct LimitDefinition: Sendable {
     public let isForEachIngester: Bool
     /// Whether a word-list value may have at most one word.
     package let takesOneWord: Bool
-    /// The `reason` labels of what is refused because of the limit.
+    /// The values of the `reason` label with which refusals due to this limit are counted.
     public let refusals: [String]
     /// The default in Cortex, if it differs from Engram's.
     public let cortexDefault: String?

@@ -58,7 +58,7 @@ package struct RetentionCutoffs: Sendable {
         )
     }
 
-    /// The cutoffs without the earliest one, for a caller that reads nothing before it.
+    /// A copy in which the earliest cutoff hides nothing, for a caller that reads no samples before that cutoff anyway.
     var withoutEarliest: RetentionCutoffs {
         let earliest = times.min()
         return RetentionCutoffs(rules: rules, times: times.map { $0 == earliest ? .min : $0 })

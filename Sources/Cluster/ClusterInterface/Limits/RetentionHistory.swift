@@ -2,8 +2,9 @@ package import MetricsModel
 
 /// The retention policies that a tenant has had within the last `limits.retentionChangeDelay`.
 ///
-/// Compaction removes a sample only if none of them keeps it. So a change that removes more waits for the delay, one
-/// that keeps more applies at once, and compactors with different policies remove only what they agree on.
+/// Compaction removes a sample only if none of these policies keeps it. So a change that shortens the retention takes
+/// effect only after the delay, while a change that lengthens it applies at once. Compactors with different policies
+/// remove only the samples that have expired under all of their policies.
 package struct RetentionHistory: Sendable {
     package struct Entry: Sendable, Equatable {
         /// See ``RetentionPolicy/text``.
@@ -21,7 +22,7 @@ package struct RetentionHistory: Sendable {
         }
     }
 
-    /// A policy that was replaced, and that still keeps its samples until a time.
+    /// A replaced policy that still protects its samples from removal until the time `until`.
     package struct Earlier: Sendable, Equatable {
         package let policy: RetentionPolicy
         package let until: Int64

@@ -23,7 +23,7 @@ package struct RetentionPolicy: Sendable, Equatable {
     package var rules: [RetentionRule]
     /// For series that match no rule, in milliseconds; 0 keeps them for ever.
     package var period: Int64
-    /// How long the policy has to be in force before it removes bytes, in milliseconds.
+    /// How long the policy has to be in force before compaction removes samples according to it, in milliseconds.
     package var changeDelay: Int64
 
     package static let forever = RetentionPolicy(period: 0)
@@ -131,7 +131,9 @@ extension TenantLimits {
         )
     }
 
-    /// The selectors of the rules, for ``LimitDefinition/Value``; setting it removes the rules of other selectors.
+    /// The selectors of the retention rules, for ``LimitDefinition/Value``.
+    ///
+    /// Setting this property removes every rule whose selector is not in the new list.
     var retentionSelectors: [String] {
         get { retentionRules.map(\.selector) }
         set { retentionRules.removeAll { !newValue.contains(where: $0.selector.hasSameBytes) } }

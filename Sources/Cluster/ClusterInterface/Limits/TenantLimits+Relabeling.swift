@@ -1,14 +1,14 @@
 public import MetricsModel
 
-/// The two parts of ``relabeling``, which are limits of their own.
+/// The two parts of ``relabeling``, each of which is configured as a separate limit.
 extension TenantLimits {
-    /// Rules that change the labels of series; each must be one without a ``RelabelRule/fault``.
+    /// Rules that change the labels of series; no rule may have a ``RelabelRule/fault``.
     public var metricRelabelConfigs: [RelabelRule] {
         get { relabeling?.rules ?? [] }
         set { relabel(by: newValue, dropping: dropLabels) }
     }
 
-    /// Labels that are removed from all series after these rules.
+    /// Labels that are removed from all series after ``metricRelabelConfigs`` have been applied.
     public var dropLabels: [String] {
         get { relabeling?.droppedLabels ?? [] }
         set { relabel(by: metricRelabelConfigs, dropping: newValue) }

@@ -25,7 +25,7 @@ public struct TenantLimits: Sendable, Equatable {
     public var retentionMilliseconds: Int64 = 0
     /// Retention periods for selected series; the first rule that matches decides.
     package var retentionRules: [RetentionRule] = []
-    /// How long a change of the retention waits before it removes bytes.
+    /// How long a changed retention has to be in force before compaction removes samples according to it.
     public var retentionChangeDelayMilliseconds: Int64 = 86_400_000
     /// How far back queries may reach; 0 is no limit.
     public var maxQueryLookbackMilliseconds: Int64 = 0
@@ -47,7 +47,7 @@ public struct TenantLimits: Sendable, Equatable {
     public var queryRejection = QueryRejection()
     /// Whether all queries are refused, those of the tenant's rules too.
     public var blockReads = false
-    /// Whether the traffic of the tenant's mesh is recorded, and has alerts.
+    /// Whether the traffic of the tenant's service mesh is recorded and alerted on.
     package var recordServices = false
     /// The tenant's share of common resources, relative to a tenant with weight 1.
     public var tenantWeight = 1

@@ -30,13 +30,15 @@ public struct HAElectionRow: Sendable, Equatable, Codable {
     public var replica: String
     /// The row's version, greater than the version of every row written before.
     public var version: Int64
-    /// Samples up to this time are those of the previously elected replica, in milliseconds; `Int64.min` if there was none.
+    /// The time up to which samples belong to the previously elected replica, in milliseconds.
+    ///
+    /// It is `Int64.min` if no replica was elected before.
     public var startTime: Int64
     /// The timestamp of the replica's newest sample in milliseconds, capped at the time of its arrival.
     public var newestSample: Int64
-    /// Time since the replica last sent something when the row was read, in milliseconds; not negative.
+    /// The time from the replica's last write until the row was read, in milliseconds; not negative.
     public var receivedAge: Int64
-    /// Time since its election when the row was read, in milliseconds; not negative.
+    /// The time from the replica's election until the row was read, in milliseconds; not negative.
     public var electedAge: Int64
 
     public init(

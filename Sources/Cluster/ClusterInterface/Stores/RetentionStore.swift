@@ -44,7 +44,9 @@ package protocol RetentionStore: Sendable {
     /// It needs no lease: blocks never change, so the mark stays true.
     func mark(_ blocks: [BlockID], of tenant: TenantID, with digest: Int64) async throws
 
-    /// The marks of the tenant's live blocks that overlap a range and have one.
+    /// The digests that ``mark(_:of:with:)`` has stored for the tenant's live blocks that overlap a range.
+    ///
+    /// Blocks without a mark are omitted.
     func marks(of tenant: TenantID, overlapping range: TimeRange) async throws -> [BlockID: Int64]
 
     /// The storage usage per tenant of the live blocks whose first sample is in a range, ordered by tenant.
@@ -66,7 +68,7 @@ package struct AppliedRetention: Sendable, Equatable {
     package let tenant: TenantID
     /// See ``RetentionPolicy/text``.
     package let text: String
-    /// When it last did so, in milliseconds since the Unix epoch.
+    /// When the policy last removed something, in milliseconds since the Unix epoch.
     package let time: Int64
 
     package init(tenant: TenantID, text: String, time: Int64) {

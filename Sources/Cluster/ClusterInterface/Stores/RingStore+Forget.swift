@@ -22,7 +22,7 @@ extension RingStore {
         ) { _ in }
     }
 
-    /// Removes a dead ingester, first calling back if the removal may lose all acknowledged copies of some samples.
+    /// Removes a dead ingester; if that may lose all acknowledged copies of some samples, the closure is called first.
     public func forget(
         _ instance: String,
         heartbeatTimeout: Int64,

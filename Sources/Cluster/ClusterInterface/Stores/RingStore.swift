@@ -4,10 +4,11 @@ public import HashRing
 ///
 /// Every call throws ``StoreError``.
 public protocol RingStore: Sendable {
-    /// Takes over an identity: inserts or replaces its row, raises the epoch by one and records a heartbeat.
+    /// Takes over an instance name: inserts or replaces its row, raises the epoch by one and records a heartbeat.
     ///
-    /// An existing row keeps its tokens if `member.tokens` is empty. ``RingMember/deletionsSeen`` tells which deletions were
-    /// pending when the identity left the ring, or came later, until a heartbeat says that they are settled.
+    /// An existing row keeps its tokens if `member.tokens` is empty. If the instance left the ring earlier, it may have
+    /// missed deletions: those that were pending when it left, and all later ones. These have numbers above the
+    /// returned ``RingMember/deletionsSeen``. The row keeps that value until a heartbeat clears it.
     /// - Returns: The row as it is now, with the epoch that this process has to use from now on.
     func register(_ member: RingMember) async throws -> RingMember
 
@@ -19,13 +20,16 @@ public protocol RingStore: Sendable {
     ///   ``StoreError/missing(_:)`` if the row does not exist.
     func heartbeat(_ member: RingMember) async throws
 
-    /// Removes the row if it still has the same epoch, and records which deletions were flushed until now.
+    /// Removes the member's row if it still has the same epoch.
+    ///
+    /// The store also records up to which number no deletion is pending, so that the instance can learn which deletions
+    /// it has missed if it returns.
     func unregister(_ member: RingMember) async throws
 
     /// All rows, by instance.
     func members() async throws -> [RingMember]
 
-    /// The rows of members that are not steady, by instance, and a summary of the other members.
+    /// The rows of the members that are not steady (see ``RingChanges``), by instance, and a summary of the others.
     func changes(_ request: RingChanges.Request) async throws -> RingChanges
 }
 

@@ -10,8 +10,8 @@ package protocol StoreCopies: Sendable {
 /// The parts of the store of which a process keeps copies.
 package enum StoreCopyName: String, CaseIterable, Sendable {
     case ring, limits, tokens, elections, deletions, rules
-    /// The log stamps that the ring would hold if the store were available.
+    /// The stamps of the ingesters' logs, which are recorded here while they cannot be written to the ring.
     case stamps
-    /// The registrations of ingesters that the process has seen, for a store that loses some.
+    /// The ingester registrations that the process has seen, kept to detect whether the store loses any of them.
     case registrations
 }
