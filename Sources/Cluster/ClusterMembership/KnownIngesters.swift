@@ -3,10 +3,10 @@ package import HashRing
 
 /// The ingesters that were seen on the ring, also those that have left.
 ///
-/// An instance gets a higher epoch with each registration. So a database with a lower epoch than the one that was seen
-/// has gone back, and may lack blocks of an ingester that its ring does not have.
+/// An instance gets a higher epoch with each registration. So if the database has a lower epoch than this process has
+/// seen, the database was rolled back. It may then lack the blocks of an ingester that its ring does not list.
 package struct KnownIngesters: Sendable, Equatable {
-    /// The registrations of an instance with its latest log.
+    /// The registrations that an instance has made with its most recent write-ahead log.
     private struct Entry: Sendable, Equatable {
         var logID: String
         var firstEpoch: Int64
@@ -16,7 +16,7 @@ package struct KnownIngesters: Sendable, Equatable {
         /// When the last registration was first seen.
         var seenAt: Int64
 
-        /// Whether the last epoch was given out again, to a process with another disk.
+        /// Whether the database has assigned ``lastEpoch`` a second time, to a process with another disk.
         func isReused(by row: RingMember) -> Bool { row.epoch == lastEpoch && row.logID != logID }
     }
 

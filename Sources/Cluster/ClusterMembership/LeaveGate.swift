@@ -2,10 +2,10 @@ package import ClusterInterface
 internal import HashRing
 internal import MetricsModel
 
-/// Makes an ingester that has to stop wait until the ring can spare it.
+/// Delays an ingester's shutdown until the ring can do without it, that is, until there is no `LeaveObstacle`.
 ///
-/// Kubernetes stops the pods of several StatefulSets at the same time. A lease lets one ingester at a time look at the
-/// ring and mark itself as leaving, so two never count on each other.
+/// Kubernetes stops the pods of several StatefulSets at the same time. A lease lets only one ingester at a time check
+/// the ring and mark itself as leaving, so two ingesters never both leave on the assumption that the other one stays.
 package struct LeaveGate: Sendable {
     /// An event to be logged.
     package enum Event: Sendable, Equatable {
@@ -24,7 +24,7 @@ package struct LeaveGate: Sendable {
     private static let leaseName = "ring/leave"
     /// The duration of the lease, which is how long others wait if its holder dies.
     private static let leaseDuration = Duration.seconds(20)
-    /// A member that has missed this many heartbeats is not counted on.
+    /// The number of missed heartbeats after which a member no longer counts as available.
     private static let missedHeartbeats = 3
 
     /// Returns nil if ``MembershipSettings/leaveTimeout`` is zero.
@@ -48,10 +48,11 @@ package struct LeaveGate: Sendable {
         self.onEvent = onEvent
     }
 
-    /// Waits, and then calls `leave` once; it does not if the task is cancelled.
+    /// Waits until the ingester may leave, and then calls `leave` once; if the task is cancelled, `leave` is not
+    /// called.
     ///
     /// - Parameters:
-    ///   - participant: The ingester; if it has nothing to flush, it does not wait for a failing store.
+    ///   - participant: The ingester; if it has nothing to flush and the store fails, it leaves without waiting.
     ///   - leave: A closure that has to mark the ingester as leaving on the ring.
     func pass(_ participant: any RingParticipant, leave: () -> Void) async {
         let deadline = clock.uptime + settings.leaveTimeout.milliseconds

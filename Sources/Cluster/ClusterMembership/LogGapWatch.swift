@@ -41,7 +41,7 @@ package final class LogGapWatch: CallAdmission {
 
     /// - Parameters:
     ///   - isLogComplete: Whether the disk records the log as complete; false for a new disk.
-    ///   - logStamp: The stamp on the disk, which must not move before ``knowsPredecessor``.
+    ///   - logStamp: Returns the log's stamp on the disk, which must not change until ``knowsPredecessor`` is true.
     ///   - writeTimeout: How long distributors wait for a replica.
     package init(
         instance: String,
@@ -83,7 +83,7 @@ package final class LogGapWatch: CallAdmission {
 
     package var identity: IngesterIdentity { state.withLock { $0.identity } }
 
-    /// Whether the log has been compared with what the ring knew of it.
+    /// Whether the log has been compared with the ring row that this ingester's previous process left.
     package var knowsPredecessor: Bool { state.withLock { $0.repair.knowsPredecessor } }
 
     /// Whether another process holds this instance's ring row, so that this process has no row to remove.
@@ -121,7 +121,9 @@ package final class LogGapWatch: CallAdmission {
         feed.yield((ring.members, ring.countsByZone))
     }
 
-    /// Admits writes before the registration if the last known ring sends them to this log at this address.
+    /// Returns whether writes may be accepted before the ingester has registered, and prepares for them if so.
+    ///
+    /// That is the case if the last known ring sends writes to this log at this address.
     func resume(at address: String) -> Bool {
         state.withLock { state in
             guard let row = state.row, row.state.takesWrites, row.address == address,
@@ -177,7 +179,7 @@ package final class LogGapWatch: CallAdmission {
         }
     }
 
-    /// Throws while another process may hold the row.
+    /// Throws ``NameInUse`` while another process may still be running under this ingester's name.
     private func claim(_ row: RingMember, at address: String, now: Int64) throws(NameInUse) {
         let refusal = state.withLock { state -> NameInUse? in
             // Compare the address too, because a fresh copy of a disk has the same log as its original.

@@ -9,7 +9,7 @@ package final class MemberLifecycle: Sendable {
         case tick
         /// The store has a heartbeat with this state.
         case announced(MemberState)
-        /// The ring can spare the ingester.
+        /// The ``LeaveGate`` has allowed the ingester to leave.
         case spared
     }
 
@@ -25,7 +25,7 @@ package final class MemberLifecycle: Sendable {
         var membership: RingMembership
         var takesReads = false
         var passage = Passage.before
-        /// Whether it had samples to store when it began to leave.
+        /// Whether the ingester had unflushed samples when it began to leave.
         var needsStore = true
         /// The uptime by which all processes will have seen that the ingester has started.
         ///
@@ -54,14 +54,14 @@ package final class MemberLifecycle: Sendable {
 
     /// The wait between two attempts to flush everything.
     private static let flushPause = Duration.seconds(1)
-    /// The maximum number of such pauses for which a leaving ingester waits for its log gap to close.
+    /// How many times a leaving ingester waits ``flushPause`` for its log gap to close, at most.
     private static let gapPauses = 60
 
     /// - Parameters:
     ///   - gate: nil if the ingester leaves at once.
     ///   - propagationDelay: See ``MembershipSettings/propagationDelay``.
-    ///   - storeTimeout: Once the store has been unavailable for this long, a stop without a gate no longer waits
-    ///     for the flush.
+    ///   - storeTimeout: If there is no gate and the store has been unavailable for this long, a stopping ingester
+    ///     exits without finishing its flush.
     ///   - beforeRegistering: If it throws, the registration is tried again later.
     ///   - tick: How often to check for requests of an operator and for a full disk.
     package init(
@@ -112,7 +112,7 @@ package final class MemberLifecycle: Sendable {
                 storeFeed.finish()
                 group.cancelAll()
             }
-            // One call after the other: a late heartbeat must not arrive after the row was removed.
+            // Store calls run one at a time, because a late heartbeat must not arrive after the row was removed.
             group.addTask { [self] in
                 for await call in storeCalls { feed.yield(.event(await ask(call))) }
             }

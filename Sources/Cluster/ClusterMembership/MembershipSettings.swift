@@ -9,14 +9,14 @@ package struct MembershipSettings: Sendable {
     package var heartbeatInterval = Duration.seconds(5)
     /// A member without a heartbeat for longer counts as dead.
     ///
-    /// Twelve heartbeats are long enough for a failover of the database. It need not be short: broken connections show
-    /// sooner that an ingester has stopped.
+    /// The default of twelve heartbeat intervals outlasts a failover of the database. The timeout need not be short,
+    /// because broken connections reveal sooner that an ingester has stopped.
     package var heartbeatTimeout = Duration.seconds(60)
     /// Time between two reads of the ring.
     package var pollInterval = Duration.seconds(5)
     /// Time between two reads of the tenants' limits.
     package var limitsInterval = Duration.seconds(10)
-    /// The longest time that an ingester waits until the ring can spare it; zero if it leaves at once.
+    /// The longest time that a stopping ingester waits in the ``LeaveGate``; zero if it leaves at once.
     package var leaveTimeout = Duration.zero
 
     package init() {}

@@ -3,8 +3,9 @@ internal import HashRing
 /// Another process has the name of this ingester, and may be alive.
 package struct NameInUse: Error, CustomStringConvertible {
     let holder: RingMember
-    /// Whether the other process is alive with the same log; the copy must stop, as its flush could restore deleted
-    /// samples.
+    /// Whether the other process is alive and has the same log, so that this process runs on a copy of its disk.
+    ///
+    /// This process must then stop, because its flush could restore deleted samples.
     let isCopy: Bool
 
     package var description: String {

@@ -35,7 +35,9 @@ package struct ObservedRing: Sendable {
     private(set) var history: RingHistory
     private var zones = ZoneHistory()
 
-    /// The maximum number of departed members to remember by name, among those that no read of the ring has shown.
+    /// The maximum number of departed members that ``take(departed:wallClock:)`` records by name.
+    ///
+    /// For older departures, only the time of the latest one is kept.
     private static let departuresRemembered = 200
 
     /// - Parameter lag: The maximum lag between processes in learning of a change of ring or limits, in milliseconds.
@@ -51,8 +53,8 @@ package struct ObservedRing: Sendable {
     /// Records the members that left while this process did not watch the ring.
     ///
     /// - Parameters:
-    ///   - departed: The departed members, whose ages tell when they left; nil if any number of members may have left
-    ///     just now.
+    ///   - departed: The departed members, whose heartbeat ages tell when they left. If it is nil, they are unknown,
+    ///     and any number of members may have left just now.
     ///   - wallClock: Milliseconds since the Unix epoch.
     mutating func take(departed: [RingMember]?, wallClock: Int64) {
         guard let departed else { return departures.add([], others: wallClock, at: wallClock) }

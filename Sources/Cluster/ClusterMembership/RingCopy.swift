@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import HashRing
 
-/// A copy of the ring saved for the next run of the process; it has no ages, so it rarely changes.
+/// A copy of the ring saved for the next run of the process; it omits the members' ages, so it rarely changes.
 struct RingCopy: Codable, Equatable {
     private struct Member: Codable, Equatable {
         let instance: String

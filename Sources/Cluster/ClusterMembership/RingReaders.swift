@@ -14,7 +14,7 @@ struct RingReaders: Sendable {
     /// The readers, by position in the ring's list of members; nil for members without samples.
     private let readers: [Reader?]
     private let tolerated: Int
-    /// How far back changes of tenants' shards matter.
+    /// How far back a query has to look for former members of tenant shards.
     var lookBack: RingHistory.LookBack
     /// See ``ReadSet/knownSince``.
     var knownSince: Int64

@@ -38,7 +38,7 @@ package final class RingWatch: IngesterDirectory {
         var takenReading = 0
         /// The uptime at which that read began; nil before the first one.
         var begunAt: Int64?
-        /// Whether the intervals have yet to be compared with those of an ingester.
+        /// Whether this process's poll and heartbeat timing has yet to be checked against the settings of an ingester.
         var checksTiming = false
         var conflict: SharedSettings.Conflict?
         var copies: (any StoreCopies)?
@@ -189,8 +189,9 @@ package final class RingWatch: IngesterDirectory {
             )
         }
         let begunAt = clock.uptime
-        // Fetch the departed members both before and after the current ones, because some may leave or return in
-        // between. Only the first read of the ring does both, since that doubles the wait during an outage.
+        // Fetch the departed members both before and after the current members, because some may leave or return in
+        // between. Only the first read of the ring fetches them twice, because the extra call doubles the wait during
+        // an outage of the store.
         let departedBefore = copy == nil ? await departedMembers() : []
         let members = try await members(since: isWhole ? nil : copy)
         try checkSettings(against: members)

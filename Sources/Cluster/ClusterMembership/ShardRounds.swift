@@ -1,15 +1,17 @@
 /// Decides when a process may write, and how long its queries may rely on tenant shards.
 ///
 /// In each round, the process compares its shard sizes with those of the other processes. The result is valid for two
-/// intervals. A process with different sizes waits that long before it writes, so every querier has either seen its
-/// sizes or queries all ingesters anyway.
+/// intervals. A process with different sizes waits two intervals before it writes. By then, every querier has either
+/// noticed the different sizes, or its last comparison has expired and it queries all ingesters anyway.
 package struct ShardRounds {
-    /// The number of rounds for which a digest stays in the store.
+    /// The number of rounds for which a process's ``TenantShards/digest`` stays in the store.
     package static let leaseRounds = 8
 
-    /// Whether the process may write; it stays true, because ``TenantShards`` delays later size changes itself.
+    /// Whether the process may write.
+    ///
+    /// Once true, it stays true, because ``TenantShards`` itself delays later changes of shard sizes.
     package private(set) var mayWrite = false
-    /// The uptime until which no undetected process can be writing with different shard sizes.
+    /// The uptime until which this process can be sure to have noticed every writer with different shard sizes.
     package private(set) var trustedUntil = Int64.min
     /// Milliseconds between two rounds.
     private let interval: Int64
@@ -17,12 +19,16 @@ package struct ShardRounds {
     /// The digest in the store, and the number of rounds since it was written.
     private var lease: (digest: String, age: Int)?
     private var differingRounds = 0
-    /// The rounds that must still succeed after an outage, so that other processes have time to announce their shard sizes.
+    /// The number of rounds that must still succeed after a store outage before ``trustedUntil`` advances again.
+    ///
+    /// This gives other processes time to announce their shard sizes.
     private var doubtfulRounds = 0
 
     package init(interval: Int64) { self.interval = interval }
 
-    /// Whether a difference has lasted longer than an ordinary change takes to spread and to leave the store.
+    /// Whether other processes have had different shard sizes for longer than an ordinary change of sizes explains.
+    ///
+    /// An ordinary change takes some rounds to reach all processes, and the old digest then has to expire in the store.
     package var isDifferenceLasting: Bool { differingRounds > Self.leaseRounds + 2 }
 
     package func mustRenew(_ digest: String) -> Bool {

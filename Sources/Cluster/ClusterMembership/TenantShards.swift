@@ -12,13 +12,13 @@ package final class TenantShards: Sendable {
     private let isRead: @Sendable () -> Bool
     private let clock: any ProcessClock
     private let sizes = Mutex(ShardSizes())
-    /// When this process last had each ``digest``, and when it last saw each different one in another process.
+    /// The uptime at which each ``digest`` was last seen: in this process (`own`), or only in others (`foreign`).
     private let digests = Mutex((own: [String: Int64](), foreign: [String: Int64]()))
     /// The uptime until which the last comparison with other processes holds.
     private let trustedUntil = Atomic<Int64>(.max)
     /// Whether other processes may not have noticed this process's shard sizes yet.
     private let areUnannounced = Atomic(false)
-    /// The delay in milliseconds between queries and writes adopting a new shard size.
+    /// The time in milliseconds for which writes keep using the old shard size after queries have adopted a new one.
     private let delay: Int64
     /// The maximum lag between processes in learning of a change of ring or limits, in milliseconds.
     let lag: Int64
@@ -29,8 +29,8 @@ package final class TenantShards: Sendable {
     /// After this many reads of the ring, all processes that reach the store must know a change of it.
     private static let polls = 12
 
-    /// - Parameter isRead: Whether the limits were read. Their values before that do not count, because no process has
-    ///   used them.
+    /// - Parameter isRead: Returns whether the limits have been read. Shard sizes from before the first read are not
+    ///   recorded as former sizes, because no process has used them.
     package init(
         _ limits: LimitsTable,
         isRead: @escaping @Sendable () -> Bool = { true },
@@ -72,9 +72,12 @@ package final class TenantShards: Sendable {
         return "\(usual)-\(hash)"
     }
 
-    /// Returns whether the digest of any writing process stands for shard sizes that this process does not know.
+    /// Returns whether a writing process uses shard sizes that this process has not had recently.
     ///
-    /// Queries then ask all ingesters, until the samples of that time are in blocks or this process has the same sizes.
+    /// If so, queries ask all ingesters until the samples written meanwhile are in blocks, or until this process has
+    /// the same sizes.
+    ///
+    /// - Parameter others: The ``digest`` of each writing process.
     package func compare(with others: [String]) -> Bool {
         let (own, now) = (digest, clock.uptime)
         return digests.withLock { digests in

@@ -8,7 +8,7 @@ package struct CopyRepair: Sendable {
         package enum Kind: Sendable {
             /// The member is dead, so some samples have only one copy.
             case death
-            /// All processes have stopped writing to the dead member, so ``DeadMembers`` removes it after this flush.
+            /// No process writes to the dead member any more, so ``DeadMembers`` can remove it once this flush is done.
             case removal
             /// The member accepts writes again after a crash, or after a period with too few members for full replication.
             case arrival
@@ -20,7 +20,7 @@ package struct CopyRepair: Sendable {
 
         /// The affected member; nil for disconnections and reconnections.
         ///
-        /// These have one cooldown for all members, because overload makes writes to every member time out.
+        /// All members share one cooldown for these two kinds, because overload makes writes to every member time out.
         package let instance: String?
         package let kind: Kind
 
@@ -39,12 +39,12 @@ package struct CopyRepair: Sendable {
 
     /// The cooldown between two flushes for the same cause, so that a flapping member does not cause constant flushes.
     package static let pause: Int64 = 15 * 60_000
-    /// The minimum time for which writes must fail before it is worth flushing the cluster.
+    /// How long writes to a member must have failed for its reconnection to cause an early flush.
     private static let shortestDisconnection: Int64 = 15_000
 
     private let instance: String
     private let replicationFactor: Int
-    /// The time after which all writes sent before a change have arrived.
+    /// The time from a change of the ring until all writes that were sent without knowing of it have arrived.
     private let margin: Int64
     private var sightings: [String: Sighting] = [:]
     /// Whether writes were fully replicated at the last read of the ring; nil until they first are.
@@ -71,7 +71,7 @@ package struct CopyRepair: Sendable {
     ///
     /// - Parameter unstoredAge: This member's own ``RingMember/unstoredAge``.
     /// - Returns: The reasons to flush everything now, sorted by instance. A failed flush is not requested again,
-    ///   because the ingester keeps trying to store its cuts.
+    ///   because the ingester itself keeps retrying it.
     package mutating func update(
         _ members: [ShownMember],
         unstoredAge: Int64?,

@@ -26,8 +26,8 @@ public struct DeadMembers: Sendable {
 
     /// Processes a new snapshot of the ring.
     ///
-    /// A member counts as dead since this process first saw it dead, not since its last heartbeat: while the store
-    /// was unavailable it may have taken writes without a heartbeat.
+    /// A member's time of death is when this process first saw it dead, not the time of its last heartbeat. The reason
+    /// is that, while the store was unavailable, the member may have accepted writes without sending heartbeats.
     /// - Parameter now: Milliseconds of a monotonic clock.
     /// - Returns: Members that can be removed.
     public mutating func update(_ members: [RingMember], at now: Int64) -> [RingMember] {

@@ -31,7 +31,8 @@ package struct FailureMargin: Sendable, Equatable {
                 && ($0.isSilent || !$0.member.state.takesReads || $0.member.gap != nil
                     || unreachable.contains($0.member.instance))
         }
-        // A failed member gets its share of the writes until its heartbeat is too old.
+        // Unreachable members reduce the margin for writes too, because writes go to them until their heartbeat times
+        // out.
         count = min(
             min(writing, replicationFactor) - quorum.write,
             quorum.missingReadsTolerated - missing

@@ -77,7 +77,10 @@ public struct GapRepair: Sendable {
         isLogComplete ? nil : (gap(at: now)?.endAge ?? 0) - writeMargin
     }
 
-    /// The unstored age to publish in the member's row; it accounts for earlier flushes that the replay does not reveal.
+    /// The value to publish as ``RingMember/unstoredAge`` in the member's row.
+    ///
+    /// It is the smaller of `own` and the age that follows from the previous process's row, because the replay of the
+    /// log does not reveal all earlier flushes.
     ///
     /// - Parameter own: The age known to the ingester itself, as ``RingMember/unstoredAge``.
     public func unstoredAge(_ own: Int64?, at now: Int64) -> Int64? {
@@ -141,7 +144,8 @@ public struct GapRepair: Sendable {
             let own = members.first(where: { $0.instance == instance && $0.logID == logID }),
             let told = own.gap
         else { return effects }
-        // Cap the age at the one in this member's row, which comes from the same clock as the other members' ages.
+        // Cap the end age at the one in this member's row, because the row's age comes from the store's clock, like the
+        // ages of the other members.
         gap.endAge = min(gap.endAge, told.endAge)
         let others = members.filter { $0.instance != instance && $0.mayHoldSamples }
         let gaps = [(own, gap)] + others.compactMap { other in other.gap.map { (other, $0) } }

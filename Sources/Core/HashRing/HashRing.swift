@@ -119,9 +119,8 @@ public struct HashRing: Sendable {
 
     /// Returns the ring for a newly read list of members.
     ///
-    /// Returns this ring if only ages have changed.
-    ///
-    /// Building a ring of half a million tokens takes 0.1 s, too long for each heartbeat.
+    /// If only the members' ages have changed, it returns this ring, because building a ring of half a million tokens
+    /// takes 0.1 s, which is too long to repeat for each heartbeat.
     public func updated(
         _ members: [RingMember],
         isHealthy: (RingMember) -> Bool
@@ -173,7 +172,8 @@ public struct HashRing: Sendable {
         return ReplicaSet(replicas(for: 0, replicationFactor: replicationFactor).sorted())
     }
 
-    /// The failure domain of a member: its zone if the ring has at least `replicationFactor` zones, otherwise itself.
+    /// The failure domain of a member: its zone if the ring has at least `replicationFactor` zones, else the member
+    /// alone.
     ///
     /// Acknowledgements and missing answers are counted by failure domain. So the loss of one zone never loses all
     /// acknowledged copies of a sample, even if two copies are in the same zone because another zone was down.

@@ -9,7 +9,7 @@ package enum LeaveObstacle: Sendable, Equatable, CustomStringConvertible {
     ///
     /// Members of one zone may leave together. If there are fewer zones than a write needs, each member is its own zone.
     ///
-    /// - Parameter silence: The age of a heartbeat, in milliseconds, above which its member may be dead.
+    /// - Parameter silence: The heartbeat age in milliseconds above which a member may be dead and is not counted.
     package init?(for instance: String, among members: [RingMember], quorum: Quorum, silence: Int64)
     {
         guard let own = members.first(where: { $0.instance == instance }), own.state.takesWrites

@@ -1,8 +1,8 @@
 /// Decides when a process may take over an instance name that is registered with a different log or address.
 ///
-/// Registering stops the process that holds the name, so a new process waits while the holder sends heartbeats. It
-/// counts only the time without heartbeats that it has observed itself, because all heartbeats are old after an
-/// outage of the store. Times are milliseconds.
+/// Registering under a name stops the process that holds it, so a new process waits while the holder sends heartbeats.
+/// The new process counts only the time without heartbeats that it has observed itself, because all heartbeats are old
+/// after an outage of the store. Times are milliseconds.
 package struct NameClaim: Sendable {
     private let heartbeatInterval: Int64
     private let heartbeatTimeout: Int64

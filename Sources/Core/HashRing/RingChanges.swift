@@ -8,8 +8,9 @@ public struct RingChanges: Sendable, Equatable {
     public struct Request: Sendable, Equatable {
         /// The maximum heartbeat age of a steady member.
         public var heartbeatAge: Int64
-        /// The minimum time since a steady member registered or joined shards; must exceed the time since the last
-        /// read.
+        /// The minimum time since a steady member registered or became eligible for tenant shards.
+        ///
+        /// It must exceed the time since the last read.
         public var registeredAge: Int64
         /// The members that were not steady at the last read; they are read in any case.
         public var instances: [String] = []
@@ -64,8 +65,8 @@ public struct RingChanges: Sendable, Equatable {
 
     /// Applies the update and returns all members, sorted by instance; nil if the ring has to be read as a whole.
     ///
-    /// The ages of members that were not read are upper bounds. The greatest ones are exact, and these decide when a
-    /// dead member is removed or a gap is closed.
+    /// For members that were not read, the heartbeat and unstored ages are upper bounds. The greatest age of each kind
+    /// is exact, and the greatest ages are what decides when a dead member is removed or a gap is closed.
     ///
     /// - Parameter elapsed: At least the time since `known` was read, in milliseconds.
     public func apply(to known: [RingMember], _ request: Request, elapsed: Int64) -> [RingMember]? {

@@ -2,14 +2,14 @@
 ///
 /// A member that leaves has stored everything in blocks, and answers no queries any more.
 public struct RingDepartures: Sendable {
-    /// The same instance in another zone counts as another member, since its failure domain differs.
+    /// Identifies a member by instance and zone, because an instance in another zone has another failure domain.
     private struct Name: Hashable {
         let instance: String
         let zone: String
     }
 
     private var present: Set<Name> = []
-    /// When each member that has not come back was first missing, in milliseconds.
+    /// For each member that has left and not returned, the time in milliseconds at which it was first missing.
     private var departed: [Name: Int64] = [:]
     /// The time of the latest departure that is not in `departed`.
     ///

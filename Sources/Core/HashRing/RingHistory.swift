@@ -21,8 +21,8 @@ public struct RingHistory: Sendable {
     private var began: Int64?
     private var sightings: [String: Sighting] = [:]
 
-    /// - Parameter lag: The maximum time in milliseconds between this process and any other learning of a change to the
-    ///   ring or the limits.
+    /// - Parameter lag: The maximum time in milliseconds by which another process learns of a change to the ring or the
+    ///   limits earlier or later than this process.
     public init(lag: Int64) { self.lag = lag }
 
     /// Processes a new snapshot of the ring.
@@ -54,7 +54,9 @@ public struct RingHistory: Sendable {
         public var isUnknown: [Bool]
         /// For each member, whether it was eligible for shards the whole time since ``since``.
         public var isSettled: [Bool]
-        /// The start of the look-back: all shard sizes in force since then count; nil if all members are unknown.
+        /// The start of the look-back period; nil if ``isUnknown`` is true for all members.
+        ///
+        /// Queries have to consider every shard size that was in force since then.
         public var since: Int64?
     }
 
@@ -77,18 +79,22 @@ public struct RingHistory: Sendable {
         )
     }
 
-    /// A safety margin for writes to a member that has left a tenant's shard.
+    /// A safety margin for *stray* writes, which go to a member that is no longer in the tenant's shard.
     ///
-    /// Such writes count as stray (outside the shard) this long before queriers stop querying the member. The raw
-    /// values are eighths of the lag.
+    /// Some time after a member has left a shard, queriers stop querying it for that tenant. The member begins to treat
+    /// the tenant's writes as stray this margin earlier. The raw values are eighths of the lag.
     package enum Margin: Int64 {
-        /// The margin for refusing writes; it is shorter, so that continuous writes are announced and never refused.
+        /// The margin at which the member refuses stray writes that it has not announced to queriers.
+        ///
+        /// It is the shorter margin, so continuous writes are announced before it is reached, and are never refused.
         case short = 1
-        /// The margin for announcing writes to queriers.
+        /// The margin at which the member announces stray writes to queriers.
         case long = 2
     }
 
-    /// The look-back that covers all members to which a process may write if its ring and limits are recent enough.
+    /// The look-back period for writes, which covers every member that an up-to-date process may still write to.
+    ///
+    /// A process is up to date if its copies of the ring and the limits are no older than the lag minus `margin`.
     ///
     /// - Returns: nil if this process has not watched the ring for the whole look-back, and the store has not reported
     ///   when each member became eligible for shards.

@@ -41,17 +41,18 @@ public struct RingMember: Sendable, Equatable {
     public var heartbeatAge: Int64
     /// The age in milliseconds, when the row was read, of the oldest write that may be unflushed; nil if unknown.
     public var unstoredAge: Int64?
-    /// The sequence number of the last deletion that the member saw before it became unavailable; nil if it missed no
-    /// processed deletion.
+    /// The number up to which no deletion was pending when the member left the ring; it has missed all later deletions.
     ///
-    /// The store reports it at registration, and the member repeats it in heartbeats until it has flushed the samples
-    /// that it held when it returned.
+    /// The value is nil if the member has missed no deletion. The store reports it at registration, and the member
+    /// repeats it in heartbeats until it has flushed the samples that it held when it returned.
     public var deletionsSeen: Int64?
     /// The random name of the cluster, which the store fills in.
     public var cluster = ""
-    /// The random name of the member's log; empty if an earlier version has registered.
+    /// The random name of the member's log; empty if the member runs an earlier version.
     public var logID = ""
-    /// The stamp that the member's log has reached; a log with a smaller stamp is an older copy.
+    /// The stamp of the member's log, a number that increases as the log grows.
+    ///
+    /// A log with a smaller stamp is an older copy.
     public var logStamp: Int64 = 0
     /// The period for which the member's log has lost samples; nil if there is none, or once the other members have
     /// flushed their copies.
@@ -114,7 +115,7 @@ public struct RingMember: Sendable, Equatable {
 }
 
 extension [RingMember] {
-    /// The number of failure domains; a member without a zone is one of its own.
+    /// The number of failure domains among these members; a member without a zone counts as a domain of its own.
     func domainCount(byZone: Bool) -> Int {
         guard byZone else { return count }
         return count(where: \.zone.isEmpty) + Set(lazy.map(\.zone).filter { !$0.isEmpty }).count

@@ -1,8 +1,8 @@
 /// The life of one ingester on the ring: it registers, replays its log, serves, flushes and leaves.
 ///
 /// The caller feeds it events and carries out its effects. Replay and registration run side by side. So an ingester
-/// answers reads after its replay even while the store is unavailable, and takes writes once it is registered or has
-/// resumed the row of its last run.
+/// answers reads after its replay even while the store is unavailable. It accepts writes once it is registered, or, if
+/// the store is unavailable, when the last known ring still has the row of its previous run.
 /// Invariant: there are no effects after ``Phase/stopped``.
 public struct RingMembership: Sendable {
     /// When the ingester calls the store.
@@ -98,8 +98,10 @@ public struct RingMembership: Sendable {
     private var isReplayed = false
     private var wantsReadOnly = false
     private var isResumed = false
-    /// Set if the store is unavailable and the last known ring has the row of this ingester; the next tick resumes
-    /// that row.
+    /// Set if the store is unavailable and the last known ring has the row of this ingester.
+    ///
+    /// At the next tick, an ingester that has replayed its log then begins to serve under that row, without having
+    /// registered.
     package var wantsResume = false
     private var wantsStop = false
     /// When the store is called next; nil while a call is pending.
@@ -108,7 +110,7 @@ public struct RingMembership: Sendable {
     private var pendingCallCount = 0
     /// When an ingester that is leaving stops taking writes; see ``Timing/drainMilliseconds``.
     private var drainEnd: Int64?
-    /// When a newcomer begins to take writes; nil until the store has it as read-only.
+    /// When a new ingester begins to accept writes; nil until its row in the store has the read-only state.
     private var joinEnd: Int64?
 
     /// - Parameter tokenSeed: Decides between equally good tokens. Any number, different for each instance.
@@ -256,9 +258,10 @@ public struct RingMembership: Sendable {
         return [.serve(reads: true, writes: member.state.takesWrites)] + beat()
     }
 
-    /// Begins to restore; queriers skip the member meanwhile, because it is joining or has the empty row of a new member.
+    /// Enters ``Phase/restoring``, in which an ingester that has missed deletions flushes all its samples.
     ///
-    /// New samples are flushed like those that were there before.
+    /// Queriers skip the member meanwhile, because it is either joining or a new member whose row has no tokens.
+    /// Samples that arrive during this phase are flushed in the same way as the older ones.
     private mutating func restore() -> [Effect] {
         phase = .restoring
         guard member.state != .pending else {

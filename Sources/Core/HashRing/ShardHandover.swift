@@ -1,8 +1,8 @@
-/// Keeps members in their tenant shards until queriers know their successors.
+/// Keeps members in their tenant shards until queriers know the members that replace them.
 ///
 /// A read-only or leaving member still answers queries, so a querier with an outdated ring does not query its
-/// successor. The querier could then miss a write that only successors acknowledged, so members are kept if their
-/// successors alone could form a write quorum. Times are milliseconds.
+/// replacement. That querier would miss a write that only replacements acknowledged. So members are kept in their
+/// shards if their replacements alone could form a write quorum. Times are milliseconds.
 package struct ShardHandover: Sendable {
     private let quorum: Quorum
     private let delay: Int64

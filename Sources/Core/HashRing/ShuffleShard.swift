@@ -53,8 +53,9 @@ public struct ShuffleShard: Sendable, Hashable {
 
     /// The tokens of a member on the rings of shards, ascending.
     ///
-    /// The circle is divided into equal arcs, and the member's name decides its place in each. So the members of a
-    /// shard alternate everywhere on the ring, and their shares differ by a few per cent.
+    /// The circle is divided into equal arcs, and the member gets one token in each, at a place that the hash of its
+    /// name decides. So the members of a shard alternate everywhere on the ring, and their shares differ by a few per
+    /// cent.
     static func tokens(of seed: UInt64) -> [UInt32] {
         (0..<UInt64(tokenCount)).map { arc in
             let place = mix(seed &+ (arc + 1) &* 0x9e37_79b9_7f4a_7c15)

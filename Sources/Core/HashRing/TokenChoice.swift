@@ -12,11 +12,11 @@ public enum TokenChoice {
     /// Unused tokens for a new member, ascending.
     ///
     /// The first member of a zone gets one token at a random place in each of `count` equal arcs. Later members take
-    /// their share in pieces, each from the largest arc of the member that owns most.
+    /// their share in pieces, each from the largest arc of the member that owns the largest share.
     ///
-    /// Two members that did this at the same time would get the same tokens, and one would get no series. A member
-    /// therefore uses the random method if it sees another member of its zone without tokens. Members register before
-    /// they read the ring, so at least one of the two sees the other.
+    /// Two members that took pieces at the same time would get the same tokens, and one of them would get no series. A
+    /// member therefore places its tokens randomly, like a first member, if it sees another member of its zone without
+    /// tokens. Members register before they read the ring, so at least one of the two sees the other.
     /// - Parameter members: The other members on the ring.
     public static func tokens(
         joining zone: String,
@@ -96,7 +96,7 @@ private struct Donors {
         for owner in arcs.indices { arcs[owner].sort { $0.size < $1.size } }
     }
 
-    /// Takes the front of the largest arc of the member that owns most; nil if no arc can be divided any more.
+    /// Takes the front of the largest arc from the member with the largest share; nil if that arc cannot be divided.
     mutating func cut(_ wanted: UInt64, used: Set<UInt32>) -> (token: UInt32, size: UInt64)? {
         guard let donor = shares.indices.max(by: { shares[$0] < shares[$1] }),
             let arc = arcs[donor].last

@@ -1,12 +1,13 @@
 /// Decides whether missing answers are counted by zone or by member.
 ///
-/// Acknowledgements are counted by zone if the ring has as many zones as copies, else by member. In the second case
-/// one zone may hold all copies of a sample, and so it may after a member has moved to another zone. So after a change
-/// of the zones, answers are counted by member until all samples from before are in blocks.
+/// Acknowledgements are counted by zone if the ring has at least as many zones as the replication factor, and otherwise
+/// by member. If they are counted by member, one zone may hold all copies of a sample. The same can happen when a
+/// member moves to another zone. So after a change of the zones, missing answers are counted by member until all
+/// samples from before the change are in blocks.
 ///
 /// The first seconds of a cluster, in which its members join one by one, are ignored.
 public struct ZoneHistory: Sendable {
-    /// The time since which the ring has had its zones, in milliseconds; nil if it has too few.
+    /// The time of the last change of the ring's zones, in milliseconds; nil if the ring has too few zones.
     private var since: Int64?
     private var isFirst = true
     /// Whether missing answers are counted by zone now.
@@ -21,7 +22,7 @@ public struct ZoneHistory: Sendable {
 
     public init() {}
 
-    /// The history as far as one snapshot shows it.
+    /// Creates the history that can be derived from a single snapshot of the ring.
     init(of members: [RingMember], hasZones: Bool) { update(members, hasZones: hasZones, at: 0) }
 
     /// Processes a new snapshot of the ring.
