@@ -6,7 +6,7 @@ struct KnownCallers {
     /// - Parameter capacity: The maximum number of tokens that are remembered.
     init(capacity: Int = 10_000) { self.capacity = capacity }
 
-    /// All times are in milliseconds since the Unix epoch.
+    /// Returns the cached caller of a token that has not expired; all times are milliseconds since the Unix epoch.
     func caller(_ token: Digest, at now: Int64) -> Caller? {
         guard let known = callers[token], now < known.expiresAt else { return nil }
         return known.caller

@@ -25,7 +25,7 @@ public enum BlockLayout {
     static let magic: [UInt8] = [0x45, 0x47, 0x42, 0x4B]
     /// The header size in bytes: magic, version, three zeros, stored and uncompressed directory size, and checksum.
     static let headerSize = 24
-    /// How many bytes of the header the checksum covers besides the directory.
+    /// The number of header bytes that the checksum covers in addition to the directory.
     static let checkedHeaderSize = 16
 
     /// Whether a merged block with this time range gets summaries.

@@ -205,7 +205,7 @@ public enum SampleStream {
 }
 
 extension EncodedChunk {
-    /// Makes a chunk of an open chunk's stream.
+    /// Creates a chunk from the ``SampleStream`` bytes of an open chunk.
     ///
     /// The bytes are copied, not encoded.
     ///

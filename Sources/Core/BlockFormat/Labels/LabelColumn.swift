@@ -68,7 +68,7 @@ struct LabelColumn: Sendable {
         }
     }
 
-    /// Tests each distinct value once.
+    /// Returns whether the matcher accepts each distinct value, so that no value has to be tested twice.
     ///
     /// Element 0 is the result for rows without the label.
     func verdicts(of matcher: LabelMatcher) -> [Bool] {

@@ -12,7 +12,7 @@ public struct BlockExemplars: Sendable {
     public static let maximumDistance: Int64 = 7_200_000
 
     private let directory: BlockDirectory
-    /// The rows, ascending.
+    /// The rows of the wanted series, ascending.
     private let rows: [Int]
     private let range: TimeRange
     private var step: Step

@@ -1,7 +1,7 @@
 /// Timestamp columns that several of the selected series have in common, decoded once for all of them.
 ///
-/// The series of one scrape share their columns, so there are few of them. Copying a column takes a tenth of
-/// the time to decode it.
+/// The series of one scrape share their timestamp columns, so there are few distinct columns. Copying a decoded column
+/// takes a tenth of the time that decoding it takes.
 struct SharedTimestamps: @unchecked Sendable {
     /// A column in use.
     private struct Column: Sendable {
@@ -30,7 +30,7 @@ struct SharedTimestamps: @unchecked Sendable {
     /// The maximum range of column numbers that the series may use; beyond it, no columns are shared.
     private static let maximumSpan = 1 << 16
 
-    /// - Parameter series: Series whose timestamp columns exist.
+    /// - Parameter series: The selected series; the block must contain the timestamp columns that they refer to.
     init(of series: [BlockSeries]) {
         var lowest = Int.max
         var end = 0

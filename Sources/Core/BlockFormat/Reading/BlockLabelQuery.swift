@@ -92,7 +92,9 @@ public struct BlockLabelQuery: Sendable {
         isDone = true
     }
 
-    /// Keeps only the first `count` names or values in byte order, once about twice as many have been found.
+    /// Drops all but the first `count` names or values in byte order.
+    ///
+    /// It does nothing until about twice `count` have been found.
     package mutating func keepFirst(_ count: Int) {
         guard found.count / 2 > count else { return }
         let first = found.sorted { $0.lexicographicallyPrecedes($1) }.prefix(count)

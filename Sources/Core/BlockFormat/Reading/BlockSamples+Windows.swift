@@ -3,7 +3,7 @@ package import MetricsModel
 
 /// Reads only those floats that the windows of a query need.
 extension BlockSamples {
-    /// Appends the floats around the kept times, and a summary of the omitted floats for the query function.
+    /// Appends the floats around the times in `kept`, and summarizes the other floats for the query function.
     ///
     /// After an error the columns may be inconsistent and must be discarded.
     ///

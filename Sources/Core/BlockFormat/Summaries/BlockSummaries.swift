@@ -126,7 +126,7 @@ package struct BlockSummaries: Sendable {
         }
     }
 
-    /// The summary column that holds a fact; nil if the kept samples are enough.
+    /// The index of the summary column that holds a ``SummaryFact``; nil if the kept samples are enough to compute it.
     private static func column(of fact: SummaryFact, _ kind: SummaryLayout.Kind) -> Int? {
         switch (fact, kind) {
         case (.changes, _): 1

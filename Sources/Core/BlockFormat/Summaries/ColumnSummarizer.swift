@@ -112,8 +112,8 @@ struct ColumnSummarizer {
         in values: UnsafeMutableBufferPointer<Double>?
     ) -> Replacement? {
         guard let values = values.map({ UnsafeBufferPointer($0) }) else { return Replacement() }
-        // The run stays if a kept neighbour may be a staleness marker, because a window could then begin or end with an
-        // omitted sample.
+        // Keep the run if a neighbouring sample may be a staleness marker, because a window could then begin or end
+        // with an omitted sample.
         guard !values[run.lowerBound - 1].isNaN, !values[run.upperBound].isNaN,
             !values[run.upperBound + 1].isNaN
         else { return nil }
@@ -122,8 +122,9 @@ struct ColumnSummarizer {
                 Replacement(value: $0)
             }
         }
-        // A counter value is compared with the previous value to detect resets, and any other value with itself. A NaN
-        // fails either comparison, so its run is kept.
+        // For a counter, each value is compared with the previous value, so a reset fails the test. Otherwise each
+        // value is compared with itself, which only a NaN fails. A NaN fails in both cases, and a run with a failure is
+        // kept.
         let distance = fact == .counter ? 1 : 0
         var passed = 0
         for index in run.lowerBound..<run.upperBound + 1 {

@@ -7,12 +7,15 @@ package final class KeptTimes: Sendable {
     ///
     /// It is false if a series has floats and histograms, because a list of omitted samples describes only one kind.
     package let omitsFloats: Bool
-    /// The time ranges, ascending by start; the samples in each are kept, with two before and one after it.
+    /// The time ranges whose samples are kept, ascending by start.
+    ///
+    /// The two samples before each range and the one sample after it are kept too.
     private let ranges: [TimeRange]
 
     /// - Parameters:
     ///   - edges: The last timestamp of each window, and the last timestamp before each window.
-    ///   - whole: A time range in which no sample may be omitted, because samples are merged in or hidden there.
+    ///   - whole: A time range in which no sample may be omitted, because other samples will be merged into it or some
+    ///     of its samples will be hidden.
     package init(edges: [Int64], whole: TimeRange, needs: SummaryUse.Needs, omitsFloats: Bool) {
         self.omitsFloats = omitsFloats
         let points = edges.map { TimeRange(start: $0 + 1, end: $0 + 1) }

@@ -24,8 +24,8 @@ struct SeriesSummarizer: Sendable {
     private static let longestPause: Int64 = 300_000
     /// The last two values of a slot are kept for `irate` if they are at most this many milliseconds apart.
     ///
-    /// For such series, the last minute usually contains both values anyway. Keeping both for other series would
-    /// enlarge their summaries by half.
+    /// A summary keeps all samples in the last minute of a slot, and for such series these usually include both values
+    /// anyway. Keeping both values for series with longer intervals would enlarge their summaries by half.
     private static let longestPair: Int64 = 40_000
 
     /// - Parameter withValues: false if only ``times`` are needed, which tell when the series is present.

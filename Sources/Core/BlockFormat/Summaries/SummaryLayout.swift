@@ -30,7 +30,9 @@ enum SummaryLayout {
 /// What the omitted samples between two kept samples contribute to the results of query functions.
 struct OmittedFacts {
     private(set) var changes = 0
-    /// The resets that the omitted samples add; -1 if an omitted NaN hides a decrease between the two kept samples.
+    /// The number of resets that the omitted samples add to those that the two kept samples alone would show.
+    ///
+    /// It is -1 if the second kept value is lower than the first, but an omitted NaN hides that decrease.
     private(set) var resets = 0
     /// The minimum, or the first of several equal minima; NaN only if all values are NaN.
     private(set) var minimum: Double

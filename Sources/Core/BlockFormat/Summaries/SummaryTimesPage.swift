@@ -143,9 +143,10 @@ struct SummaryTimes {
     /// The timestamps of staleness markers, all of which are kept.
     let markers: UnsafeBufferPointer<Int64>
 
-    /// Whether the summary shows where the series is interrupted.
+    /// Whether the summary shows every period in which the series is absent.
     ///
-    /// For that, it must hide no long gap, and keep two values before each staleness marker within the series.
+    /// This requires that no long gap lies among the omitted samples, and that the summary keeps the two values before
+    /// each staleness marker that is not the series' last sample.
     var showsPauses: Bool {
         longestDistance <= SummaryUse.longestPause
             && (keepsPairs || markers.isEmpty || markers.first == timestamps.last)

@@ -17,14 +17,15 @@ struct BlockLayoutPass {
     private var metadata = MetadataPageWriter()
     /// The writer of summaries; the caller adds either all series to it or none.
     var summaries = SummaryWriter()
-    /// Maps the first arena column of each timestamp list that was written to its first column in the block.
+    /// For each timestamp list that has been written, maps its first column in the arena to its first column in the
+    /// block.
     private var placedTimestamps: [Int: Int] = [:]
     private var timestampColumnCount = 0
     private var rowCount = 0
     private var current: OpenMetric?
 
-    /// - Parameter forgetsValues: Saves memory, but takes time to collect the label values again for each
-    ///   metric. The resulting bytes are the same.
+    /// - Parameter forgetsValues: Whether to free the label values at the end of each metric. This saves memory, but
+    ///   takes time to collect the values again for the next metric. The resulting bytes are the same.
     init(symbols: LabelSymbols, version: UInt8, forgetsValues: Bool = false) {
         self.symbols = symbols
         self.version = version

@@ -52,7 +52,7 @@ extension DeltaColumn {
 /// Extracts the wanted integers from a column, frame by frame.
 private struct WantedIntegers {
     private let indexes: UnsafeBufferPointer<Range<Int>>
-    /// Whether frames contain differences.
+    /// Whether the frames contain differences, which have to be summed to get the integers.
     private let areSums: Bool
     private var out: UnsafeMutablePointer<Int64>
     /// The index in the column at which the next frame begins.

@@ -145,7 +145,7 @@ enum DeltaColumn {
         /// Approximately eight times the binary logarithm of the mean distance.
         func logarithm(_ sum: UInt64) -> Int {
             let mean = Double(sum) / Double(count)
-            // The exponent of a double with the highest bits of its mantissa approximates a logarithm.
+            // A double's exponent, followed by the highest bits of its mantissa, approximates its binary logarithm.
             return Int((mean + 0.125).bitPattern &>> 49)
         }
 

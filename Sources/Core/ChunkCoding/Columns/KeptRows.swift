@@ -1,4 +1,6 @@
-/// Selects which histograms of a chunk are built; building one takes far longer than decoding its counts.
+/// Selects the histograms of a chunk for which a `Histogram` value is built.
+///
+/// Building the value takes far longer than decoding the histogram's counts.
 struct KeptRows {
     private var isKept: [Bool]
 
@@ -18,6 +20,8 @@ struct KeptRows {
         for row in isKept.indices where isSpecial(row) { keep(around: row) }
     }
 
+    /// Keeps the rows around each value that is lower than the one before it, or that is or follows a NaN.
+    ///
     /// - Parameter columns: Concatenated columns, each with one value per row.
     mutating func keepFalls(in columns: [Double], rows: Range<Int>) {
         for start in stride(from: 0, to: columns.count, by: rows.count) {

@@ -1,17 +1,15 @@
 internal import ChunkCoding
 internal import MetricsModel
 
-/// Cuts: samples before a time are set apart, stored elsewhere, and then dropped.
+/// Cuts, the head's part of a flush: samples before a time are frozen, stored in blocks, and then dropped from memory.
 ///
 /// A cut takes effect immediately, but visits the series incrementally, in slices. A series that is about to change is
 /// visited first. This keeps the head locked only briefly, with the same result as visiting all series at the start.
 extension Head {
     /// Begins a cut of all samples before a time.
     ///
-    /// They stay readable.
-    ///
-    /// Later appends do not change these samples, not even appends of out-of-order samples.
-    /// ``continueCut(limit:)`` does the work.
+    /// The samples stay readable. Later appends do not change them, not even appends of out-of-order samples. This call
+    /// only sets up the cut; ``continueCut(limit:)`` then visits the series.
     ///
     /// - Parameters:
     ///   - id: The ID of the cut; it must differ from the IDs of all pending cuts.
@@ -75,7 +73,7 @@ extension Head {
         return false
     }
 
-    /// Seals a cut, so that its samples can no longer be withdrawn; call it before the cut is read.
+    /// Seals a cut, after which ``withdraw(_:)`` no longer removes its samples; call it before the cut is read.
     package mutating func sealCut(_ id: UInt64) {
         if let index = cuts.firstIndex(where: { $0.id == id }) { cuts[index].isSealed = true }
     }

@@ -1,7 +1,7 @@
 internal import ChunkCoding
 public import MetricsModel
 
-/// The series of a cut, for the blocks of its windows.
+/// Reads the series of a cut, from which one block is built for each time window.
 extension Head {
     /// The series of a cut that have samples in a window, in no particular order.
     ///
