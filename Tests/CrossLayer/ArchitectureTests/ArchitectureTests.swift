@@ -67,6 +67,18 @@ import Testing
         )
     }
 
+    /// Swift 6.3 crashes when it binds such a value, but only in optimized builds, which the other tests do not use.
+    @Test func `no task-local value is a closure`() throws {
+        let files = try productFiles()
+        let aliases = files.flatMap { $0.lines(with: ["typealias "]) }.filter { $0.contains("->") }
+            .compactMap { $0.firstMatch(of: /typealias (\w+)/).map { ": \($0.1)?" } }
+        let declarations = files.flatMap { $0.lines(with: ["@TaskLocal"]) }
+        #expect(!aliases.isEmpty && !declarations.isEmpty)
+        for line in declarations {
+            #expect(!(aliases + ["->"]).contains { line.contains($0) }, "\(line)")
+        }
+    }
+
     @Test func `every metric is made with its help text`() throws {
         let withoutHelp =
             /\b(Counter|Gauge|Meter|Timer)\(\s*label: [^,)]+(\)|,\s*(dimensions|factory):)/

@@ -7,16 +7,23 @@ package enum AnswerMemory {
     /// Counts some bytes, or throws an error that ends the call.
     package typealias Account = @Sendable (_ bytes: Int) throws -> Void
 
-    @TaskLocal private static var account: Account?
+    @TaskLocal private static var current: Binding?
 
     /// Runs `calls`, and charges the memory of their responses to `account`.
     package static func charging<Value>(
         _ account: @escaping Account,
         _ calls: () async throws -> Value
     ) async rethrows -> Value {
-        try await $account.withValue(account) { try await calls() }
+        try await $current.withValue(Binding(account: account)) { try await calls() }
     }
 
     /// Charges for the next piece of a response; does nothing if the caller has set no account.
-    package static func charge(_ bytes: Int) throws { if bytes > 0 { try account?(bytes) } }
+    package static func charge(_ bytes: Int) throws { if bytes > 0 { try current?.account(bytes) } }
+
+    /// Wraps the account, because Swift 6.3 may crash in an optimized build if a task-local value is a closure.
+    ///
+    /// See swiftlang/swift#88321.
+    private struct Binding: Sendable {
+        let account: Account
+    }
 }
