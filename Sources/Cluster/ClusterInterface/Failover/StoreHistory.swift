@@ -14,7 +14,7 @@ public protocol StoreHistory: Sendable {
 
     /// The state of the current term.
     ///
-    /// The first call in a term, of any process, records the term and lists the live ingesters as unchecked.
+    /// The first call that any process makes in a term records the term, and lists all ring members as unchecked.
     func status(advancing: StoreStatus.Advance) async throws -> StoreStatus
 
     /// The progress of each term; a term that the database does not know is omitted.
