@@ -30,7 +30,7 @@ struct TrafficRow {
     /// Whether the row's samples have a gap.
     let hasPause: Bool
     private let note: String
-    /// The JSON members that are computed from the tally, which the row does not keep.
+    /// The row's figures as JSON members; they are computed at once, because the row does not keep the tally.
     private let numbers: JSON
 
     /// - Parameter labels: The labels that select the row's flows in the `engram:…` metrics.

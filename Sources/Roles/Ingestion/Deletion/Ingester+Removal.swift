@@ -41,7 +41,7 @@ extension Ingester {
     }
 
     private func freeMemory(of tenant: TenantHead) async {
-        // No series is idle since `.min`, so this only rebuilds the label index, if most of it is unused.
+        // With `idleSince: .min`, no series is removed. The call only rebuilds the label index if most of it is unused.
         tenant.state.withLock { $0.head.startRemovingSeries(idleSince: .min) }
         while tenant.state.withLock({ $0.head.continueFinishing(limit: Flusher.seriesPerSlice) }) {
             await Task.yield()

@@ -1,7 +1,7 @@
-/// Finds the time before which all samples that a head has received belong to cuts.
+/// Tracks the arrival time up to which all samples of a head are in cuts, which means frozen for a flush.
 ///
-/// Samples may be ahead of the clock, so this time cannot be derived from the end of a cut. All times are milliseconds
-/// since the Unix epoch.
+/// A cut selects samples by timestamp, and timestamps may be ahead of the clock. So the arrival time cannot be derived
+/// from the end of a cut. All times are milliseconds since the Unix epoch.
 struct ArrivalTimes {
     /// All samples that were received before this time belong to cuts.
     private(set) var cutThrough = Int64.min

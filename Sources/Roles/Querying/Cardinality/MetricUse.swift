@@ -25,7 +25,7 @@ final class MetricUse: Sendable {
         var size: Int {
             switch self {
             case .name(let name): 128 + name.string.utf8.count
-            // Each pattern is compiled again when uses are reported, so a large nominal size keeps their number low.
+            // Every report compiles all patterns again. The extra 8 KiB limit how many patterns fit into `maximumSize`.
             case .pattern(let matchers): matchers.reduce(8 << 10) { $0 + $1.size }
             }
         }
