@@ -91,6 +91,13 @@ import Testing
         #expect(report.isGood, "\(report.text)")
     }
 
+    @Test func `an upload that was running during a backup keeps its object for later backups`() {
+        var settings = SimulationSettings()
+        settings.hasBucket = true
+        let report = SimulatedCluster(seed: 630_058, settings: settings).run()
+        #expect(report.isGood, "\(report.text)")
+    }
+
     @Test func `a failure report says how to repeat the run`() {
         var report = SimulationReport(seed: 42)
         report.failures = ["3 acknowledged samples are missing"]

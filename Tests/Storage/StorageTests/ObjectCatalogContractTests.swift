@@ -174,6 +174,7 @@ import Testing
             let keys = ["abandoned", "back", "named", "retired", "unknown", "vanished"]
             let known = try await catalog.lookUp(keys)
             #expect(known.named == [named] && known.released == ["abandoned", "back", "retired"])
+            #expect(known.uploading == ["abandoned"])
             #expect(try await !catalog.beginSweep("1", found: "", isOwner: true))
             try await catalog.note(keys + ["back"], in: "1")
             #expect(try await catalog.condemn(keys, releasedFor: Self.hour, in: "1").isEmpty)
@@ -207,7 +208,7 @@ import Testing
             _ = try await catalog.beginSweep("1", found: "", isOwner: true)
             try await catalog.beginUpload(of: publish(1, in: store).record, to: "left")
             try await Self.run(
-                "update released_objects set released_at = \(.ago(Self.hour * 2))",
+                "update released_objects set state = 'retired', released_at = \(.ago(Self.hour * 2))",
                 store
             )
             // The sweep "2" ends before it has written its name.
@@ -217,6 +218,25 @@ import Testing
                 )
                 let due = try await catalog.condemn(["left"], releasedFor: Self.hour, in: sweep)
                 #expect(due == (isKnown ? ["left"] : []))
+            }
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `the keeping time of an upload begins when a sweep gives it up`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store async throws in
+            let catalog = store.objectCatalog
+            _ = try await catalog.beginSweep("1", found: "", isOwner: true)
+            try await catalog.beginUpload(of: publish(1, in: store).record, to: "left")
+            for due in [[], ["left"]] {
+                try await Self.run(
+                    "update released_objects set released_at = \(.ago(Self.hour * 2))",
+                    store
+                )
+                #expect(try await catalog.condemn(["left"], releasedFor: Self.hour, in: "1") == due)
+                #expect(try await catalog.lookUp(["left"]).uploading.isEmpty)
             }
         }
     }

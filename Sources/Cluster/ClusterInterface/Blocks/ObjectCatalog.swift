@@ -126,7 +126,10 @@ package protocol ObjectCatalog: Sendable {
     /// Records that a sweep has seen these objects in the bucket.
     func note(_ keys: [String], in sweep: String) async throws
 
-    /// Returns the keys that were released more than `age` ago, and prevents their uploads from finishing.
+    /// Returns the keys that were released more than `age` ago.
+    ///
+    /// An upload that began more than `age` ago is released now, and can no longer finish. Its age does not count
+    /// towards the keeping time, because the upload may have finished in commits that a restore has lost.
     func condemn(
         _ keys: [String],
         releasedFor age: Duration,
@@ -192,10 +195,13 @@ package struct KnownObjects: Sendable {
     package var named: [BlockRecord]
     /// The keys of objects that no block references, and that may eventually be deleted.
     package var released: [String]
+    /// The keys among `released` whose upload has neither finished nor been given up by a sweep.
+    package var uploading: [String]
 
-    package init(named: [BlockRecord] = [], released: [String] = []) {
+    package init(named: [BlockRecord] = [], released: [String] = [], uploading: [String] = []) {
         self.named = named
         self.released = released
+        self.uploading = uploading
     }
 }
 

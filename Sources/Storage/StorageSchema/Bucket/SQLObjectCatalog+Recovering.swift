@@ -130,7 +130,8 @@ extension SQLObjectCatalog {
             insert into released_objects (object_key, tenant, start_time, end_time, state, released_at)
             select \(key), \(block.tenant), \(block.range.start), \(block.range.end), 'retired', \(.now)
             where not exists (select 1 from blocks where object_key = \(key))
-            on conflict (object_key) do nothing
+            on conflict (object_key) do update set state = excluded.state, released_at = excluded.released_at
+                where released_objects.state = 'uploading'
             """
         )
     }

@@ -39,17 +39,20 @@ extension SQLObjectCatalog {
         guard !keys.isEmpty else { return KnownObjects() }
         return try await store.read(.allTenants) { connection in
             let isListed: SQLStatement = "object_key in (\(Self.list(keys)))"
+            let named = try Self.records(
+                "from blocks where \(isListed) order by object_key",
+                connection
+            )
+            let released = try connection.query(
+                """
+                select object_key, state from released_objects where \(isListed) and not \(Self.isNamed)
+                order by object_key
+                """
+            ) { (key: try $0.text(0), isUploading: try $0.text(1) == "uploading") }
             return KnownObjects(
-                named: try Self.records(
-                    "from blocks where \(isListed) order by object_key",
-                    connection
-                ),
-                released: try connection.query(
-                    """
-                    select object_key from released_objects where \(isListed) and not \(Self.isNamed)
-                    order by object_key
-                    """
-                ) { try $0.text(0) }
+                named: named,
+                released: released.map(\.key),
+                uploading: released.filter(\.isUploading).map(\.key)
             )
         }
     }
@@ -76,10 +79,17 @@ extension SQLObjectCatalog {
     ) async throws -> [String] {
         guard !keys.isEmpty else { return [] }
         return try await step(of: sweep) { connection in
-            try connection.query(
+            let isDue: SQLStatement =
+                "object_key in (\(Self.list(keys))) and released_at <= \(.ago(age)) and not \(Self.isNamed)"
+            try connection.execute(
                 """
-                update released_objects set state = 'marked'
-                where object_key in (\(Self.list(keys))) and released_at <= \(.ago(age)) and not \(Self.isNamed)
+                update released_objects set state = 'marked', released_at = \(.now)
+                where \(isDue) and state = 'uploading'
+                """
+            )
+            return try connection.query(
+                """
+                update released_objects set state = 'marked' where \(isDue) and state <> 'uploading'
                 returning object_key
                 """
             ) { try $0.text(0) }.sorted()

@@ -64,7 +64,8 @@ extension SimulatedBucket {
         if cluster.faults.contains(.goingBack) {
             OperatorShell(cluster.database, in: self).recover(discards: true)
         }
-        let longest = settings.keepingTime + settings.sweepInterval * 3 + .seconds(200)
+        // An abandoned upload waits for the keeping time before its release, and again after it.
+        let longest = settings.keepingTime * 2 + settings.sweepInterval * 4 + .seconds(200)
         for _ in 0..<longest.components.seconds / 10 {
             guard cluster.failures.isEmpty, !leftovers.isEmpty else { return }
             cluster.run(forSeconds: 10)

@@ -153,7 +153,8 @@ struct SimulatedObjectCatalog: ObjectCatalog {
             }
             return KnownObjects(
                 named: database.movedRecords.filter { keys.contains($0.objectKey ?? "") },
-                released: unnamed.filter { database.objects.released[$0] != nil }
+                released: unnamed.filter { database.objects.released[$0] != nil },
+                uploading: unnamed.filter { database.objects.released[$0]?.state == .uploading }
             )
         }
     }
@@ -177,8 +178,13 @@ struct SimulatedObjectCatalog: ObjectCatalog {
             let due = keys.filter {
                 database.objects.released[$0]?.time ?? .max <= latest && !database.isNamed($0)
             }
-            for key in due { database.objects.released[key]?.state = .marked }
-            return due
+            for key in due {
+                if database.objects.released[key]?.state == .uploading {
+                    database.objects.released[key]?.time = database.now
+                }
+                database.objects.released[key]?.state = .marked
+            }
+            return due.filter { database.objects.released[$0]?.time ?? .max <= latest }
         }
     }
 

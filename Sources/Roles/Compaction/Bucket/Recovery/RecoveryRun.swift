@@ -9,6 +9,8 @@ struct RecoveryRun {
     private(set) var report: RecoveryReport
     /// The blocks that this run has added to the catalog, whole or without their deleted samples.
     private var entered: Set<BlockID> = []
+    /// The blocks that this run has left out, because their successors are usable.
+    private var superseded: Set<BlockID> = []
 
     private var bucket: ManagedBucket { recovery.bucket }
     private var options: RecoveryOptions { recovery.options }
@@ -129,13 +131,19 @@ struct RecoveryRun {
         let known = try await bucket.catalog.lookUp(successors)
         let areKnown =
             options.isDryRun || known.named.count + known.released.count == successors.count
+        // A backup from the middle of a merge knows successors that it has staged, but will never make live.
+        let present = Set(live.map(\.id))
+        let arePresent = successors.allSatisfy { key in
+            guard let id = ObjectKeys.block(in: key)?.id else { return false }
+            return present.contains(id) || entered.contains(id) || superseded.contains(id)
+        }
         let isUndone =
             deletions.unseen(by: block, try await description(of: block)).contains(
                 where: \.isUndone
             )
         // Keep a block that this run has added: it may have been moved back to the database, and then into a new
         // object.
-        guard isNew, areKnown, !isUndone, !entered.contains(block.id) else {
+        guard isNew, areKnown, arePresent, !isUndone, !entered.contains(block.id) else {
             _ = try await repeatDeletions(on: block) { !$0.isUndone }
             return
         }
@@ -168,8 +176,10 @@ struct RecoveryRun {
                 }
                 let sorted = try await BucketSurvey.sort(own, by: bucket.catalog)
                 if isRetired { marked += sorted.named.map(\.record) }
-                for first in stride(from: 0, to: sorted.unknown.count, by: 16) {
-                    try await enter(sorted.unknown[first...].prefix(16))
+                // An upload that was running at the time of a backup may be the only copy of its samples.
+                let lacking = sorted.unknown + sorted.uploaded
+                for first in stride(from: 0, to: lacking.count, by: 16) {
+                    try await enter(lacking[first...].prefix(16))
                     let share = min(1, Double(passed + first) / Double(max(1, count)))
                     onProgress(
                         isRetired ? 0.9 + share / 10 : share * 0.9,
@@ -227,6 +237,7 @@ struct RecoveryRun {
         if object.isRetired, try await isReplaced(object.key),
             !deletions.unseen(by: record, found.description).contains(where: \.isUndone)
         {
+            superseded.insert(record.id)
             return try await release(object, as: record)
         }
         let stored = try await bucket.catalog.deletions(of: record.tenant, overlapping: .all)

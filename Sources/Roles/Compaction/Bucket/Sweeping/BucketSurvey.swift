@@ -14,6 +14,8 @@ package struct BucketSurvey {
     struct SortedPage {
         var named: [(listed: BucketListing.Block, record: BlockRecord)] = []
         var released: [BucketListing.Block] = []
+        /// The blocks among `released` that are complete in the bucket, although the catalog still waits for their upload.
+        var uploaded: [BucketListing.Block] = []
         var unknown: [BucketListing.Block] = []
     }
 
@@ -60,12 +62,16 @@ package struct BucketSurvey {
             _ in first
         }
         let released = Set(known.released.map { ByteString($0) })
+        let uploading = Set(known.uploading.map { ByteString($0) })
         var page = SortedPage()
         for block in blocks {
             if let record = named[ByteString(block.key)] {
                 page.named.append((block, record))
             } else if released.contains(ByteString(block.key)) {
                 page.released.append(block)
+                if uploading.contains(ByteString(block.key)), block.isDescribed, block.size != nil {
+                    page.uploaded.append(block)
+                }
             } else {
                 page.unknown.append(block)
             }
