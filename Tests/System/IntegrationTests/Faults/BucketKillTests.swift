@@ -42,14 +42,22 @@ extension IntegrationTests.BucketKillTests {
         // The backup refers to an object that is no longer referenced, and does not know the newest object.
         scene.url = backup
         try scene.verify()
-        #expect(try scene.run("restore").contains("1 object released"))
+        // The recovery releases that object, and the complete uploads of the killed moves.
+        let uploads = "released_objects where state = 'uploading'"
+        let unfinished = try #require(try scene.count(uploads))
+        let report = try scene.run("restore")
+        let complete = try unfinished - #require(try scene.count(uploads))
+        #expect(complete > 0 && report.contains("\(1 + complete) objects released"), "\(report)")
         try scene.run("blocks", "take-over")
         #expect(try scene.run("blocks", "sweep").hasPrefix("the database was restored"))
-        try scene.sql(
-            "update released_objects set released_at = released_at - interval '36 days'"
-        )
+        let aging = "update released_objects set released_at = released_at - interval '36 days'"
+        try scene.sql(aging)
         // The requests are for the owner mark, the last sweep's name, this sweep's name, the listing, and one deletion.
         try scene.kill("sweep", atRequests: 1...6)
+        try scene.run("blocks", "sweep")
+        // The incomplete uploads have only now been released.
+        #expect(try scene.objectCount() > 1)
+        try scene.sql(aging)
         try scene.run("blocks", "sweep")
         #expect(try scene.objectCount() == 1)
         try scene.verify()
