@@ -43,6 +43,7 @@ public enum SchemaMigrations {
         ("marks", Files._027_marks_postgres_sql, Files._027_marks_sqlite_sql),
         ("imports", Files._028_imports_postgres_sql, Files._028_imports_sqlite_sql),
         ("zones", Files._029_zones_postgres_sql, Files._029_zones_sqlite_sql),
+        ("uploads", Files._030_uploads_postgres_sql, Files._030_uploads_sqlite_sql),
     ]
 
     public static let postgres = steps.enumerated().map { index, step in

@@ -158,7 +158,7 @@ import Testing
             )
             let back = try await publish(3, in: store)
             #expect(try await catalog.moveBack(move(back, to: "back", in: store), body: back.body))
-            try await catalog.beginUpload(of: back.record, to: "abandoned")
+            try await catalog.beginUpload(of: back.record, to: "abandoned", isImport: false)
             for key in ["retired", "vanished"] {
                 try await move(try await publish(UInt64(key.count), in: store), to: key, in: store)
             }
@@ -206,7 +206,11 @@ import Testing
         try await kind.withStore { store async throws in
             let catalog = store.objectCatalog
             _ = try await catalog.beginSweep("1", found: "", isOwner: true)
-            try await catalog.beginUpload(of: publish(1, in: store).record, to: "left")
+            try await catalog.beginUpload(
+                of: publish(1, in: store).record,
+                to: "left",
+                isImport: false
+            )
             try await Self.run(
                 "update released_objects set state = 'retired', released_at = \(.ago(Self.hour * 2))",
                 store
@@ -229,7 +233,11 @@ import Testing
         try await kind.withStore { store async throws in
             let catalog = store.objectCatalog
             _ = try await catalog.beginSweep("1", found: "", isOwner: true)
-            try await catalog.beginUpload(of: publish(1, in: store).record, to: "left")
+            try await catalog.beginUpload(
+                of: publish(1, in: store).record,
+                to: "left",
+                isImport: false
+            )
             for due in [[], ["left"]] {
                 try await Self.run(
                     "update released_objects set released_at = \(.ago(Self.hour * 2))",
@@ -238,6 +246,23 @@ import Testing
                 #expect(try await catalog.condemn(["left"], releasedFor: Self.hour, in: "1") == due)
                 #expect(try await catalog.lookUp(["left"]).uploading.isEmpty)
             }
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
+    func `unfinished imports of earlier terms are listed apart`(kind: StoreKind) async throws {
+        try await kind.withStore { store async throws in
+            let (catalog, block) = (store.objectCatalog, try await publish(1, in: store).record)
+            try await catalog.beginUpload(of: block, to: "merged", isImport: false)
+            try await catalog.beginUpload(of: block, to: "earlier", isImport: true)
+            try await Self.run(
+                "update released_objects set import_term = import_term || '0'",
+                store
+            )
+            try await catalog.beginUpload(of: block, to: "running", isImport: true)
+            let known = try await catalog.lookUp(["earlier", "merged", "running"])
+            #expect(known.uploading == ["earlier", "merged", "running"])
+            #expect(known.earlierImports == ["earlier"])
         }
     }
 

@@ -46,7 +46,9 @@ package protocol ObjectCatalog: Sendable {
     /// Records that a block that is not in the catalog yet is about to be uploaded as `key`.
     ///
     /// The catalog refers to the object once the block is staged or published.
-    func beginUpload(of block: BlockRecord, to key: String) async throws
+    ///
+    /// - Parameter isImport: Whether the block has new samples; a merged block only has samples of other blocks.
+    func beginUpload(of block: BlockRecord, to key: String, isImport: Bool) async throws
 
     /// The age in milliseconds of the newest live block in a range that is not merged into a day block; nil if
     /// there is none.
@@ -197,11 +199,21 @@ package struct KnownObjects: Sendable {
     package var released: [String]
     /// The keys among `released` whose upload has neither finished nor been given up by a sweep.
     package var uploading: [String]
+    /// The keys among `uploading` whose import began before the last restart, failover or restore of the database.
+    ///
+    /// Such an import may have finished in a commit that the database has lost.
+    package var earlierImports: [String]
 
-    package init(named: [BlockRecord] = [], released: [String] = [], uploading: [String] = []) {
+    package init(
+        named: [BlockRecord] = [],
+        released: [String] = [],
+        uploading: [String] = [],
+        earlierImports: [String] = []
+    ) {
         self.named = named
         self.released = released
         self.uploading = uploading
+        self.earlierImports = earlierImports
     }
 }
 

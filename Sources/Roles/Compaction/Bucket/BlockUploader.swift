@@ -88,13 +88,13 @@ package final class BlockUploader: Sendable {
             return block
         }
         guard source == .database else {
-            return try await upload(block, waits: source == .bucket && !isRecovery)
+            return try await upload(block, from: source)
         }
         guard block.record.level >= CompactionPlan.dayLevel,
             state.withLock(\.failedAt) < now - Self.pause
         else { return block }
         do {
-            return try await upload(block, waits: false)
+            return try await upload(block, from: source)
         } catch let error where !(error is StoreError || error is CancellationError) {
             // Store the block in the database instead; `BlockMover` will hit the same failure and report it.
             state.withLock { $0.failedAt = bucket.now() }
@@ -123,8 +123,7 @@ package final class BlockUploader: Sendable {
         try await BucketDescriber(bucket).describe(block, as: key)
     }
 
-    /// - Parameter waits: Whether to throw while the database waits to become the owner of the bucket.
-    private func upload(_ block: NewBlock, waits: Bool) async throws -> NewBlock {
+    private func upload(_ block: NewBlock, from source: Source) async throws -> NewBlock {
         let state = try await bucket.catalog.state()
         // A block that is already in the catalog keeps its stored bytes, so it needs no upload.
         guard !state.isMovedBack,
@@ -134,14 +133,15 @@ package final class BlockUploader: Sendable {
         }
         switch try await BucketOwner(bucket).claim() {
         case .owner: break
-        case .waiting(let time) where waits: throw NotOwner(.waiting(milliseconds: time))
+        case .waiting(let time) where source == .bucket && !isRecovery:
+            throw NotOwner(.waiting(milliseconds: time))
         case .waiting, .copy: return block
         }
         try await probe(state.keys)
         var block = block
         block.record.deletionsSeen = block.deletionsSeen ?? block.record.deletionsSeen
         let key = state.keys.key(for: block.record, random: bucket.random())
-        try await bucket.catalog.beginUpload(of: block.record, to: key)
+        try await bucket.catalog.beginUpload(of: block.record, to: key, isImport: source == .import)
         try await write(block.body, of: block.record, as: key)
         block.record.objectKey = key
         return block

@@ -43,8 +43,15 @@ extension SQLObjectCatalog {
         }
     }
 
-    func beginUpload(of block: BlockRecord, to key: String) async throws {
-        try await store.write(.cluster) { try Self.announce(key, of: block, $0) }
+    func beginUpload(of block: BlockRecord, to key: String, isImport: Bool) async throws {
+        try await store.write(.cluster) { connection in
+            try Self.announce(key, of: block, connection)
+            guard isImport else { return }
+            let term = try store.identity(connection).term
+            try connection.execute(
+                "update released_objects set import_term = \(term) where object_key = \(key)"
+            )
+        }
     }
 
     func ageOfLateBlocks(of tenant: TenantID, in range: TimeRange) async throws -> Int64? {

@@ -43,16 +43,19 @@ extension SQLObjectCatalog {
                 "from blocks where \(isListed) order by object_key",
                 connection
             )
+            let term = try store.identity(connection).term
             let released = try connection.query(
                 """
-                select object_key, state from released_objects where \(isListed) and not \(Self.isNamed)
-                order by object_key
+                select object_key, state, coalesce(import_term, \(term)) from released_objects
+                where \(isListed) and not \(Self.isNamed) order by object_key
                 """
-            ) { (key: try $0.text(0), isUploading: try $0.text(1) == "uploading") }
+            ) { (key: try $0.text(0), state: try $0.text(1), term: try $0.text(2)) }
+            let uploading = released.filter { $0.state == "uploading" }
             return KnownObjects(
                 named: named,
                 released: released.map(\.key),
-                uploading: released.filter(\.isUploading).map(\.key)
+                uploading: uploading.map(\.key),
+                earlierImports: uploading.filter { $0.term != term }.map(\.key)
             )
         }
     }

@@ -9,41 +9,103 @@ import Testing
 @testable import Compaction
 @testable import StorageFixtures
 
-/// Recoveries from backups that were made while a process was writing to the bucket.
+/// Backups and recoveries at each moment at which a process has written to the bucket.
 @Suite struct BackupMomentTests {
     enum Work: CaseIterable { case move, merge, deletion, `import` }
 
     @Test(arguments: Work.allCases)
     func `a backup from any moment of some work gets all samples back`(work: Work) async throws {
-        try await BucketScene.with { scene async throws in
-            try await scene.write(0...5)
-            if work != .move { try await scene.settle() }
-            if work == .merge || work == .deletion { try await scene.write(0...5, offset: 1) }
-            if work == .deletion { try await scene.delete(1) }
+        try await withEachBackup(during: work) { restored, moment async throws in
+            #expect(try await restored.recover().failures == [])
+            #expect(try await restored.faults == [], moment)
+            #expect(try await restored.recover().entered.count == 0, moment)
+        }
+    }
 
+    @Test(arguments: Work.allCases)
+    func `sweeps before the recovery warn of missing samples, and keep them`(
+        work: Work
+    ) async throws {
+        try await withEachBackup(during: work) { restored, moment async throws in
+            let isComplete = try await restored.faults == []
+            #expect(try await BucketOwner(restored.managed).takeOver() == nil)
+            for _ in 0..<3 {
+                try await restored.place.sweep(restored.bucket)
+                let losses = try await restored.place.store.unacknowledgedLosses()
+                #expect(isComplete || losses.map(\.cause) == [.objectsUnknown], moment)
+            }
+            #expect(try await restored.recover { $0.source = .none }.failures == [])
+            #expect(try await restored.faults == [], moment)
+            #expect(try await restored.place.store.unacknowledgedLosses() == [], moment)
+        }
+    }
+
+    @Test(arguments: Work.allCases)
+    func `a recovery beside some work loses no samples`(work: Work) async throws {
+        var (moment, putCount) = (0, Int.max)
+        while moment < putCount {
+            try await BucketScene.with { scene async throws in
+                try await prepare(work, in: &scene)
+                let puts = Atomic(0)
+                scene.bucket.afterEachPut { [scene, moment] () async throws in
+                    guard puts.add(1, ordering: .relaxed).oldValue == moment else { return }
+                    #expect(try await scene.recover { $0.source = .none }.failures == [])
+                }
+                try await perform(work, in: &scene)
+                scene.bucket.afterEachPut {}
+                for _ in 0..<2 { try await scene.place.sweep(scene.bucket) }
+                #expect(try await scene.faults == [], "after write \(moment)")
+                putCount = puts.load(ordering: .relaxed)
+            }
+            moment += 1
+        }
+        #expect(moment >= 2)
+    }
+
+    @Test func `an import that cannot have finished is not reported, and its object is removed`()
+        async throws
+    {
+        try await BucketScene.with { scene async throws in
+            try await prepare(.import, in: &scene)
+            let keys = scene.bucket.keys
+            _ = try await uploadImport(in: &scene)
+            for _ in 0..<2 {
+                #expect(try await scene.place.sweep(scene.bucket)?.result.unknown.count == 0)
+            }
+            #expect(scene.bucket.keys == keys)
+        }
+    }
+
+    /// Makes a backup after each write to the bucket, and restores each one beside the bucket of the finished work.
+    private func withEachBackup(
+        during work: Work,
+        _ check: (BucketScene, _ moment: Comment) async throws -> Void
+    ) async throws {
+        try await BucketScene.with { scene async throws in
+            try await prepare(work, in: &scene)
             let backups = Mutex<[String]>([])
-            let folder = scene.place.folder
-            scene.bucket.beforeEachRequest { request in
-                guard request == .put else { return }
-                let path = "\(folder)/\(UUID().uuidString).db"
-                try EmbeddedStore.copy(folder + "/engram.db", to: path)
+            scene.bucket.afterEachPut { [scene] in
+                let path = try scene.backUp()
                 backups.withLock { $0.append(path) }
             }
             try await perform(work, in: &scene)
-            scene.bucket.beforeEachRequest { _ in }
+            scene.bucket.afterEachPut {}
             try #require(try await scene.faults == [])
 
             let (paths, objects) = (backups.withLock { $0 }, scene.bucket.objects.withLock { $0 })
             #expect(paths.count >= 2)
             for (moment, backup) in paths.enumerated() {
                 scene.bucket.objects.withLock { $0 = objects }
-                try await scene.withSuccessor(backup) { restored async throws in
-                    #expect(try await restored.recover().failures == [])
-                    #expect(try await restored.faults == [], "backup \(moment)")
-                    #expect(try await restored.recover().entered.count == 0, "backup \(moment)")
-                }
+                try await scene.withSuccessor(backup) { try await check($0, "backup \(moment)") }
             }
         }
+    }
+
+    private func prepare(_ work: Work, in scene: inout BucketScene) async throws {
+        try await scene.write(0...5)
+        if work != .move { try await scene.settle() }
+        if work == .merge || work == .deletion { try await scene.write(0...5, offset: 1) }
+        if work == .deletion { try await scene.delete(1) }
     }
 
     private func perform(_ work: Work, in scene: inout BucketScene) async throws {
@@ -59,16 +121,19 @@ import Testing
             try #require(try await scene.blocks.count > 1)
             try await scene.removeRetiredBlocks()
             return try await BucketDescriber(scene.managed).describeAll()
-        case .import:
-            var fixture = DayFixture(expected: scene.expected)
-            let start = DayFixture.day + 24 * DayFixture.hour
-            let samples = DayFixture.samples(0, from: start, count: 20)
-            try fixture.add(from: start, [(DayFixture.labels(0), samples)])
-            scene.expected = fixture.expected
-            let block = try await uploader.place(fixture.blocks[0], from: .import)
-            try #require(block.record.objectKey != nil)
-            try await scene.place.store.publish(block)
+        case .import: try await scene.place.store.publish(try await uploadImport(in: &scene))
         }
         try await scene.settle()
+    }
+
+    private func uploadImport(in scene: inout BucketScene) async throws -> NewBlock {
+        var fixture = DayFixture(expected: scene.expected)
+        let start = DayFixture.day + 24 * DayFixture.hour
+        let samples = DayFixture.samples(0, from: start, count: 20)
+        try fixture.add(from: start, [(DayFixture.labels(0), samples)])
+        scene.expected = fixture.expected
+        let block = try await BlockUploader(scene.managed).place(fixture.blocks[0], from: .import)
+        try #require(block.record.objectKey != nil)
+        return block
     }
 }

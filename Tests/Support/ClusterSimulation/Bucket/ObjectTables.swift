@@ -9,6 +9,8 @@ struct ObjectTables {
         var block: BlockRecord
         var state: State
         var time: Int64
+        /// The term in which an import began the upload.
+        var importTerm: String?
     }
 
     var keys = ObjectKeys(store: "simulated")

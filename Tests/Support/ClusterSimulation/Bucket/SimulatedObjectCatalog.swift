@@ -77,9 +77,10 @@ struct SimulatedObjectCatalog: ObjectCatalog {
         }
     }
 
-    func beginUpload(of block: BlockRecord, to key: String) async throws {
+    func beginUpload(of block: BlockRecord, to key: String, isImport: Bool) async throws {
         try await client.perform {
             $0.objects.released[key] = .init(block: block, state: .uploading, time: $0.now)
+            if isImport { $0.objects.released[key]?.importTerm = $0.term }
         }
     }
 
@@ -151,10 +152,14 @@ struct SimulatedObjectCatalog: ObjectCatalog {
                     time: database.now
                 )
             }
+            let uploading = unnamed.filter { database.objects.released[$0]?.state == .uploading }
             return KnownObjects(
                 named: database.movedRecords.filter { keys.contains($0.objectKey ?? "") },
                 released: unnamed.filter { database.objects.released[$0] != nil },
-                uploading: unnamed.filter { database.objects.released[$0]?.state == .uploading }
+                uploading: uploading,
+                earlierImports: uploading.filter {
+                    database.objects.released[$0]?.importTerm ?? database.term != database.term
+                }
             )
         }
     }

@@ -63,15 +63,18 @@ package struct BucketSurvey {
         }
         let released = Set(known.released.map { ByteString($0) })
         let uploading = Set(known.uploading.map { ByteString($0) })
+        let earlierImports = Set(known.earlierImports.map { ByteString($0) })
         var page = SortedPage()
         for block in blocks {
-            if let record = named[ByteString(block.key)] {
+            let (key, isComplete) = (ByteString(block.key), block.isDescribed && block.size != nil)
+            if let record = named[key] {
                 page.named.append((block, record))
-            } else if released.contains(ByteString(block.key)) {
+            } else if isComplete, earlierImports.contains(key) {
+                // The object may have the only copy of its samples, so only a recovery may release it.
+                page.unknown.append(block)
+            } else if released.contains(key) {
                 page.released.append(block)
-                if uploading.contains(ByteString(block.key)), block.isDescribed, block.size != nil {
-                    page.uploaded.append(block)
-                }
+                if isComplete, uploading.contains(key) { page.uploaded.append(block) }
             } else {
                 page.unknown.append(block)
             }
