@@ -22,7 +22,11 @@ package struct WorkerThreads: WorkerPool, EvaluationWorkers {
     func run<Value: Sendable>(
         _ work: @escaping @Sendable () throws -> Value
     ) async throws -> Value {
-        try await threads.runIfActive(work)
+        // The thread may keep its closure after the caller has continued, so the closure holds only empty slots then.
+        let (work, result) = (SharedSlot(work), SharedSlot<Value>())
+        try await threads.runIfActive { if let work = work.take() { result.put(try work()) } }
+        guard let value = result.take() else { throw CancellationError() }
+        return value
     }
 
     func submit(_ work: @escaping @Sendable (_ mayRun: Bool) -> Void) {
