@@ -57,16 +57,19 @@ extension ExpressionParser {
 
     private mutating func parseMatcher() throws(ParseError) -> LabelMatcher {
         let label = try peek()
-        let name: String
+        let name: StringLiteral
         switch label.kind {
         case .identifier:
             try take()
-            name = text(label)
+            name = StringLiteral(value: text(label), sourceRange: label.sourceRange)
         case .string:
             try take()
-            name = stringLiteral(label).value
+            name = stringLiteral(label)
             if try peek().kind.matcherOperation == nil {
-                return LabelMatcher(name: Self.nameLabel, equals: name)
+                guard name.invalidBytes == nil else {
+                    return try constantMatcher(Self.nameLabel, passes: false, at: label)
+                }
+                return LabelMatcher(name: Self.nameLabel, equals: name.value)
             }
         default: throw unexpected(label)
         }
@@ -76,7 +79,36 @@ extension ExpressionParser {
         }
         try take()
         context = .matcherValue
-        let value = stringLiteral(try expect(.string)).value
+        let value = stringLiteral(try expect(.string))
+        // No series has a label whose name or value is invalid UTF-8, although one may have U+FFFD in that place.
+        if let bytes = value.invalidBytes {
+            guard operation == .equal || operation == .notEqual else {
+                let quoted = QuotedText.quote(bytes: bytes)
+                throw error("error parsing regexp: invalid UTF-8: \(quoted)", at: label.sourceRange)
+            }
+            return try constantMatcher(name.value, passes: operation == .notEqual, at: label)
+        }
+        let matcher = try chargedMatcher(name.value, operation, value.value, at: label)
+        guard name.invalidBytes != nil else { return matcher }
+        return try constantMatcher(name.value, passes: matcher.matches(""), at: label)
+    }
+
+    /// A matcher that all values pass, or none.
+    private mutating func constantMatcher(
+        _ name: String,
+        passes: Bool,
+        at label: Token
+    ) throws(ParseError) -> LabelMatcher {
+        try chargedMatcher(name, passes ? .matches : .notMatches, ".*", at: label)
+    }
+
+    /// Makes a matcher, and counts its regular expression towards the limits of the query.
+    private mutating func chargedMatcher(
+        _ name: String,
+        _ operation: LabelMatcher.Operation,
+        _ value: String,
+        at label: Token
+    ) throws(ParseError) -> LabelMatcher {
         let made = try makeMatcher(name, operation, value)
         let matcher = try made.mapError { error($0.messageText, at: label.sourceRange) }.get()
         programSize += matcher.programSize

@@ -16,6 +16,9 @@ import Testing
         (#""\x41\u00e9\101\xff""#, #""AéA\xff""#),
         (#""\ufffd""#, #""\ufffd""#),
         (#""\ufffd\xff""#, #""\ufffd\xff""#),
+        (#"a{b="\xff",c!="\xff"}"#, #"a{b!~".*",c=~".*"}"#),
+        (#"a{"\xfe"="",'\xff'="b"}"#, #"a{"\ufffd"!~".*","\ufffd"=~".*"}"#),
+        (#"{"\xff"}"#, #"{__name__!~".*"}"#),
         (#"a{"\ufffd"=~'\uFFFD.*'}"#, #"a{"\ufffd"=~"\ufffd.*"}"#),
         ("`a\\b`", #""a\\b""#),
         ("foo{b='x', a=~\"y\",}", #"foo{a=~"y",b="x"}"#),
@@ -80,6 +83,7 @@ import Testing
                 + "expected number, duration, step(), or range()"
         ),
         ("sum by (\"\\xff\") (a)", "1:9: parse error: invalid label name for grouping: \"\\xff\""),
+        (#"a{b=~"\xff"}"#, #"1:3: parse error: error parsing regexp: invalid UTF-8: "\xff""#),
         ("\"\u{FFFD}\"", "1:1: parse error: invalid UTF-8 rune"),
         ("1234567890123 1234567890123", "1:15: parse error: unexpected number \"1234567890\"..."),
         (

@@ -101,21 +101,12 @@ extension Evaluation {
 
     /// The label name in a string literal; nil if it is empty or not valid UTF-8.
     func validLabelName(_ argument: Expression) -> String? {
-        let name = string(argument)
-        guard !name.isEmpty else { return nil }
-        // The syntax tree holds U+FFFD in place of invalid UTF-8, so the original bytes of the literal are checked.
-        guard name.unicodeScalars.contains("\u{FFFD}") else { return name }
-        return String(validating: literalBytes(argument), as: UTF8.self)
+        String(validating: literalBytes(argument), as: UTF8.self).flatMap { $0.isEmpty ? nil : $0 }
     }
 
     /// The bytes of a string literal, which may be invalid UTF-8.
     func literalBytes(_ argument: Expression) -> [UInt8] {
         guard case .string(let literal) = argument.withoutParentheses else { return [] }
-        let text = Array(plan.text.utf8)
-        let range = literal.sourceRange
-        guard range.start >= 0, range.end <= text.count, range.end - range.start >= 2 else {
-            return Array(literal.value.utf8)
-        }
-        return StringText.unquoted(text[range.start..<range.end])
+        return literal.invalidBytes ?? Array(literal.value.utf8)
     }
 }
