@@ -27,6 +27,7 @@ import Testing
             #"{{ printf "%.1f%%" $value }} {{ printf "%05d|%-4s|%q" 7 "a" "b" }}"#,
             #"95.0% 00007|a   |"b""#
         ),
+        ("{{ \"\u{FFFD}\\t\u{FFFD}\" }}", "\u{FFFD}\t\u{FFFD}"),
         (#"{{ printf "%d" $value }}"#, "%!d(float64=95)"),
         (
             "{{ if gt $value 90.0 }}high{{ else if gt $value 50.0 }}middle{{ else }}low{{ end }}",
@@ -72,6 +73,7 @@ import Testing
         "{{ $labels.job", "{{ if $value }}", "{{ end }}", "{{ nofunction 1 }}", "{{ $unknown }}",
         "{{ \"a }}", "{{}}", "{{ $value * 2 }}", "{{ ( 1 }}", "{{ break }}", "{{ $labels[0] }}",
         "{{ 1.5e }}", "{{/* a }}", "{{ define `a` }}", "{{ 'ab' }}", "{{ 1 | 2 }}",
+        "{{ \"\\\u{FFFD}\" }}",
         String(repeating: "{{ if 1 }}", count: 5000), "{{ " + String(repeating: "(", count: 5000),
     ])
     func `templates that make no sense are refused`(template: String) {

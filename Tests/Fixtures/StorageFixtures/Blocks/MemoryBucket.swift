@@ -12,6 +12,7 @@ final class MemoryBucket: ObjectStore {
     let location: String
     let objects = Mutex<[String: [UInt8]]>([:])
     private let hook = Mutex<@Sendable (Request) async throws -> Void>({ _ in })
+    private let afterPut = Mutex<@Sendable () async throws -> Void>({})
 
     init(_ location: String = "s3://memory") { self.location = location }
 
@@ -24,9 +25,14 @@ final class MemoryBucket: ObjectStore {
         hook.withLock { $0 = action }
     }
 
+    func afterEachPut(_ action: @escaping @Sendable () async throws -> Void) {
+        afterPut.withLock { $0 = action }
+    }
+
     func put(_ bytes: [UInt8], as key: String) async throws {
         try await hook.withLock { $0 }(.put)
         objects.withLock { $0[key] = bytes }
+        try await afterPut.withLock { $0 }()
     }
 
     func read(_ key: String, range: Range<Int>, for tenant: TenantID?) async throws -> [UInt8] {

@@ -48,13 +48,20 @@ extension TemplateLexer {
 
     /// Removes the quotes of a literal and resolves its escape sequences, using the PromQL parser.
     func unquoted(_ literal: ArraySlice<UInt8>) throws(TemplateError) -> String {
-        let text = String(decoding: literal, as: UTF8.self)
-        guard text.utf8.contains(UInt8(ascii: "\\")) else {
-            return String(decoding: literal.dropFirst().dropLast(), as: UTF8.self)
+        let content = String(decoding: literal.dropFirst().dropLast(), as: UTF8.self)
+        guard content.utf8.contains(UInt8(ascii: "\\")) else { return content }
+        let quote = String(decoding: literal.prefix(1), as: UTF8.self)
+        // PromQL refuses an unescaped U+FFFD, which a template may have, so the text around it is parsed in parts.
+        var parts: [String] = []
+        for part in content.unicodeScalars.split(
+            separator: "\u{FFFD}",
+            omittingEmptySubsequences: false
+        ) {
+            guard case .string(let node) = try? Parser.parse(quote + String(part) + quote) else {
+                throw fault("invalid syntax in \(quote)\(content)\(quote)")
+            }
+            parts.append(node.value)
         }
-        do {
-            if case .string(let node) = try Parser.parse(text) { return node.value }
-        } catch {}
-        throw fault("invalid syntax in \(text)")
+        return parts.joined(separator: "\u{FFFD}")
     }
 }
