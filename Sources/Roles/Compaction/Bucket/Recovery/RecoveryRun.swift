@@ -128,10 +128,8 @@ struct RecoveryRun {
         let isNew = successors.contains {
             ObjectKeys.block(in: $0).map { entered.contains($0.id) } ?? false
         }
-        let known = try await bucket.catalog.lookUp(successors)
-        let areKnown =
-            options.isDryRun || known.named.count + known.released.count == successors.count
-        // A backup from the middle of a merge knows successors that it has staged, but will never make live.
+        // It is not enough that the catalog knows a successor: a backup from the middle of a merge has staged blocks
+        // that will never become live.
         let present = Set(live.map(\.id))
         let arePresent = successors.allSatisfy { key in
             guard let id = ObjectKeys.block(in: key)?.id else { return false }
@@ -143,7 +141,7 @@ struct RecoveryRun {
             )
         // Keep a block that this run has added: it may have been moved back to the database, and then into a new
         // object.
-        guard isNew, areKnown, arePresent, !isUndone, !entered.contains(block.id) else {
+        guard isNew, arePresent, !isUndone, !entered.contains(block.id) else {
             _ = try await repeatDeletions(on: block) { !$0.isUndone }
             return
         }
@@ -232,7 +230,7 @@ struct RecoveryRun {
     }
 
     private mutating func enter(_ object: BucketListing.Block, _ found: FoundBlock?) async throws {
-        guard var found else { return try await leave(object) }
+        guard let found else { return try await leave(object) }
         let record = found.block.record
         if object.isRetired, try await isReplaced(object.key),
             !deletions.unseen(by: record, found.description).contains(where: \.isUndone)
@@ -240,10 +238,17 @@ struct RecoveryRun {
             superseded.insert(record.id)
             return try await release(object, as: record)
         }
+        try await add(found)
+        entered.insert(record.id)
+    }
+
+    /// Adds a block to the catalog, without the samples that were deleted since it was written.
+    private mutating func add(_ original: FoundBlock) async throws {
+        var found = original
+        let record = found.block.record
         let stored = try await bucket.catalog.deletions(of: record.tenant, overlapping: .all)
         let (unseen, seen) = deletions.toApply(to: found, stored: stored)
         found.block.record.deletionsSeen = seen
-        entered.insert(record.id)
         var children: [BlockRecord]?
         if !unseen.isEmpty, !options.isDryRun {
             children = try await stage(found.block.record, without: unseen) {
@@ -302,11 +307,8 @@ struct RecoveryRun {
     /// Whether the replacements of an object are usable, or were themselves replaced.
     private func isReplaced(_ key: String) async throws -> Bool {
         guard let successors = try await successors(of: key) else { return false }
-        let known = try await bucket.catalog.lookUp(successors)
-        for successor in successors
-        where !known.released.contains(successor)
-            && !known.named.contains(where: { $0.objectKey == successor })
-        {
+        let named = try await bucket.catalog.lookUp(successors).named
+        for successor in successors where !named.contains(where: { $0.objectKey == successor }) {
             if let id = ObjectKeys.block(in: successor)?.id, entered.contains(id) { continue }
             guard try await bucket.objects.has(ObjectKeys.retirement(of: successor), size: 1) else {
                 return false
