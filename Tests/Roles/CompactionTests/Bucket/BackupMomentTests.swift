@@ -11,7 +11,11 @@ import Testing
 
 /// Backups and recoveries at each moment at which a process has written to the bucket.
 @Suite struct BackupMomentTests {
-    enum Work: CaseIterable { case move, merge, deletion, `import` }
+    enum Work: CaseIterable {
+        case move, merge, deletion, `import`
+        /// A merge whose parents are all in the bucket.
+        case mergeInBucket
+    }
 
     @Test(arguments: Work.allCases)
     func `a backup from any moment of some work gets all samples back`(work: Work) async throws {
@@ -37,6 +41,20 @@ import Testing
             #expect(try await restored.recover { $0.source = .none }.failures == [])
             #expect(try await restored.faults == [], moment)
             #expect(try await restored.place.store.unacknowledgedLosses() == [], moment)
+        }
+    }
+
+    /// The restored catalog retires the staged results of the work, while the bucket marks their parents as retired.
+    @Test func `objects that are marked as replaced by each other are recovered`() async throws {
+        try await withEachBackup(during: .mergeInBucket) { restored, moment async throws in
+            try await restored.recover()
+            #expect(try await BucketOwner(restored.managed).takeOver() == nil)
+            try await restored.removeRetiredBlocks()
+            try await BucketDescriber(restored.managed).describeAll()
+            try await restored.withSuccessor(nil) { empty async throws in
+                try await empty.recover()
+                #expect(try await empty.faults == [], moment)
+            }
         }
     }
 
@@ -68,7 +86,7 @@ import Testing
         try await BucketScene.with { scene async throws in
             try await prepare(.import, in: &scene)
             let keys = scene.bucket.keys
-            _ = try await uploadImport(in: &scene)
+            _ = try await scene.uploadImport(0...5, day: 1)
             for _ in 0..<2 {
                 #expect(try await scene.place.sweep(scene.bucket)?.result.unknown.count == 0)
             }
@@ -106,34 +124,22 @@ import Testing
         if work != .move { try await scene.settle() }
         if work == .merge || work == .deletion { try await scene.write(0...5, offset: 1) }
         if work == .deletion { try await scene.delete(1) }
+        if work == .mergeInBucket {
+            try await scene.place.store.publish(try await scene.uploadImport(0...5, offset: 1))
+        }
     }
 
     private func perform(_ work: Work, in scene: inout BucketScene) async throws {
-        let uploader = BlockUploader(scene.managed)
         switch work {
         case .move: break
-        case .merge, .deletion:
-            let compactor = scene.place.compactor(
-                deletions: BucketScene.deletions,
-                change: { ($0.uploader, $0.maximumSeries) = (uploader, 2) }
-            )
-            #expect(try await compactor.runPass().failures == [])
+        case .merge, .deletion, .mergeInBucket:
+            #expect(try await scene.compact(maximumSeries: 2).failures == [])
             try #require(try await scene.blocks.count > 1)
             try await scene.removeRetiredBlocks()
             return try await BucketDescriber(scene.managed).describeAll()
-        case .import: try await scene.place.store.publish(try await uploadImport(in: &scene))
+        case .import:
+            try await scene.place.store.publish(try await scene.uploadImport(0...5, day: 1))
         }
         try await scene.settle()
-    }
-
-    private func uploadImport(in scene: inout BucketScene) async throws -> NewBlock {
-        var fixture = DayFixture(expected: scene.expected)
-        let start = DayFixture.day + 24 * DayFixture.hour
-        let samples = DayFixture.samples(0, from: start, count: 20)
-        try fixture.add(from: start, [(DayFixture.labels(0), samples)])
-        scene.expected = fixture.expected
-        let block = try await BlockUploader(scene.managed).place(fixture.blocks[0], from: .import)
-        try #require(block.record.objectKey != nil)
-        return block
     }
 }

@@ -53,6 +53,35 @@ struct BucketScene {
         offset: Int64 = 0,
         count: Int = 20
     ) async throws {
+        var block = try makeBlock(series, day: day, offset: offset, count: count)
+        do {
+            try await place.store.publish(block)
+        } catch StoreError.deleted(_, let newest) {
+            block.deletionsSeen = newest
+            try await place.store.publish(block)
+        }
+    }
+
+    /// Uploads a block as an import does; the caller still has to publish it.
+    mutating func uploadImport(
+        _ series: some Sequence<Int>,
+        day: Int64 = 0,
+        offset: Int64 = 0
+    ) async throws -> NewBlock {
+        var block = try makeBlock(series, day: day, offset: offset, count: 20)
+        let deletions = try await managed.catalog.deletions(of: .anonymous, overlapping: .all)
+        block.deletionsSeen = deletions.map(\.number).max() ?? 0
+        block = try await BlockUploader(managed).place(block, from: .import)
+        try #require(block.record.objectKey != nil)
+        return block
+    }
+
+    private mutating func makeBlock(
+        _ series: some Sequence<Int>,
+        day: Int64,
+        offset: Int64,
+        count: Int
+    ) throws -> NewBlock {
         var fixture = DayFixture(expected: expected)
         let start = DayFixture.day + day * 24 * DayFixture.hour + offset
         try fixture.add(
@@ -62,13 +91,7 @@ struct BucketScene {
             }
         )
         expected = fixture.expected
-        var block = fixture.blocks[0]
-        do {
-            try await place.store.publish(block)
-        } catch StoreError.deleted(_, let newest) {
-            block.deletionsSeen = newest
-            try await place.store.publish(block)
-        }
+        return fixture.blocks[0]
     }
 
     /// - Parameter series: nil for the whole tenant.
@@ -88,11 +111,14 @@ struct BucketScene {
     }
 
     @discardableResult
-    func compact(_ bucket: ManagedBucket? = nil) async throws -> CompactionPassReport {
+    func compact(
+        _ bucket: ManagedBucket? = nil,
+        maximumSeries: Int = CompactionSettings().maximumSeries
+    ) async throws -> CompactionPassReport {
         let uploader = BlockUploader(bucket ?? managed)
         return try await place.compactor(
             deletions: Self.deletions,
-            change: { $0.uploader = uploader }
+            change: { ($0.uploader, $0.maximumSeries) = (uploader, maximumSeries) }
         ).runPass()
     }
 

@@ -9,8 +9,7 @@ struct RecoveryRun {
     private(set) var report: RecoveryReport
     /// The blocks that this run has added to the catalog, whole or without their deleted samples.
     private var entered: Set<BlockID> = []
-    /// The blocks that this run has left out, because their successors are usable.
-    private var superseded: Set<BlockID> = []
+    private var marks: RetirementMarks
 
     private var bucket: ManagedBucket { recovery.bucket }
     private var options: RecoveryOptions { recovery.options }
@@ -25,6 +24,7 @@ struct RecoveryRun {
         self.keys = keys
         self.deletions = deletions
         self.report = report
+        marks = RetirementMarks(recovery.bucket.objects)
     }
 
     // MARK: Blocks of the catalog
@@ -124,16 +124,9 @@ struct RecoveryRun {
         guard let block = live.first(where: { $0.objectKey == block.objectKey }),
             let key = block.objectKey
         else { return }
-        let successors = try await successors(of: key) ?? []
+        let successors = try await marks.successors(of: key) ?? []
         let isNew = successors.contains {
             ObjectKeys.block(in: $0).map { entered.contains($0.id) } ?? false
-        }
-        // It is not enough that the catalog knows a successor: a backup from the middle of a merge has staged blocks
-        // that will never become live.
-        let present = Set(live.map(\.id))
-        let arePresent = successors.allSatisfy { key in
-            guard let id = ObjectKeys.block(in: key)?.id else { return false }
-            return present.contains(id) || entered.contains(id) || superseded.contains(id)
         }
         let isUndone =
             deletions.unseen(by: block, try await description(of: block)).contains(
@@ -141,7 +134,9 @@ struct RecoveryRun {
             )
         // Keep a block that this run has added: it may have been moved back to the database, and then into a new
         // object.
-        guard isNew, arePresent, !isUndone, !entered.contains(block.id) else {
+        guard isNew, !isUndone, !entered.contains(block.id),
+            try await isReplaced(key, of: block.tenant)
+        else {
             _ = try await repeatDeletions(on: block) { !$0.isUndone }
             return
         }
@@ -232,10 +227,9 @@ struct RecoveryRun {
     private mutating func enter(_ object: BucketListing.Block, _ found: FoundBlock?) async throws {
         guard let found else { return try await leave(object) }
         let record = found.block.record
-        if object.isRetired, try await isReplaced(object.key),
+        if object.isRetired, try await isReplaced(object.key, of: record.tenant),
             !deletions.unseen(by: record, found.description).contains(where: \.isUndone)
         {
-            superseded.insert(record.id)
             return try await release(object, as: record)
         }
         try await add(found)
@@ -304,20 +298,19 @@ struct RecoveryRun {
         if !options.isDryRun { try await bucket.catalog.release(record, for: []) }
     }
 
-    /// Whether the replacements of an object are usable, or were themselves replaced.
-    private func isReplaced(_ key: String) async throws -> Bool {
-        guard let successors = try await successors(of: key) else { return false }
-        let named = try await bucket.catalog.lookUp(successors).named
-        for successor in successors where !named.contains(where: { $0.objectKey == successor }) {
-            if let id = ObjectKeys.block(in: successor)?.id, entered.contains(id) { continue }
-            guard try await bucket.objects.has(ObjectKeys.retirement(of: successor), size: 1) else {
-                return false
+    // MARK: Steps
+
+    private mutating func isReplaced(_ key: String, of tenant: TenantID) async throws -> Bool {
+        try await marks.isReplaced(key) { [entered, store = recovery.store] successor in
+            guard let (_, times, id) = ObjectKeys.block(in: successor) else { return false }
+            if entered.contains(id) { return true }
+            // It is not enough that the catalog knows the object: a backup from the middle of a merge has staged blocks
+            // that will never become live.
+            return try await store.blocks(of: tenant, overlapping: times).contains {
+                $0.objectKey == successor
             }
         }
-        return true
     }
-
-    // MARK: Steps
 
     /// Writes a block again without deleted samples, and lets `replace` make the result live.
     ///
@@ -373,18 +366,6 @@ struct RecoveryRun {
                 ObjectDescription.self,
                 at: ObjectKeys.description(of: key)
             )
-        } catch is DamagedDocument {
-            return nil
-        }
-    }
-
-    /// Reads the successors from an object's retirement mark; nil if the mark is lost or damaged.
-    private func successors(of key: String) async throws -> [String]? {
-        do {
-            return try await bucket.objects.document(
-                RetirementMark.self,
-                at: ObjectKeys.retirement(of: key)
-            )?.successors
         } catch is DamagedDocument {
             return nil
         }
