@@ -21,7 +21,13 @@ import Testing
     {
         try await BucketScene.with { scene async throws in
             try await scene.place.store.publish(try await scene.uploadImport(0...3))
-            try await live(&scene, generation: 0, backups: [], SeededGenerator(seed: seed))
+            try await live(
+                &scene,
+                generation: 0,
+                backups: [],
+                isDelayed: !seed.isMultiple(of: 2),
+                SeededGenerator(seed: seed)
+            )
         }
     }
 
@@ -29,6 +35,7 @@ import Testing
         _ scene: inout BucketScene,
         generation: Int,
         backups older: [String],
+        isDelayed: Bool,
         _ generator: SeededGenerator
     ) async throws {
         var random = generator
@@ -48,11 +55,46 @@ import Testing
         let isNew = paths.isEmpty || Int.random(in: 0..<4, using: &random) == 0
         let backup = isNew ? nil : paths.remove(at: .random(in: paths.indices, using: &random))
         try await scene.withSuccessor(backup) { next async throws in
+            if isDelayed { try await delayRecovery(next, isRestored: !isNew, random) }
             #expect(try await next.recover().failures == [])
             try #require(try await next.faults == [], "recovery of generation \(generation)")
             #expect(try await BucketOwner(next.managed).takeOver() == nil)
-            try await live(&next, generation: generation + 1, backups: paths, random)
+            try await live(
+                &next,
+                generation: generation + 1,
+                backups: paths,
+                isDelayed: isDelayed,
+                random
+            )
         }
+    }
+
+    /// Sometimes lets servers work on the outdated catalog, and sometimes interrupts a first recovery.
+    private func delayRecovery(
+        _ scene: BucketScene,
+        isRestored: Bool,
+        _ generator: SeededGenerator
+    ) async throws {
+        var random = generator
+        if isRestored, Int.random(in: 0..<3, using: &random) == 0 {
+            #expect(try await BucketOwner(scene.managed).takeOver() == nil)
+            #expect(try await scene.compact(maximumSeries: 3).failures == [])
+            try await scene.removeRetiredBlocks()
+            try await BucketDescriber(scene.managed).describeAll()
+            _ = try await BucketSweep(scene.managed).run(onlyIfDue: false)
+        }
+        guard Bool.random(using: &random) else { return }
+        let left = Atomic(Int.random(in: 0..<60, using: &random))
+        scene.bucket.beforeEachRequest { request in
+            guard request != .list, left.subtract(1, ordering: .relaxed).newValue < 0 else {
+                return
+            }
+            throw ObjectStoreError(.unavailable, at: "", cause: "")
+        }
+        defer { scene.bucket.beforeEachRequest { _ in } }
+        do { try await scene.recover() } catch let error as ObjectStoreError
+            where error.kind == .unavailable
+        {}
     }
 
     /// - Parameter number: A number that no other step has, which gives an import its own timestamps.
