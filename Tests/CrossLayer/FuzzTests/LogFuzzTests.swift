@@ -39,7 +39,11 @@ import Testing
             let segment = segments[mutator.pick(below: segments.count)]
             // The damage may also insert intact frames that belong to other segments.
             let damaged = mutator.mutate(segment.bytes, withPartsOf: segments.map(\.bytes))
-            segment.check(damaged)
+            // A file that has received the intact header of another segment is a damaged copy of that segment.
+            let owners = (0..<2).compactMap { copy in
+                segments.first { damaged.dropFirst(copy * 32).starts(with: $0.bytes.prefix(32)) }
+            }
+            (owners.first ?? segment).check(damaged)
             return true
         }
     }
