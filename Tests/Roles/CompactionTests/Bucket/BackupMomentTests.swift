@@ -58,6 +58,57 @@ import Testing
         }
     }
 
+    @Test func `deleted series stay deleted if servers work after an interrupted recovery`()
+        async throws
+    {
+        var (allowed, isInterrupted) = (0, true)
+        while isInterrupted {
+            try await BucketScene.with { scene async throws in
+                try await prepare(.import, in: &scene)
+                let backup = try scene.backUp()
+                try await scene.delete(1)
+                try await scene.settle()
+                try await scene.withSuccessor(backup) { restored async throws in
+                    isInterrupted = try await !restored.recover(failingAfter: allowed)
+                    #expect(try await BucketOwner(restored.managed).takeOver() == nil)
+                    try await restored.settle()
+                    #expect(try await restored.recover().failures == [])
+                    #expect(try await restored.faults == [], "after request \(allowed)")
+                }
+            }
+            allowed += 1
+        }
+        #expect(allowed > 10)
+    }
+
+    @Test func `sweeps keep the replacement of an object that an old backup misses`() async throws {
+        try await BucketScene.with { scene async throws in
+            try await prepare(.import, in: &scene)
+            try await scene.delete(1)
+            let parent = try await scene.blocks[0].objectKey
+            let backup = Mutex("")
+            scene.bucket.afterEachPut { [scene] () async throws in
+                guard try await scene.blocks.first?.objectKey == parent else { return }
+                let path = try scene.backUp()
+                backup.withLock { $0 = path }
+            }
+            try await scene.settle()
+            scene.bucket.afterEachPut {}
+            #expect(try await scene.place.sweep(scene.bucket)?.removed == 1)
+            try await scene.withSuccessor(backup.withLock { $0 }) { restored async throws in
+                #expect(try await BucketOwner(restored.managed).takeOver() == nil)
+                #expect(
+                    try await BucketSweep(restored.managed).run(onlyIfDue: false)?.result
+                        .missingCount == 1
+                )
+                for _ in 0..<2 {
+                    #expect(try await restored.place.sweep(restored.bucket)?.removed == 0)
+                }
+                #expect(try await restored.recover().entered.count == 1)
+            }
+        }
+    }
+
     @Test(arguments: Work.allCases)
     func `a recovery beside some work loses no samples`(work: Work) async throws {
         var (moment, putCount) = (0, Int.max)

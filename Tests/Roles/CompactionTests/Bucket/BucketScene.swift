@@ -163,6 +163,27 @@ struct BucketScene {
         await store.close()
     }
 
+    /// Runs a recovery while the bucket answers only some requests besides listings.
+    ///
+    /// - Returns: Whether the recovery has finished.
+    @discardableResult
+    func recover(failingAfter count: Int) async throws -> Bool {
+        let left = Atomic(count)
+        bucket.beforeEachRequest { request in
+            guard request != .list, left.subtract(1, ordering: .relaxed).newValue < 0 else {
+                return
+            }
+            throw ObjectStoreError(.unavailable, at: "", cause: "")
+        }
+        defer { bucket.beforeEachRequest { _ in } }
+        do {
+            try await recover()
+            return true
+        } catch let error as ObjectStoreError where error.kind == .unavailable {
+            return false
+        }
+    }
+
     @discardableResult
     func recover(change: (inout RecoveryOptions) -> Void = { _ in }) async throws -> RecoveryReport
     {

@@ -8,11 +8,15 @@ import Testing
 
 /// A recovery uses the parents of a merged block if it cannot use the merged block.
 @Suite struct DamagedSuccessorTests {
-    @Test(arguments: [RecoveryOptions.Undescribed.leave, .discard], [false, true])
+    @Test(
+        arguments: [RecoveryOptions.Undescribed.leave, .discard],
+        [(false, false), (false, true), (true, false), (true, true)]
+    )
     func `the parents of a damaged block stay`(
         choice: RecoveryOptions.Undescribed,
-        hasBackup: Bool
+        history: (hasBackup: Bool, hasDeletion: Bool)
     ) async throws {
+        let (hasBackup, hasDeletion) = history
         try await BucketScene.with { scene async throws in
             try await scene.write(0...5)
             try await scene.settle()
@@ -23,8 +27,7 @@ import Testing
             let merged = try await scene.blocks
             try #require(moved.count == 1 && merged.count == 1)
             let key = try #require(merged[0].objectKey)
-            // The recovery reads the damaged pages only because it has to apply this deletion.
-            try await scene.delete(1)
+            if hasDeletion { try await scene.delete(1) }
             try await BucketDescriber(scene.managed).describeDeletions()
             scene.bucket.objects.withLock {
                 for index in merged[0].directory.upperBound..<merged[0].size {
@@ -37,7 +40,7 @@ import Testing
                 #expect(report.replacedCount == 0)
                 // A new database lacks the second parent, which never was in the bucket.
                 let sampleCount = try await restored.blocks.map(\.sampleCount).reduce(0, +)
-                #expect(sampleCount == 5 * (hasBackup ? 40 : 20))
+                #expect(sampleCount == (hasDeletion ? 5 : 6) * (hasBackup ? 40 : 20))
                 if hasBackup { #expect(try await restored.faults == []) }
             }
         }

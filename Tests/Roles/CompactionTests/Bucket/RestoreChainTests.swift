@@ -69,7 +69,7 @@ import Testing
         }
     }
 
-    /// Sometimes lets servers work on the outdated catalog, and sometimes interrupts a first recovery.
+    /// Sometimes lets servers work on the outdated catalog, before and after an interrupted recovery.
     private func delayRecovery(
         _ scene: BucketScene,
         isRestored: Bool,
@@ -77,24 +77,19 @@ import Testing
     ) async throws {
         var random = generator
         if isRestored, Int.random(in: 0..<3, using: &random) == 0 {
-            #expect(try await BucketOwner(scene.managed).takeOver() == nil)
-            #expect(try await scene.compact(maximumSeries: 3).failures == [])
-            try await scene.removeRetiredBlocks()
-            try await BucketDescriber(scene.managed).describeAll()
-            _ = try await BucketSweep(scene.managed).run(onlyIfDue: false)
+            try await serve(scene)
         }
         guard Bool.random(using: &random) else { return }
-        let left = Atomic(Int.random(in: 0..<60, using: &random))
-        scene.bucket.beforeEachRequest { request in
-            guard request != .list, left.subtract(1, ordering: .relaxed).newValue < 0 else {
-                return
-            }
-            throw ObjectStoreError(.unavailable, at: "", cause: "")
-        }
-        defer { scene.bucket.beforeEachRequest { _ in } }
-        do { try await scene.recover() } catch let error as ObjectStoreError
-            where error.kind == .unavailable
-        {}
+        try await scene.recover(failingAfter: .random(in: 0..<60, using: &random))
+        if isRestored { try await serve(scene) }
+    }
+
+    private func serve(_ scene: BucketScene) async throws {
+        #expect(try await BucketOwner(scene.managed).takeOver() == nil)
+        #expect(try await scene.compact(maximumSeries: 3).failures == [])
+        try await scene.removeRetiredBlocks()
+        try await BucketDescriber(scene.managed).describeAll()
+        _ = try await BucketSweep(scene.managed).run(onlyIfDue: false)
     }
 
     /// - Parameter number: A number that no other step has, which gives an import its own timestamps.

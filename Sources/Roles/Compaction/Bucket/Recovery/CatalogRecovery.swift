@@ -4,7 +4,7 @@ internal import MetricsModel
 /// Adds the objects of a bucket to a catalog that lacks them; `docs/design/bucket.md` has the reasons.
 ///
 /// It can run beside servers, and can be stopped and repeated: no block becomes live with samples that the bucket or
-/// the database knows to be deleted, and none is retired before its successors are live.
+/// the database knows to be deleted, and none is retired before its successors are live or verified.
 package struct CatalogRecovery: Sendable {
     /// Receives the progress: a fraction from 0 to 1, and a description.
     package typealias Progress = @Sendable (Double, String) -> Void
@@ -58,8 +58,10 @@ package struct CatalogRecovery: Sendable {
         let state = try await bucket.catalog.state()
         try await state.check(bucket.objects)
         var (listing, survey) = (BucketListing(bucket.objects), BucketSurvey(bucket, state))
+        var (marked, unknown) = ([BucketListing.Block](), [BucketListing.Block]())
         while let page = try await listing.next() {
-            _ = try await survey.add(page)
+            unknown += try await survey.add(page).unknown
+            marked += page.blocks.filter(\.isRetired)
             onProgress(0, "\(survey.blockCount) objects listed")
         }
         _ = try await survey.finish()
@@ -79,7 +81,22 @@ package struct CatalogRecovery: Sendable {
             in: bucket
         )
         try await recoverRetentions(survey, of: keys, &report)
-        var run = RecoveryRun(self, keys: keys, deletions: deletions, report: report)
+        onProgress(0, "reading \(marked.count) retirement marks")
+        let marks = try await RetirementMarks(
+            of: marked.filter { keys.owns(store: $0.store) }.map(\.key),
+            in: bucket.objects
+        )
+        var run = RecoveryRun(
+            self,
+            keys: keys,
+            deletions: deletions,
+            marks: marks,
+            successors: SuccessorCheck(
+                bucket,
+                unknown: unknown.filter { marks.isSuccessor($0.key) }
+            ),
+            report: report
+        )
         if !options.isDryRun, keys == state.keys { try await reclaim(state) }
         try await run.repeatDeletions(onProgress)
         // The keys are adopted last, or a repeated recovery would mistake the other store's requests for this store's.

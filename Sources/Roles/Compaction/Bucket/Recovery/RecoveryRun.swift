@@ -9,28 +9,38 @@ struct RecoveryRun {
     private(set) var report: RecoveryReport
     /// The blocks that this run has added to the catalog, whole or without their deleted samples.
     private var entered: Set<BlockID> = []
-    private var marks: RetirementMarks
+    /// The blocks of the catalog that this run has retired, or that a dry run would have retired.
+    private var retired: Set<BlockID> = []
+    private let marks: RetirementMarks
+    private var successors: SuccessorCheck
 
     private var bucket: ManagedBucket { recovery.bucket }
     private var options: RecoveryOptions { recovery.options }
+    private var rewriter: BlockRewriter { BlockRewriter(recovery: recovery) }
 
     init(
         _ recovery: CatalogRecovery,
         keys: ObjectKeys,
         deletions: RecoveredDeletions,
+        marks: RetirementMarks,
+        successors: SuccessorCheck,
         report: RecoveryReport
     ) {
         self.recovery = recovery
         self.keys = keys
         self.deletions = deletions
         self.report = report
-        marks = RetirementMarks(recovery.bucket.objects)
+        self.marks = marks
+        self.successors = successors
     }
 
     // MARK: Blocks of the catalog
 
     /// Applies the deletion requests that a restored database has lost to the blocks of its catalog, and records all
     /// requests that the database lacks.
+    ///
+    /// Once a request is recorded, servers assume that it was applied to all live blocks. So no block may be left for
+    /// a later step.
     mutating func repeatDeletions(_ onProgress: CatalogRecovery.Progress) async throws {
         let lacking = deletions.all.filter { !$0.isKnown }
         report.deletionCount = lacking.count
@@ -53,13 +63,8 @@ struct RecoveryRun {
                             where: \.isRepeated
                         )
                     else { continue }
-                    // Skip a block with a retirement mark; `enterObjects` replaces it with its successors.
-                    if let key = block.objectKey,
-                        try await bucket.objects.has(ObjectKeys.retirement(of: key), size: 1)
-                    {
-                        continue
-                    }
-                    done.formUnion(try await repeatDeletions(on: block, where: \.isRepeated))
+                    if try await retireBeforeSuccessors(block) { continue }
+                    done.formUnion(try await repeatDeletions(on: block))
                 }
             }
         }
@@ -85,20 +90,37 @@ struct RecoveryRun {
         }
     }
 
+    /// Retires a block instead of rewriting it, if the bucket has intact successors that are yet to be added.
+    ///
+    /// Until they are added, queries warn of unknown objects.
+    private mutating func retireBeforeSuccessors(_ block: BlockRecord) async throws -> Bool {
+        var check = successors
+        defer { successors = check }
+        let isReplaced = try await marks.isReplaced(block.objectKey ?? "") {
+            [store = recovery.store] key in
+            guard ObjectKeys.block(in: key)?.id != block.id else { return false }
+            return try await store.isLive(key, of: block.tenant) ? true : check.willBeEntered(key)
+        }
+        guard isReplaced else { return false }
+        let unseen = try await unseen(by: block)
+        guard unseen.contains(where: \.isRepeated), !unseen.contains(where: \.isUndone) else {
+            return false
+        }
+        try await retire(block)
+        return true
+    }
+
     /// - Returns: The blocks that have replaced it.
-    private mutating func repeatDeletions(
-        on block: BlockRecord,
-        where applies: (RecoveredDeletions.Found) -> Bool
-    ) async throws -> [BlockID] {
-        let unseen = deletions.unseen(by: block, try await description(of: block)).filter(applies)
-            .map(\.deletion)
+    private mutating func repeatDeletions(on block: BlockRecord) async throws -> [BlockID] {
+        let unseen = try await unseen(by: block).filter(\.isRepeated).map(\.deletion)
         guard !unseen.isEmpty else { return [] }
         guard !options.isDryRun else {
             report.rewrittenCount += 1
             return []
         }
         do {
-            let children = try await stage(block, without: unseen) { [recovery] children, lease in
+            let children = try await rewriter.stage(block, without: unseen) {
+                [recovery] children, lease in
                 try await recovery.store.replace(
                     [block],
                     with: children,
@@ -122,36 +144,23 @@ struct RecoveryRun {
     private mutating func retireIfReplaced(_ block: BlockRecord) async throws {
         let live = try await recovery.store.blocks(of: block.tenant, overlapping: block.range)
         guard let block = live.first(where: { $0.objectKey == block.objectKey }),
-            let key = block.objectKey
+            let key = block.objectKey, !retired.contains(block.id)
         else { return }
-        let successors = try await marks.successors(of: key) ?? []
-        let isNew = successors.contains {
+        let isNew = marks.successors(of: key).contains {
             ObjectKeys.block(in: $0).map { entered.contains($0.id) } ?? false
         }
-        let isUndone =
-            deletions.unseen(by: block, try await description(of: block)).contains(
-                where: \.isUndone
-            )
         // Keep a block that this run has added: it may have been moved back to the database, and then into a new
         // object.
-        guard isNew, !isUndone, !entered.contains(block.id),
-            try await isReplaced(key, of: block.tenant)
-        else {
-            _ = try await repeatDeletions(on: block) { !$0.isUndone }
-            return
-        }
+        guard isNew, !entered.contains(block.id), try await isReplaced(key, of: block.tenant),
+            try await !unseen(by: block).contains(where: \.isUndone)
+        else { return }
+        try await retire(block)
+    }
+
+    private mutating func retire(_ block: BlockRecord) async throws {
+        retired.insert(block.id)
         report.replacedCount += 1
-        guard !options.isDryRun else { return }
-        try await underLease(of: block.tenant) { [recovery] lease in
-            do {
-                try await recovery.store.replace(
-                    [block],
-                    with: [],
-                    under: lease,
-                    grace: recovery.settings.grace
-                )
-            } catch StoreError.notLive {}
-        }
+        if !options.isDryRun { try await rewriter.retire(block) }
     }
 
     // MARK: Objects
@@ -232,6 +241,7 @@ struct RecoveryRun {
         {
             return try await release(object, as: record)
         }
+        if marks.isSuccessor(object.key) { try await successors.verify(record) }
         try await add(found)
         entered.insert(record.id)
     }
@@ -245,7 +255,7 @@ struct RecoveryRun {
         found.block.record.deletionsSeen = seen
         var children: [BlockRecord]?
         if !unseen.isEmpty, !options.isDryRun {
-            children = try await stage(found.block.record, without: unseen) {
+            children = try await rewriter.stage(found.block.record, without: unseen) {
                 [catalog = bucket.catalog] children, _ in
                 try await catalog.release(record, for: children)
             }
@@ -270,7 +280,7 @@ struct RecoveryRun {
     private func isOutdated(_ same: BlockRecord, by found: FoundBlock) async throws -> Bool {
         guard let key = same.objectKey else { return false }
         guard try await bucket.objects.has(key, size: same.size) else { return true }
-        return deletions.unseen(by: same, try await description(of: same)).count
+        return try await unseen(by: same).count
             > deletions.unseen(by: same, found.description).count
     }
 
@@ -298,76 +308,39 @@ struct RecoveryRun {
         if !options.isDryRun { try await bucket.catalog.release(record, for: []) }
     }
 
-    // MARK: Steps
+    // MARK: Look-ups
 
-    private mutating func isReplaced(_ key: String, of tenant: TenantID) async throws -> Bool {
-        try await marks.isReplaced(key) { [entered, store = recovery.store] successor in
-            guard let (_, times, id) = ObjectKeys.block(in: successor) else { return false }
-            if entered.contains(id) { return true }
-            // It is not enough that the catalog knows the object: a backup from the middle of a merge has staged blocks
-            // that will never become live.
-            return try await store.blocks(of: tenant, overlapping: times).contains {
-                $0.objectKey == successor
-            }
+    private func isReplaced(_ key: String, of tenant: TenantID) async throws -> Bool {
+        try await marks.isReplaced(key) { successor in
+            if let id = ObjectKeys.block(in: successor)?.id, entered.contains(id) { return true }
+            return try await recovery.store.isLive(successor, of: tenant)
         }
     }
 
-    /// Writes a block again without deleted samples, and lets `replace` make the result live.
+    /// The requests in the bucket that may not have been applied to a block of the catalog.
     ///
-    /// - Returns: The new blocks; nil if the block loses nothing.
-    private func stage(
-        _ block: BlockRecord,
-        without unseen: [SeriesDeletion],
-        replace: @escaping @Sendable ([BlockRecord], Lease) async throws -> Void
-    ) async throws -> [BlockRecord]? {
-        let numbered = unseen.enumerated().map { index, deletion in
-            var deletion = deletion
-            deletion.number = Int64(index) + 1
-            return deletion
-        }
-        let rules = try DeletionRules(numbered, parse: recovery.parse)
-        return try await underLease(of: block.tenant) { [recovery] lease in
-            var children: [BlockRecord] = []
-            if !unseen.contains(where: { $0.removesAll(of: block) }) {
-                let deletion = BlockDeletion(
-                    store: recovery.store,
-                    workers: recovery.workers,
-                    settings: recovery.settings,
-                    lease: lease
-                )
-                children = try await deletion.stage(block, without: rules, in: .block(seen: 0))
-                    .children
-            }
-            guard children.reduce(0, { $0 + $1.sampleCount }) < block.sampleCount else {
-                return nil
-            }
-            try await replace(children, lease)
-            return children
-        }
-    }
-
-    private func underLease<Value: Sendable>(
-        of tenant: TenantID,
-        _ work: @escaping @Sendable (Lease) async throws -> Value
-    ) async throws -> Value {
-        guard let value = try await bucket.underLease("recovery/blocks", of: tenant, work) else {
-            throw RecoveryRefusal(
-                description: "a recovery of tenant \(tenant) was stopped a moment ago; try again"
-            )
-        }
-        return value
-    }
-
-    /// Reads a block's description; nil if the block is in the database, or the description is lost or damaged.
-    private func description(of block: BlockRecord) async throws -> ObjectDescription? {
-        guard let key = block.objectKey else { return nil }
+    /// These are all overlapping requests if the block is in the database, or if its description is lost or damaged.
+    private func unseen(by block: BlockRecord) async throws -> [RecoveredDeletions.Found] {
+        guard let key = block.objectKey else { return deletions.unseen(by: block, nil) }
         do {
-            return try await bucket.objects.document(
+            let description = try await bucket.objects.document(
                 ObjectDescription.self,
                 at: ObjectKeys.description(of: key)
             )
+            return deletions.unseen(by: block, description)
         } catch is DamagedDocument {
-            return nil
+            return deletions.unseen(by: block, nil)
         }
+    }
+}
+
+extension BlockMaintenance {
+    /// Whether a live block refers to an object.
+    ///
+    /// It is not enough that the catalog knows the object: a backup from the middle of a merge has staged blocks that
+    /// will never become live.
+    fileprivate func isLive(_ key: String, of tenant: TenantID) async throws -> Bool {
+        guard let times = ObjectKeys.block(in: key)?.times else { return false }
+        return try await blocks(of: tenant, overlapping: times).contains { $0.objectKey == key }
     }
 }

@@ -5,53 +5,64 @@ internal import MetricsModel
 ///
 /// An object is replaced if every path along the marks ends at a usable object that has no mark. A recovery never
 /// retires such an object, so the result does not depend on the order in which the recovery handles objects.
-struct RetirementMarks {
-    /// Tells whether queries can read the samples of the object with a key.
+struct RetirementMarks: Sendable {
+    /// Tells whether the samples of the object with a key are available.
     typealias IsUsable = (String) async throws -> Bool
 
-    private let objects: any ObjectStore
-    /// The keys of the objects whose samples are known to be in usable objects.
-    private var covered: Set<ByteString> = []
+    /// The successors of each object that has an intact mark.
+    private let marks: [ByteString: [String]]
+    private let allSuccessors: Set<ByteString>
 
-    init(_ objects: any ObjectStore) { self.objects = objects }
-
-    /// The successors of an object; nil if its mark is missing or damaged.
-    func successors(of key: String) async throws -> [String]? {
-        do {
-            return try await objects.document(
-                RetirementMark.self,
-                at: ObjectKeys.retirement(of: key)
-            )?.successors
-        } catch is DamagedDocument {
-            return nil
+    /// Reads the marks of the objects with these keys.
+    init(of keys: [String], in objects: any ObjectStore) async throws {
+        let found = try await keys.mapTogether { key -> (ByteString, [String])? in
+            do {
+                return try await objects.document(
+                    RetirementMark.self,
+                    at: ObjectKeys.retirement(of: key)
+                )
+                .map { (ByteString(key), $0.successors) }
+            } catch is DamagedDocument {
+                return nil
+            }
         }
+        marks = Dictionary(found.compactMap(\.self)) { first, _ in first }
+        allSuccessors = Set(marks.values.joined().map { ByteString($0) })
     }
 
-    mutating func isReplaced(_ key: String, isUsable: IsUsable) async throws -> Bool {
-        guard let successors = try await successors(of: key) else { return false }
-        guard try await areCovered(successors, path: [key], isUsable) else { return false }
-        covered.insert(ByteString(key))
-        return true
+    func successors(of key: String) -> [String] { marks[ByteString(key)] ?? [] }
+
+    /// Whether an object has replaced another one.
+    func isSuccessor(_ key: String) -> Bool { allSuccessors.contains(ByteString(key)) }
+
+    func isReplaced(_ key: String, isUsable: IsUsable) async throws -> Bool {
+        guard marks[ByteString(key)] != nil else { return false }
+        var covered: Set<ByteString> = []
+        return try await isCovered(key, path: [], &covered, isUsable)
     }
 
-    /// - Parameter path: The objects whose marks have led to `keys`. Marks can form a cycle, because a restored catalog
-    ///   may keep a block and retire its successor.
-    private mutating func areCovered(
-        _ keys: [String],
+    /// - Parameters:
+    ///   - path: The objects whose marks have led to `key`. Marks can form a cycle, because a restored catalog may keep
+    ///     a block and retire its successor.
+    ///   - covered: The objects for which the answer is already known to be true.
+    private func isCovered(
+        _ key: String,
         path: [String],
+        _ covered: inout Set<ByteString>,
         _ isUsable: IsUsable
     ) async throws -> Bool {
-        for key in keys where !covered.contains(ByteString(key)) {
-            guard !path.contains(key) else { return false }
-            let isCovered =
-                if let successors = try await successors(of: key) {
-                    try await areCovered(successors, path: path + [key], isUsable)
-                } else {
-                    try await isUsable(key)
+        if covered.contains(ByteString(key)) { return true }
+        guard !path.contains(key) else { return false }
+        if let successors = marks[ByteString(key)] {
+            for successor in successors {
+                guard try await isCovered(successor, path: path + [key], &covered, isUsable) else {
+                    return false
                 }
-            guard isCovered else { return false }
-            covered.insert(ByteString(key))
+            }
+        } else {
+            guard try await isUsable(key) else { return false }
         }
+        covered.insert(ByteString(key))
         return true
     }
 }

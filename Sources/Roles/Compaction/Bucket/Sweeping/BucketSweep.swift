@@ -106,7 +106,10 @@ package struct BucketSweep: Sendable {
                 }
             }
             guard isOwner, bucket.settings.removesObjects else { continue }
-            report.removed += try await remove(sorted.released, in: name)
+            // An unfinished upload may be the replacement of a missing object, if the catalog is from an old backup.
+            let kept = state.missingCount > 0 ? Set(sorted.uploaded.map { ByteString($0.key) }) : []
+            let released = sorted.released.filter { !kept.contains(ByteString($0.key)) }
+            report.removed += try await remove(released, in: name)
             try await bucket.objects.delete(
                 page.probes.filter { state.keys.owns(store: $0.store) }.map(\.key)
             )
