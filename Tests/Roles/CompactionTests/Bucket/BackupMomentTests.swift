@@ -72,6 +72,13 @@ import Testing
                     isInterrupted = try await !restored.recover(failingAfter: allowed)
                     #expect(try await BucketOwner(restored.managed).takeOver() == nil)
                     try await restored.settle()
+                    let unknown = try await BucketSweep(restored.managed).run(onlyIfDue: false)?
+                        .result.unknown
+                    let faults = try await restored.faults
+                    #expect(
+                        faults == [] || unknown?.times != nil,
+                        "no warning after request \(allowed)"
+                    )
                     #expect(try await restored.recover().failures == [])
                     #expect(try await restored.faults == [], "after request \(allowed)")
                 }
