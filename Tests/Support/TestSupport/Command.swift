@@ -15,6 +15,10 @@ package enum Command {
         defer { try? FileManager.default.removeItem(at: errors) }
         process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
         process.arguments = command
+        // The executables refuse unknown variables that begin with `ENGRAM_`, such as those of a nightly run.
+        process.environment = ProcessInfo.processInfo.environment.filter {
+            !$0.key.hasPrefix("ENGRAM_TEST_")
+        }
         process.currentDirectoryURL = URL(fileURLWithPath: "/")
         process.standardInput = FileHandle.nullDevice
         process.standardOutput = output
