@@ -17,7 +17,7 @@ package enum Command {
         process.arguments = command
         // The executables refuse unknown variables that begin with `ENGRAM_`, such as those of a nightly run.
         process.environment = ProcessInfo.processInfo.environment.filter {
-            !$0.key.hasPrefix("ENGRAM_TEST_")
+            !$0.key.hasPrefix("ENGRAM_")
         }
         process.currentDirectoryURL = URL(fileURLWithPath: "/")
         process.standardInput = FileHandle.nullDevice
