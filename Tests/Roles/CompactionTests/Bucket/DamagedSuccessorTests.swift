@@ -1,6 +1,8 @@
 import ClusterInterface
 import MetricsModel
+import StorageSchema
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Compaction
@@ -42,6 +44,112 @@ import Testing
                 let sampleCount = try await restored.blocks.map(\.sampleCount).reduce(0, +)
                 #expect(sampleCount == (hasDeletion ? 5 : 6) * (hasBackup ? 40 : 20))
                 if hasBackup { #expect(try await restored.faults == []) }
+            }
+        }
+    }
+
+    @Test func `the parents stay if their mark has no room for a damaged successor`() async throws {
+        try await BucketScene.with { scene async throws in
+            for offset: Int64 in 0...1 {
+                try await scene.place.store.publish(
+                    try await scene.uploadImport(0..<200, offset: offset)
+                )
+            }
+            #expect(try await scene.compact(maximumSeries: 2).failures == [])
+            try await scene.removeRetiredBlocks()
+            try await BucketDescriber(scene.managed).describeAll()
+            let keys = try await scene.blocks.compactMap(\.objectKey).sorted()
+            try #require(keys.count > RetiredObject.maximumSuccessors)
+            Harm.damaged.apply(to: keys[keys.count - 1], in: scene.bucket)
+            try await scene.withSuccessor(nil) { restored async throws in
+                #expect(try await restored.recover().failedCount == 1)
+                #expect(try await restored.faults == [])
+            }
+        }
+    }
+
+    @Test func `a damaged block is reported if it has samples of a deletion that is undone`()
+        async throws
+    {
+        try await BucketScene.with { scene async throws in
+            let block = try await scene.uploadImport(0...3)
+            try await scene.place.store.publish(block)
+            try await scene.delete(1)
+            try await scene.settle()
+            Harm.damaged.apply(to: try #require(block.record.objectKey), in: scene.bucket)
+            try await scene.withSuccessor(nil) { restored async throws in
+                #expect(try await restored.recover { $0.undoesDeletions = true }.failedCount == 1)
+            }
+        }
+    }
+
+    /// Three imports and two merges leave five objects, and the base-4 digits of `combination` choose their harms.
+    ///
+    /// The last combination is left out, because it leaves an empty bucket.
+    @Test(
+        arguments: Effort.quick(
+            Array(stride(from: 0, to: 1023, by: 47)),
+            thorough: Array(0..<1023)
+        )
+    )
+    func `a recovery returns the samples of all intact objects, and reports others that it needs`(
+        combination: Int
+    ) async throws {
+        try await BucketScene.with { scene async throws in
+            // Each import fills another hour. It is larger than the ones before, so that it is merged with them.
+            var objects: [(key: String, hours: Set<Int64>)] = []
+            for hour: Int64 in 0..<3 {
+                let block = try await scene.uploadImport(
+                    0...Int(hour * hour * 3),
+                    offset: hour * DayFixture.hour + 60_000
+                )
+                try await scene.place.store.publish(block)
+                objects.append((try #require(block.record.objectKey), [hour]))
+                guard hour > 0 else { continue }
+                try await scene.settle()
+                let merged = try await scene.blocks.compactMap(\.objectKey)
+                try #require(merged.count == 1)
+                objects.append((merged[0], Set(0...hour)))
+            }
+            var harmed: [Harm: Set<Int64>] = [:]
+            for (index, object) in objects.enumerated() {
+                let harm = Harm.allCases[(combination >> (2 * index)) & 3]
+                harm.apply(to: object.key, in: scene.bucket)
+                harmed[harm, default: []].formUnion(object.hours)
+            }
+            let available = harmed[.intact] ?? []
+            let needed = harmed[.damaged, default: []].union(harmed[.undescribed] ?? [])
+                .subtracting(available)
+            for labels in scene.expected.keys {
+                scene.expected[labels]?.removeAll {
+                    !available.contains(($0 - DayFixture.day) / DayFixture.hour)
+                }
+            }
+            try await scene.withSuccessor(nil) { restored async throws in
+                let report = try await restored.recover()
+                #expect(try await restored.faults == [])
+                let reportedCount = report.failedCount + report.undescribedCount
+                if !needed.isEmpty { #expect(reportedCount > 0) }
+                // The last object has all samples.
+                if combination >> 8 == 0, harmed[.gone] == nil { #expect(reportedCount == 0) }
+            }
+        }
+    }
+
+    private enum Harm: CaseIterable {
+        case intact, damaged, undescribed, gone
+
+        func apply(to key: String, in bucket: MemoryBucket) {
+            bucket.objects.withLock { objects in
+                switch self {
+                case .intact: break
+                case .damaged: objects[key]?.removeLast()
+                case .undescribed: objects[ObjectKeys.description(of: key)] = nil
+                case .gone:
+                    objects[key] = nil
+                    objects[ObjectKeys.description(of: key)] = nil
+                    objects[ObjectKeys.retirement(of: key)] = nil
+                }
             }
         }
     }

@@ -97,9 +97,9 @@ struct RecoveryRun {
         var check = successors
         defer { successors = check }
         let isReplaced = try await marks.isReplaced(block.objectKey ?? "") {
-            [store = recovery.store] key in
+            [recovery] key in
             guard ObjectKeys.block(in: key)?.id != block.id else { return false }
-            return try await store.isLive(key, of: block.tenant) ? true : check.willBeEntered(key)
+            return try await recovery.isLive(key) ? true : check.willBeEntered(key)
         }
         guard isReplaced else { return false }
         let unseen = try await unseen(by: block)
@@ -151,7 +151,7 @@ struct RecoveryRun {
         }
         // Keep a block that this run has added: it may have been moved back to the database, and then into a new
         // object.
-        guard isNew, !entered.contains(block.id), try await isReplaced(key, of: block.tenant),
+        guard isNew, !entered.contains(block.id), try await isReplaced(key),
             try await !unseen(by: block).contains(where: \.isUndone)
         else { return }
         try await retire(block)
@@ -224,7 +224,7 @@ struct RecoveryRun {
                 report.fail("the database refuses \(object.key): \(cause)")
                 report.refusedCount += 1
             } catch let error where error.concernsOneBlock {
-                if options.undescribed == .discard || object.isRetired {
+                if try await isDispensable(object) {
                     try await release(object)
                 } else {
                     report.fail("\(error)")
@@ -236,7 +236,7 @@ struct RecoveryRun {
     private mutating func enter(_ object: BucketListing.Block, _ found: FoundBlock?) async throws {
         guard let found else { return try await leave(object) }
         let record = found.block.record
-        if object.isRetired, try await isReplaced(object.key, of: record.tenant),
+        if object.isRetired, try await isReplaced(object.key),
             !deletions.unseen(by: record, found.description).contains(where: \.isUndone)
         {
             return try await release(object, as: record)
@@ -286,7 +286,7 @@ struct RecoveryRun {
 
     /// Releases or reports an object whose bytes or description are missing.
     private mutating func leave(_ object: BucketListing.Block) async throws {
-        if object.isRetired || options.undescribed == .discard { return try await release(object) }
+        if try await isDispensable(object) { return try await release(object) }
         guard object.size == nil else {
             report.undescribedCount += 1
             return
@@ -310,10 +310,23 @@ struct RecoveryRun {
 
     // MARK: Look-ups
 
-    private func isReplaced(_ key: String, of tenant: TenantID) async throws -> Bool {
+    /// Whether the recovery may release an object that it cannot read, without reporting it.
+    private func isDispensable(_ object: BucketListing.Block) async throws -> Bool {
+        if options.undescribed == .discard { return true }
+        guard object.isRetired else { return false }
+        // A sweep removes the bytes of an object first, and its mark last.
+        if object.size == nil { return true }
+        let times = ObjectKeys.block(in: object.key)?.times ?? .all
+        if deletions.all.contains(where: { $0.isUndone && $0.deletion.range.overlaps(times) }) {
+            return false
+        }
+        return try await isReplaced(object.key)
+    }
+
+    private func isReplaced(_ key: String) async throws -> Bool {
         try await marks.isReplaced(key) { successor in
             if let id = ObjectKeys.block(in: successor)?.id, entered.contains(id) { return true }
-            return try await recovery.store.isLive(successor, of: tenant)
+            return try await recovery.isLive(successor)
         }
     }
 
@@ -334,13 +347,14 @@ struct RecoveryRun {
     }
 }
 
-extension BlockMaintenance {
+extension CatalogRecovery {
     /// Whether a live block refers to an object.
     ///
     /// It is not enough that the catalog knows the object: a backup from the middle of a merge has staged blocks that
     /// will never become live.
-    fileprivate func isLive(_ key: String, of tenant: TenantID) async throws -> Bool {
-        guard let times = ObjectKeys.block(in: key)?.times else { return false }
-        return try await blocks(of: tenant, overlapping: times).contains { $0.objectKey == key }
+    fileprivate func isLive(_ key: String) async throws -> Bool {
+        guard let block = try await bucket.catalog.lookUp([key]).named.first else { return false }
+        return try await store.blocks(of: block.tenant, overlapping: block.range)
+            .contains { $0.objectKey == key }
     }
 }

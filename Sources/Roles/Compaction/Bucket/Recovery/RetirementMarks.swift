@@ -9,7 +9,9 @@ struct RetirementMarks: Sendable {
     /// Tells whether the samples of the object with a key are available.
     typealias IsUsable = (String) async throws -> Bool
 
-    /// The successors of each object that has an intact mark.
+    /// The successors of each object whose mark is intact and lists all of them.
+    ///
+    /// A full mark may have left out a successor that is damaged, so its object counts as having no mark.
     private let marks: [ByteString: [String]]
     private let allSuccessors: Set<ByteString>
 
@@ -26,8 +28,9 @@ struct RetirementMarks: Sendable {
                 return nil
             }
         }
-        marks = Dictionary(found.compactMap(\.self)) { first, _ in first }
-        allSuccessors = Set(marks.values.joined().map { ByteString($0) })
+        let intact = Dictionary(found.compactMap(\.self)) { first, _ in first }
+        marks = intact.filter { $0.value.count < RetiredObject.maximumSuccessors }
+        allSuccessors = Set(intact.values.joined().map { ByteString($0) })
     }
 
     func successors(of key: String) -> [String] { marks[ByteString(key)] ?? [] }
