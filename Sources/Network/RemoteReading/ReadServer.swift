@@ -6,7 +6,8 @@ internal import YAMLCoding
 
 /// A server that answers remote read: Engram, Prometheus, Cortex, Mimir or the like.
 package struct ReadServer {
-    package typealias Pause = (Duration) async throws -> Void
+    /// Waits for the given time before the next attempt; the failure is that of the last attempt.
+    package typealias Pause = (Duration, ReadFailure) async throws -> Void
 
     private let transport: any ReadTransport
     private let pause: Pause
@@ -31,7 +32,7 @@ package struct ReadServer {
     package init(
         _ transport: any ReadTransport,
         path: String,
-        pause: @escaping Pause = { try await Task.sleep(for: $0) }
+        pause: @escaping Pause
     ) async throws {
         self.transport = transport
         self.pause = pause
@@ -91,7 +92,7 @@ package struct ReadServer {
                 }
                 let backoff = Backoff(first: .seconds(1), longest: .seconds(Self.maximumPause))
                 let requested = Duration.seconds(failure.retryAfter ?? 0)
-                try await pause(backoff.wait(afterFailures: attempt, atLeast: requested))
+                try await pause(backoff.wait(afterFailures: attempt, atLeast: requested), failure)
             }
         }
         preconditionFailure("the loop ends only by returning")

@@ -25,6 +25,7 @@ final class FakeServer: ReadTransport {
     var damage: (Int, inout Answer) -> Void = { _, _ in }
     private(set) var readCount = 0
     private(set) var pauses: [Duration] = []
+    private(set) var retriedStatuses: [Int?] = []
 
     struct Answer {
         var status = 200
@@ -61,7 +62,10 @@ final class FakeServer: ReadTransport {
     }
 
     func connect(path: String = "") async throws -> ReadServer {
-        try await ReadServer(self, path: path) { self.pauses.append($0) }
+        try await ReadServer(self, path: path) { pause, failure in
+            self.pauses.append(pause)
+            self.retriedStatuses.append(failure.status)
+        }
     }
 
     func send(_ path: String, body: [UInt8]?) async throws -> ServerReply {

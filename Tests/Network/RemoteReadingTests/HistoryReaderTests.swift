@@ -148,6 +148,7 @@ import Testing
         }
         try await checkReading(fake)
         #expect(fake.pauses == [.seconds(9), .seconds(60)])
+        #expect(fake.retriedStatuses == [429, 429])
     }
 
     @Test func `exemplars get the external labels of their series`() async throws {

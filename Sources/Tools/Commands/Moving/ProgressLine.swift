@@ -30,6 +30,12 @@ struct ProgressLine {
         isVisible = false
     }
 
+    /// Writes a message on a line of its own, in place of the progress line that a terminal may show.
+    static func interrupt(with message: String) {
+        let start = isatty(STDERR_FILENO) == 1 ? "\r\u{1B}[K" : ""
+        StandardError.write(start + TerminalText.field(message) + "\n")
+    }
+
     /// Returns the progress text to write; empty if the previous update was too recent.
     mutating func text(
         _ done: Double,

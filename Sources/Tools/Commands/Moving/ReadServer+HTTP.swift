@@ -25,7 +25,14 @@ extension ReadServer {
             environment: environment
         )
         do {
-            try await self.init(HTTPTransport(connection: connection), path: connection.path)
+            try await self.init(HTTPTransport(connection: connection), path: connection.path) {
+                wait,
+                failure in
+                ProgressLine.interrupt(
+                    with: "trying again in \(ProgressLine.time(wait / .seconds(1))): \(failure)"
+                )
+                try await Task.sleep(for: wait)
+            }
         } catch let failure as ReadFailure where failure.status == 401 || failure.status == 403 {
             throw CommandFailure("\(failure)\ncheck \(options)")
         }
