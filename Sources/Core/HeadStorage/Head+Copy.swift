@@ -4,7 +4,7 @@ internal import MetricsModel
 
 /// Copies of a head for the checkpoint of a log, in the form that `docs/reference/formats/checkpoint.md` describes.
 ///
-/// ``restore(_:)`` and ``restoreSeries(_:define:)`` read them.
+/// ``restore(_:)`` and ``restoreSeries(_:since:define:)`` read them.
 extension Head {
     /// A value that changes whenever a cut begins or ends, and when series leave memory or get new numbers.
     ///

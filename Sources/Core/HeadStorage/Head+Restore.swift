@@ -6,7 +6,7 @@ public import MetricsModel
 ///
 /// After an error the head is incomplete. Chunks are not decoded: the caller has verified the checksum of the copy.
 extension Head {
-    /// Restores windows and pending cuts; call it before ``restoreSeries(_:define:)``.
+    /// Restores windows and pending cuts; call it before ``restoreSeries(_:since:define:)``.
     ///
     /// - Throws: If the outline is malformed, or its window duration differs from this head's setting.
     public mutating func restore(_ outline: UnsafeRawBufferPointer) throws(StoredBytesError) {
@@ -45,11 +45,16 @@ extension Head {
 
     /// Adds the series of a copy, whose labels were restored before.
     ///
-    /// - Parameter define: Called with the old number and the new reference of each series that is defined in the log
-    ///   segment for which the copy was made.
+    /// Series are copied later than the outline, so they may have samples in windows that the outline lacks. These
+    /// windows are added, because reads and cuts ignore all others.
+    ///
+    /// - Parameters:
+    ///   - segment: The log segment that was current when the outline was copied.
+    ///   - define: Called with the old number and the new reference of each series that is defined in that segment.
     /// - Returns: The newest timestamp, ms; `Int64.min` without samples.
     public mutating func restoreSeries(
         _ copy: UnsafeRawBufferPointer,
+        since segment: UInt64,
         define: (_ number: UInt32, SeriesReference) -> Void
     ) throws(StoredBytesError) -> Int64 {
         var reader = ByteReader<StoredBytesError>(copy)
@@ -65,8 +70,15 @@ extension Head {
             record.pointee.newest = try reader.signedVarint()
             record.pointee.newestBits = try reader.fixed64()
             newest = max(newest, record.pointee.newest)
-            if flags.contains(.hasOpenChunk) { try restoreOpenChunk(of: series.number, &reader) }
+            if flags.contains(.hasOpenChunk) {
+                try restoreOpenChunk(of: series.number, &reader)
+                windows.note(record.pointee.newest, segment: segment, settings)
+            }
             try restoreChunks(of: series.number, &reader, &chunks)
+            // No chunk crosses the border of a window.
+            for chunk in chunks where chunk.cut == 0 {
+                windows.note(chunk.minTime, segment: segment, settings)
+            }
             if flags.contains(.newestIsHistogram) {
                 let bytes = try reader.take(try reader.number("size of a histogram"))
                 guard let histogram = try? HistogramBytes.read(bytes).histogram else {

@@ -265,7 +265,7 @@ public final class Ingester: IngesterClient {
             )
             if let ticket = log.append(bytes, definitionsSize: definitionsSize, encodedFor: segment)
             {
-                journal.checkpoints.withLock { $0.noteLogged(bytes.count - definitionsSize) }
+                journal.noteAppended(ticket, size: bytes.count - definitionsSize)
                 return ticket
             }
             segment = log.currentSegment

@@ -9,6 +9,8 @@ final class IngesterLog: Sendable {
     let lifecycle = Mutex(MemberLife())
     let newestCut = Mutex<UInt64>(0)
     let checkpoints = Mutex(CheckpointSchedule())
+    /// The sequence number of the newest record that was appended.
+    private let newestSequence = Atomic<UInt64>(0)
     /// Milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
 
@@ -23,9 +25,22 @@ final class IngesterLog: Sendable {
     func append(_ record: [UInt8]) -> LogTicket {
         while true {
             guard let ticket = log.append(record, encodedFor: log.currentSegment) else { continue }
-            checkpoints.withLock { $0.noteLogged(record.count) }
+            noteAppended(ticket, size: record.count)
             return ticket
         }
+    }
+
+    /// Counts a record for checkpoints; call it under the lock of the head that the record has changed.
+    ///
+    /// - Parameter size: The bytes of the record, without its definitions of series.
+    func noteAppended(_ ticket: LogTicket, size: Int) {
+        newestSequence.max(ticket.sequence, ordering: .relaxed)
+        checkpoints.withLock { $0.noteLogged(size) }
+    }
+
+    /// Waits until all records that were appended so far are durable.
+    func waitForAll() async throws {
+        try await log.waitUntilDurable(LogTicket(sequence: newestSequence.load(ordering: .relaxed)))
     }
 
     /// A number for a new cut, larger than all earlier ones in this log.

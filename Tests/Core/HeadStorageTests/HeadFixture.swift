@@ -109,7 +109,7 @@ final class TestHead {
         for start in stride(from: 0, to: head.seriesNumbers.count, by: 7) {
             let end = min(start + 7, head.seriesNumbers.count)
             let copy = head.copySeries(start..<end, definedIn: 1)
-            _ = try copy.withUnsafeBytes { try restored.restoreSeries($0) { _, _ in } }
+            _ = try copy.withUnsafeBytes { try restored.restoreSeries($0, since: .max) { _, _ in } }
         }
         removedBefore = seriesRemovedTotal
         labelAnswers = [:]

@@ -15,7 +15,8 @@ import Testing
             guard (try? labels.withUnsafeBytes({ try head.restoreLabels($0) })) != nil else {
                 return false
             }
-            return (try? bytes.withUnsafeBytes { try head.restoreSeries($0) { _, _ in } }) != nil
+            return (try? bytes.withUnsafeBytes { try head.restoreSeries($0, since: 1) { _, _ in } })
+                != nil
         }
         #expect(accepted > 0 && accepted < total)
     }

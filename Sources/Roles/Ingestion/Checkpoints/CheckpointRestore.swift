@@ -104,7 +104,7 @@ extension TenantHead.State {
     ) throws(StoredBytesError) {
         let segment = restored.start.segment
         var defined: [(UInt32, SeriesReference)] = []
-        let newest = try head.restoreSeries(copy) { defined.append(($0, $1)) }
+        let newest = try head.restoreSeries(copy, since: segment) { defined.append(($0, $1)) }
         for (reference, series) in defined { replayed.define(reference, series, in: segment) }
         recent.noteNewest(newest)
         restored.add(seriesBefore: UInt32(head.seriesNumbers.upperBound), at: position)

@@ -41,6 +41,9 @@ extension Ingester {
             CheckpointRecord.begin(start, newestCut: journal.newestCut.withLock { $0 })
         )
         for tenant in heads.all { try await copy(tenant, to: writer) }
+        // A checkpoint must not be ahead of the log. After a crash, the retry of a sample that only the checkpoint has
+        // would be acknowledged as a duplicate, and never be logged.
+        try await journal.waitForAll()
         try writer.append(CheckpointRecord.endBytes)
         return try writer.finish()
     }

@@ -2,6 +2,7 @@ import ClusterInterface
 import Ingestion
 import MetricsModel
 import Synchronization
+import TestSupport
 import Testing
 
 /// Checkpoints of a tenant with so many series that writes and flushes happen while they are copied.
@@ -9,11 +10,10 @@ import Testing
     private static let seriesCount = 20_000
 
     @Test func `samples that arrive while series are copied are replayed once`() async throws {
-        let workers = InterruptedWorkers()
-        let fixture = Fixture(workers: workers) { $0.minimumLogPerCheckpoint = 1 }
+        let fixture = Fixture { $0.minimumLogPerCheckpoint = 1 }
         try await Self.scrape(0, into: fixture)
         let scrapes = Mutex(0)
-        workers.interrupt {
+        fixture.workers.interrupt {
             let number = scrapes.withLock { scrapes in
                 scrapes += 1
                 return scrapes
@@ -21,7 +21,7 @@ import Testing
             try await Self.scrape(number, into: fixture)
         }
         #expect(try await fixture.ingester.checkpointIfDue())
-        workers.interrupt(nil)
+        fixture.workers.interrupt(nil)
         // One before the first series, one between the first and the last ones.
         #expect(scrapes.withLock { $0 } == 2)
         try await Self.scrape(3, into: fixture)
@@ -34,15 +34,51 @@ import Testing
         #expect(try await SampleSet.memory(of: restarted.ingester, [.anonymous]) == expected)
     }
 
+    @Test(arguments: [-1, 1] as [Int64])
+    func `the first sample of a window is found if it arrives while series are copied`(
+        window: Int64
+    ) async throws {
+        let fixture = Fixture {
+            ($0.minimumLogPerCheckpoint, $0.lateWindow) = (1, 2 * Fixture.window)
+        }
+        let time = Fixture.start + window * Fixture.window
+        let batch = { @Sendable in WriteBatch(.anonymous, Fixture.labels(1), [($0, 1)]) }
+        _ = try await fixture.ingester.write(batch(Fixture.start))
+        fixture.workers.interrupt { _ = try await fixture.ingester.write(batch(time)) }
+        #expect(try await fixture.ingester.checkpointIfDue())
+
+        let restarted = Fixture.restarted(after: fixture.log.journal.events)
+        try restarted.recover()
+        restarted.ingester.setLife(.active)
+        let range = TimeRange(start: time, end: time + 1)
+        let request = SelectRequest(tenant: .anonymous, matchers: [], range: range)
+        #expect(try await restarted.ingester.select(request).count == 1)
+    }
+
+    @Test func `a checkpoint is completed only when the log has all its samples`() async throws {
+        let fixture = Fixture { $0.minimumLogPerCheckpoint = 1 }
+        fixture.log.hold()
+        let batch = WriteBatch(.anonymous, Fixture.labels(1), [(Fixture.start, 1)])
+        async let answer = fixture.ingester.write(batch)
+        try await eventually { fixture.log.waitingCount == 1 }
+        async let isWritten = fixture.ingester.checkpointIfDue()
+        try await eventually {
+            fixture.log.waitingCount == 2 || fixture.log.journal.events.checkpoint != nil
+        }
+        #expect(fixture.log.journal.events.checkpoint == nil)
+        fixture.log.release()
+        #expect(try await answer.refusals.isEmpty)
+        #expect(try await isWritten)
+    }
+
     @Test func `a tenant is copied again if a flush interrupts it`() async throws {
-        let workers = InterruptedWorkers()
-        let fixture = Fixture(workers: workers) { $0.minimumLogPerCheckpoint = 1 }
+        let fixture = Fixture { $0.minimumLogPerCheckpoint = 1 }
         try await Self.scrape(0, into: fixture)
         let isFlushed = Mutex(false)
-        workers.interrupt {
+        fixture.workers.interrupt {
             guard isFlushed.withLock({ $0 }) == false else { return }
             isFlushed.withLock { $0 = true }
-            workers.interrupt(nil)
+            fixture.workers.interrupt(nil)
             _ = await fixture.ingester.flushAll()
             try await Self.scrape(1, into: fixture)
         }
@@ -86,21 +122,5 @@ import Testing
         }
         let answer = try await fixture.ingester.write(WriteBatch(.anonymous, rows))
         #expect(answer.refusals.isEmpty)
-    }
-}
-
-/// Runs work on the calling task, and something else before it.
-private final class InterruptedWorkers: WorkerPool {
-    private let interruption = Mutex<(@Sendable () async throws -> Void)?>(nil)
-
-    func interrupt(_ interruption: (@Sendable () async throws -> Void)?) {
-        self.interruption.withLock { $0 = interruption }
-    }
-
-    func run<Value: Sendable>(
-        _ work: @escaping @Sendable () throws -> Value
-    ) async throws -> Value {
-        try await interruption.withLock { $0 }?()
-        return try work()
     }
 }

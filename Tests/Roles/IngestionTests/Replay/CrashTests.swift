@@ -139,6 +139,16 @@ import WriteAheadLog
         _ count: Int
     ) async throws {
         var found = try await SampleSet.memory(of: fixture.ingester, RandomRun.tenants)
+        // A read of a short range takes a shortcut if the head knows of no samples in it.
+        for tenant in RandomRun.tenants {
+            let times = found.samples.filter { $0.key.tenant == tenant }.values.flatMap(\.keys)
+            for time in Dictionary(grouping: times, by: { $0 / 10_000 }).values.map({ $0[0] }) {
+                let range = TimeRange(start: time, end: time + 1)
+                let request = SelectRequest(tenant: tenant, matchers: [], range: range)
+                let series = try await fixture.ingester.select(request)
+                #expect(!series.isEmpty, "at \(time); seed \(seed), crash after \(count) events")
+            }
+        }
         found.formUnion(try SampleSet.stored(in: fixture.store.blocks))
         #expect(found == expected, "seed \(seed), crash after \(count) events")
 

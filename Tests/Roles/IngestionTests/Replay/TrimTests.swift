@@ -70,8 +70,11 @@ import WriteAheadLog
         try await eventually { fixture.log.waitingCount == 1 }
         let later = Task { try await write("later") }
         try await eventually { fixture.log.waitingCount == 2 }
-        #expect(try await fixture.ingester.checkpointIfDue())
+        // A checkpoint waits for the log after it has copied all heads.
+        let checkpoint = Task { try await fixture.ingester.checkpointIfDue() }
+        try await eventually { fixture.log.waitingCount == 3 }
         fixture.log.release()
+        #expect(try await checkpoint.value)
         _ = try await (flush.value, later.value)
 
         let restarted = restart()

@@ -15,6 +15,7 @@ struct Fixture {
     let store: MemoryBlockStore
     let clock = ManualClock(wallClock: start)
     let ingester: Ingester
+    let workers = InterruptedWorkers()
 
     /// The settings of the ingester, and the limits of all tenants.
     @dynamicMemberLookup
@@ -43,7 +44,6 @@ struct Fixture {
         life: MemberLife? = .active,
         share: FlushShare? = nil,
         past: StoredPast? = nil,
-        workers: any WorkerPool = InlineWorkers(),
         change: (inout Settings) -> Void = { _ in }
     ) {
         self.log = log
@@ -81,15 +81,6 @@ final class Counter: Sendable {
     var count: Int { state.withLock { $0 } }
 
     func increment() { state.withLock { $0 += 1 } }
-}
-
-/// Runs work on the calling task.
-struct InlineWorkers: WorkerPool {
-    func run<Value: Sendable>(
-        _ work: @escaping @Sendable () throws -> Value
-    ) async throws -> Value {
-        try work()
-    }
 }
 
 extension WriteBatch {

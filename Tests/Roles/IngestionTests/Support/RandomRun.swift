@@ -1,6 +1,7 @@
 import ClusterInterface
 import Ingestion
 import MetricsModel
+import Synchronization
 import TestSupport
 import Testing
 
@@ -20,6 +21,7 @@ struct RandomRun {
     private var random: SeededGenerator
     private var accepted: [Accepted] = []
     private var known = SampleSet()
+    private var isCheckpointing = false
     /// Series whose labels were sent to this process.
     private var introduced: Set<SampleSet.Series> = []
 
@@ -43,7 +45,7 @@ struct RandomRun {
             case 1: fixture.store.fail(for: [])
             case 2: _ = await fixture.ingester.flushAll()
             case 3...5: _ = await fixture.ingester.flushDue()
-            case 6: _ = try await fixture.ingester.checkpointIfDue()
+            case 6: if !isCheckpointing { try await checkpoint(fixture) }
             // This fails if the store does, and during a replay.
             case 7: try? await fixture.ingester.storeSamples(of: Self.tenants[pick(below: 2)])
             default: try await write(to: fixture)
@@ -70,6 +72,27 @@ struct RandomRun {
             )
         }
         return result
+    }
+
+    /// Writes a checkpoint if one is due, and takes further steps between a tenant's first record and its series.
+    private mutating func checkpoint(_ fixture: Fixture) async throws {
+        isCheckpointing = true
+        // Flushes may interrupt the copy of a tenant only twice.
+        let state = Mutex((run: self, interruptions: 2))
+        @Sendable func interrupt() async throws {
+            var (run, left) = state.withLock { $0 }
+            fixture.workers.interrupt(nil)
+            let steps = run.pick(below: 4)
+            try await run.go(on: fixture, steps: steps)
+            left -= 1
+            state.withLock { [run, left] in $0 = (run, left) }
+            if left > 0 { fixture.workers.interrupt(interrupt) }
+        }
+        fixture.workers.interrupt(interrupt)
+        _ = try await fixture.ingester.checkpointIfDue()
+        fixture.workers.interrupt(nil)
+        self = state.withLock { $0.run }
+        isCheckpointing = false
     }
 
     private mutating func write(to fixture: Fixture) async throws {
