@@ -1,3 +1,5 @@
+package import MetricsModel
+
 /// Parses queries into syntax trees.
 public enum Parser {
     /// The maximum depth of a syntax tree; a chain such as `a + b + c` becomes one level deeper with each term.
@@ -62,6 +64,19 @@ public enum Parser {
     ) throws -> VectorSelector {
         var parser = try ExpressionParser(text, features: .standard, control: control)
         do { return try parser.parseSelector() } catch { throw parser.interruption ?? error }
+    }
+
+    /// Parses the canonical text of a stored selector, such as that of a deletion request, and returns its matchers.
+    ///
+    /// Earlier releases stored U+FFFD unescaped, which the lexer refuses. Nobody can edit a stored selector, and the
+    /// error would fail the queries and deletions of its tenant, so the character is escaped first.
+    package static func storedMatchers(
+        _ text: String,
+        control: EvaluationControl? = nil
+    ) throws -> [LabelMatcher] {
+        let text = QuotedText.escapingReplacementCharacter(in: text)
+        return try (control.map { try parseSelector(text, control: $0) } ?? parseSelector(text))
+            .matchers
     }
 
     private static func checkedQuery(

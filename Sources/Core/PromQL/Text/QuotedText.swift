@@ -109,7 +109,8 @@ package enum QuotedText {
         }
     }
 
-    private static func escapingReplacementCharacter(in text: String) -> String {
+    /// Replaces each U+FFFD in double-quoted strings with its escape sequence.
+    static func escapingReplacementCharacter(in text: String) -> String {
         text.unicodeScalars.split(separator: "\u{FFFD}", omittingEmptySubsequences: false)
             .map { String($0) }.joined(separator: "\\ufffd")
     }

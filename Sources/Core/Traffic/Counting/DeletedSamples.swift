@@ -49,7 +49,7 @@ package struct DeletedSamples: Sendable {
             try check()
             let control = EvaluationControl(memory: memory.part(), stopReason: { nil })
             defer { withExtendedLifetime(control) {} }
-            try body(try Parser.parseSelector(text, control: control).matchers)
+            try body(try Parser.storedMatchers(text, control: control))
         }
     }
 }

@@ -56,7 +56,7 @@ final class DeletionBacklog: Sendable {
             var size = 0
             for text in patterns {
                 try check()
-                size = try Parser.parseSelector(text).matchers.reduce(size) { $0 + $1.memorySize }
+                size = try Parser.storedMatchers(text).reduce(size) { $0 + $1.memorySize }
                 guard size <= Self.maximumPatternSize else {
                     throw Self.refusal("regular expressions", limit: Self.maximumPatternSize)
                 }

@@ -8,7 +8,7 @@ extension DeletionSupport {
         storeSamples: (@Sendable (TenantID) async throws -> Void)?
     ) -> DeletionSupport {
         DeletionSupport(
-            parse: { try Parser.parseSelector($0).matchers },
+            parse: { try Parser.storedMatchers($0) },
             storeSamples: storeSamples
         )
     }

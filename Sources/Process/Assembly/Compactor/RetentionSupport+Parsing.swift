@@ -11,7 +11,7 @@ extension RetentionSupport {
     ) -> RetentionSupport {
         RetentionSupport(
             store: store,
-            parse: { try Parser.parseSelector($0).matchers },
+            parse: { try Parser.storedMatchers($0) },
             onEvent: onEvent
         )
     }

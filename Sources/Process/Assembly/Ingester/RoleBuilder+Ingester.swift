@@ -20,7 +20,7 @@ extension RoleBuilder {
             logger: logger
         )
         // The selectors of deletion requests are PromQL.
-        node.ingester.readDeletions(from: store) { try Parser.parseSelector($0).matchers }
+        node.ingester.readDeletions(from: store) { try Parser.storedMatchers($0) }
         return node
     }
 

@@ -93,7 +93,7 @@ package final class AccessTokenRegister: AccessTokenDirectory {
         let definition = row.definition
         do {
             let selector = definition.selector
-            let visible = try selector.isEmpty ? [] : Parser.parseSelector(selector).matchers
+            let visible = try selector.isEmpty ? [] : Parser.storedMatchers(selector)
             return AccessToken(
                 id: definition.id,
                 hash: definition.hash,

@@ -16,7 +16,7 @@ final class CompiledSelectors: Sendable {
             if let matchers = known[key] { return matchers }
             try memory.charge(256 + 2 * text.utf8.count)
             let control = EvaluationControl(memory: memory, stopReason: { nil })
-            let matchers = try Parser.parseSelector(text, control: control).matchers
+            let matchers = try Parser.storedMatchers(text, control: control)
             known[key] = matchers
             return matchers
         }

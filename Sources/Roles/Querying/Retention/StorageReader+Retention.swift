@@ -42,7 +42,7 @@ extension StorageReader {
         try await QueryError.translating {
             let history = try await retentionStore.history(of: tenant)
             let earlier = try history.recording(policy).holdingBack(policy) {
-                try Parser.parseSelector($0).matchers
+                try Parser.storedMatchers($0)
             }
             guard !earlier.isEmpty else { return nil }
             return PendingRetention(earlier: earlier, isRecorded: history.ends(with: policy))

@@ -193,7 +193,9 @@ struct ImportCommand: AsyncParsableCommand {
         // Prefer /var/tmp, because /tmp is often held in memory.
         let temporary =
             environment["TMPDIR"] ?? (access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp")
-        var settings = ImportSettings(temporaryDirectory: temporary, parseSelector: Self.matchers)
+        var settings = ImportSettings(temporaryDirectory: temporary) {
+            try Parser.storedMatchers($0)
+        }
         settings.tenant = tenant
         settings.defaultTenant = target.hasTenants ? nil : .anonymous
         settings.range = TimeRange(start: start ?? .min, end: end.map { $0 + 1 } ?? .max)

@@ -203,6 +203,14 @@ import Testing
         }
     }
 
+    @Test func `a stored selector may have an unescaped replacement character`() throws {
+        let text = "{\"a\u{FFFD}\"=~\"\\\\\\\\\u{FFFD}+\"}"
+        #expect(throws: ParseError.self) { try Parser.parseSelector(text) }
+        let matchers = try Parser.storedMatchers(text)
+        #expect(matchers.map(\.name) == ["a\u{FFFD}"])
+        #expect(matchers.map(\.value) == [#"\\"# + "\u{FFFD}+"])
+    }
+
     @Test func `every function can be called with arguments of its types`() throws {
         for function in Function.allCases where function != .info {
             let arguments = function.signature.argumentTypes.map { type in

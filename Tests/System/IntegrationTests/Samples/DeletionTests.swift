@@ -80,6 +80,34 @@ extension IntegrationTests.DeletionTests {
         #expect(try engram.stop() == 0)
     }
 
+    @Test(.enabled(if: ThrowawayPostgres.unavailableReason == nil, "PostgreSQL is not installed"))
+    func `a request that an earlier release stored with U+FFFD is carried out`() throws {
+        let postgres = try ThrowawayPostgres.start(settings: ["fsync=off"])
+        let url = try postgres.freshDatabase()
+        let engram = try EngramProcess.single([
+            "--store-url", url, "--auth-mode", "header", "--compactor-interval", "1s",
+        ])
+        for pod in ["a", "\u{FFFD}"] { try write(pod, Array(0..<Self.count), to: engram) }
+        #expect(try engram.stop() == 0)
+        _ = try postgres.query(
+            """
+            insert into deletions (tenant_id, number, selectors, start_time, end_time)
+            values ('\(Self.tenant)', nextval('deletion_numbers'), array[U&'{pod="\\FFFD"}'],
+                \(Self.deleted.lowerBound), \(Self.deleted.upperBound))
+            """,
+            url: BackupScene.superuser(url)
+        )
+
+        try engram.start()
+        #expect(try counts(engram) == ["a": 120, "\u{FFFD}": 80])
+        #expect(try delete([:], engram).status == 204)
+        try eventually(within: 60, "both deletions to be done") {
+            try deletions(engram).components(separatedBy: #""phase":"done""#).count == 3
+        }
+        #expect(try counts(engram) == ["a": 80, "\u{FFFD}": 80])
+        #expect(try engram.stop() == 0)
+    }
+
     @Test func `a deleted tenant has no blocks left, and others are complete`() throws {
         let engram = try EngramProcess.single([
             "--auth-mode", "header", "--compactor-interval", "1s", "--compactor-grace", "11s",
