@@ -57,6 +57,20 @@ final class SharedSeriesWatch: Sendable {
         }
     }
 
+    /// A cached history, which is updated in place because an insertion into the cache costs several times as much.
+    private final class Entry: Sendable {
+        let history: Mutex<History>
+        /// The bytes that the cache has charged for the entry.
+        let size: Int
+
+        init(_ history: History, size: Int) {
+            self.history = Mutex(history)
+            self.size = size
+        }
+
+        var current: History { history.withLock { $0 } }
+    }
+
     private static let maximumSenders = 32
     private static let maximumFindings = 100
     /// The number of consecutive restarts that indicates short-lived jobs.
@@ -70,7 +84,7 @@ final class SharedSeriesWatch: Sendable {
     /// The limits of the comparison queue; a series that finds it full tries again with its next sample.
     private static let maximumQueued = (tenants: 1000, series: 50)
 
-    private let histories: ShardedCache<Fingerprint, History>
+    private let histories: ShardedCache<Fingerprint, Entry>
     private let findings = Mutex<[TenantID: SharedSeries]>([:])
     private let queued = Mutex<[TenantID: [Fingerprint]]>([:])
 
@@ -81,7 +95,8 @@ final class SharedSeriesWatch: Sendable {
     func note(_ sample: SenderSample, of tenant: TenantID, at now: Int64) -> SharedSeries? {
         let seed = TenantSeed(tenant)
         let key = Fingerprint(seed: seed, labels: sample.labels)
-        let known = histories[key]
+        let entry = histories[key]
+        let known = entry?.current
         // Ignore older samples, which may be retries from a sender that has been replaced.
         guard sample.time >= known?.last.time ?? .min else { return nil }
         var span = SenderSpan(sample, series: key, seed)
@@ -96,19 +111,20 @@ final class SharedSeriesWatch: Sendable {
         if sample.period != known?.last.period { restarts = 0 }
         if abs(now - queuedAt) >= Self.comparisonInterval, queue(key, of: tenant) { queuedAt = now }
         let others = (known?.senders ?? []).filter { $0 != span.sender }.suffix(Self.maximumSenders)
-        histories.insert(
-            History(
-                last: sample,
-                span: span,
-                senders: Array(others) + [span.sender],
-                restarts: restarts,
-                queuedAt: queuedAt
-            ),
-            size: 700 + sample.labels.key.count + sample.attributes.count + 8
-                * span.attributes.count,
-            for: key,
-            of: tenant
+        let history = History(
+            last: sample,
+            span: span,
+            senders: Array(others) + [span.sender],
+            restarts: restarts,
+            queuedAt: queuedAt
         )
+        let size =
+            700 + sample.labels.key.count + sample.attributes.count + 8 * span.attributes.count
+        if let entry, entry.size == size {
+            entry.history.withLock { $0 = history }
+        } else {
+            histories.insert(Entry(history, size: size), size: size, for: key, of: tenant)
+        }
         guard let known, known.span.sender != span.sender,
             span.overlaps(known.span) || known.senders.contains(span.sender)
                 || restarts >= Self.jobCount
@@ -128,7 +144,7 @@ final class SharedSeriesWatch: Sendable {
         through ingester: any IngesterClient,
         at now: Int64
     ) async throws -> [SharedSeries] {
-        let own = keys.compactMap { histories[$0] }
+        let own = keys.compactMap { histories[$0]?.current }
         return try await ingester.exchangeSenders(own.map(\.span.line), of: tenant).compactMap {
             line in
             guard let other = SenderSpan(line: line),
