@@ -23,7 +23,8 @@ INTERVAL_SECONDS = 15
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--series", type=int, default=100_000)
-    parser.add_argument("--scrapes", type=int, default=120)
+    # The run must last well beyond the ten seconds for which VictoriaMetrics keeps new samples only in memory.
+    parser.add_argument("--scrapes", type=int, default=360)
     parser.add_argument("--runs", type=int, default=3)
     options = parser.parse_args()
     peers = [*builds("engram"), *others()]
@@ -32,7 +33,9 @@ def main() -> None:
         workload = generate(pathlib.Path(directory, "mesh.rw"), options.series, options.scrapes, INTERVAL_SECONDS)
         for peer in peers * options.runs:
             with peer:
-                runs[peer.name].append(peer.ingest(workload) | crash(peer, workload))
+                figures = peer.ingest(workload)
+                seconds = options.series * options.scrapes / (figures["million samples/s"] * 1e6)
+                runs[peer.name].append(figures | crash(peer, workload, seconds))
     print(f"\n{'':36}" + "".join(f"{name:>22}" for name in runs))
     for figure in runs["engram"][0]:
         medians = [statistics.median(run[figure] for run in server) for server in runs.values()]
@@ -40,8 +43,8 @@ def main() -> None:
         print(f"{figure:36}" + "".join(f"{m:13.3f} {ratio:>8}" for m, ratio in zip(medians, ratios, strict=True)))
 
 
-def crash(peer: Peer, workload: Workload) -> dict[str, float]:
-    """Kills the server, starts it again, and counts the samples of one metric."""
+def crash(peer: Peer, workload: Workload, ingestion_seconds: float) -> dict[str, float]:
+    """Kills the server, starts it again, and estimates the loss from the samples of one metric."""
     peer.process.kill()
     peer.process.wait()
     started = time.monotonic()
@@ -49,7 +52,7 @@ def crash(peer: Peer, workload: Workload) -> dict[str, float]:
     found = peer.probe_samples(workload, INTERVAL_SECONDS)
     return {
         "from kill -9 to the first answer, s": time.monotonic() - started,
-        "accepted samples lost, %": 100 * (1 - found / workload.probe_samples),
+        "accepted samples lost, s": ingestion_seconds * (1 - found / workload.probe_samples),
     }
 
 

@@ -46,7 +46,8 @@ def main() -> None:
     end = int(time.time()) // DAY * DAY - DAY
     start = end - options.days * DAY
     by_days = {"query": RATES, "start": start + 120, "end": end, "step": 120}
-    by_series = {"query": f"sum by (operation) (increase(requests_total[{options.days}d]))", "time": end}
+    # This function needs all samples. A query that summaries can answer is too small to be divided.
+    by_series = {"query": f"sum by (operation) (stddev_over_time(requests_total[{options.days}d]))", "time": end}
     now = int(time.time())
     paths = {
         "by days": "/api/v1/query_range?nocache=1&" + urllib.parse.urlencode(by_days),
