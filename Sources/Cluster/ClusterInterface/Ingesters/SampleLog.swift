@@ -89,7 +89,7 @@ extension SampleLog {
 
     public var earlierTrims: [TenantID: TenantTrim] { [:] }
 
-    /// Queues a record without definitions.
+    /// Queues a record that defines no series references; see ``append(_:definitionsSize:encodedFor:)``.
     public func append(_ record: [UInt8], encodedFor segment: UInt64) -> LogTicket? {
         append(record, definitionsSize: 0, encodedFor: segment)
     }

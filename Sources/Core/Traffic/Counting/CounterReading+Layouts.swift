@@ -15,8 +15,10 @@ extension CounterReading {
             && histograms[left].customBounds == histograms[right].customBounds
     }
 
-    /// The events between the two samples of a step, at the lower of their two resolutions; nil unless the step has two
-    /// samples with different bucket layouts.
+    /// The observations added between the two histograms of `step`, at the lower of their resolutions.
+    ///
+    /// If the counter was reset between them, these are all observations of the later histogram. The result is nil
+    /// unless `step` has two samples with different bucket layouts.
     func eventsAcrossLayouts(of step: Growth.Step) -> Histogram? {
         guard let base = step.base, !haveSameLayout(base, step.point) else { return nil }
         let later = histograms[Int(step.point.histogram)]

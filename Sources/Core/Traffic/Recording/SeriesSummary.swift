@@ -2,7 +2,7 @@
 struct SeriesSummary: Sendable, Equatable {
     /// The highest of the series' hashes; it identifies one series, whose presence can be checked later.
     private(set) var highest = 0.0
-    /// A checksum of all hashes; ``unknown`` if more series were recorded later.
+    /// A checksum of all hashes; ``unknown`` if the hour was recorded again with a different set of series.
     private var checksum = 0.0
 
     private static let scale = Double(1 << 20)

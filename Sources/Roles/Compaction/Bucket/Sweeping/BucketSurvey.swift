@@ -164,7 +164,9 @@ package struct BucketSurvey {
         }
     }
 
-    /// Whether the catalog has the block of an object elsewhere, as after a move that a failover has undone.
+    /// Whether the catalog lists the block that the object at `key` holds, although it does not know this object.
+    ///
+    /// This happens if a block was moved to the bucket, and a failover of the database lost the record of the move.
     private func hasSameBlock(_ key: String) async throws -> Bool {
         do {
             let description = try await bucket.objects.document(

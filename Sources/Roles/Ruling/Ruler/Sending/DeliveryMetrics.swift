@@ -12,7 +12,7 @@ package final class DeliveryMetrics: Sendable {
     private let failingSinceGauge: Gauge
     private let receivers = Mutex<[ObjectIdentifier: (waiting: Int, failingSince: Int64?)]>([:])
 
-    /// - Parameter name: The name and the value of the label.
+    /// - Parameter name: The label that identifies the receivers in these metrics, as a (name, value) pair.
     package init(_ name: (String, String)) {
         sent = Counter(
             label: "engram_rules_alerts_sent_total",
