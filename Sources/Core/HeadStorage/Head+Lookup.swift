@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// Finds the sample that a series already has at a timestamp.
 extension Head {
-    /// A lookup that decodes or visits this many chunks builds a ``SampleLookup`` table for its window.
+    /// The number of chunks that a lookup must decode, or visit, before it builds a ``SampleLookup`` table for the
+    /// series' window.
     private static let costlyLookup = (decodedCount: 3, passedCount: 256)
 
     /// The size in bytes of the lookup tables for out-of-order samples.

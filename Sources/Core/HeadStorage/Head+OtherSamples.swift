@@ -5,8 +5,8 @@ extension Head {
     /// Appends one histogram by the rules of ``append(timestamp:value:to:lateWindow:now:segment:)``.
     ///
     /// - Parameters:
-    ///   - start: The start timestamp: when counting began, ms; 0 if unknown. Samples that differ only in it
-    ///     are duplicates.
+    ///   - start: The start timestamp in ms, which is when counting began; 0 if unknown. Samples that differ only in
+    ///     their start timestamp are duplicates.
     /// - Precondition: The histogram is ``Histogram/isStorable``.
     public mutating func append(
         timestamp: Int64,
@@ -41,10 +41,10 @@ extension Head {
         return .stored
     }
 
-    /// Appends one float with a start timestamp by the rules of
-    /// ``append(timestamp:value:to:lateWindow:now:segment:)``.
+    /// Appends one float with a start timestamp by the rules of ``append(timestamp:value:to:lateWindow:now:segment:)``.
     ///
-    /// - Parameter start: When counting began, ms; 0 if unknown. Samples that differ only in it are duplicates.
+    /// - Parameter start: The start timestamp in ms, which is when counting began; 0 if unknown. Samples that differ
+    ///   only in their start timestamp are duplicates.
     public mutating func append(
         timestamp: Int64,
         value: Double,
@@ -121,14 +121,14 @@ extension Head {
         closeOthers(number)
     }
 
-    /// Moves the series' samples that are not plain floats to its closed chunks.
+    /// Encodes the series' ``OtherSamples`` and moves them to its closed chunks.
     private mutating func closeOthers(_ number: UInt32) {
         var closed = SampleColumns()
         updateOthers(number) { closed = $0.removeAll() }
         for chunk in closed.chunks(settings) { add(chunk, to: number) }
     }
 
-    /// Removes the samples before a time that are not plain floats, and returns them as chunks.
+    /// Removes the series' ``OtherSamples`` before `end`, and returns them as chunks.
     mutating func takeOthers(of number: UInt32, before end: Int64) -> [EncodedChunk] {
         guard records[number].pointee.flags.contains(.others) else { return [] }
         var taken = SampleColumns()
@@ -136,7 +136,7 @@ extension Head {
         return taken.chunks(settings)
     }
 
-    /// Changes the series' samples that are not plain floats, and keeps the total of their bytes up to date.
+    /// Changes the series' ``OtherSamples``, and keeps the head's total of their bytes up to date.
     private mutating func updateOthers(_ number: UInt32, _ change: (inout OtherSamples) -> Void) {
         if !records[number].pointee.flags.contains(.others) {
             records[number].pointee.flags.insert(.others)
@@ -145,17 +145,17 @@ extension Head {
         counts.otherBytes += others[number, default: OtherSamples()].update(change)
     }
 
-    /// Notes that the newest sample of a series is a plain float.
+    /// Records that the newest sample of a series is a float, not a histogram.
     mutating func noteNewestIsFloat(_ number: UInt32) {
         updateOthers(number) { $0.noteNewest(nil) }
     }
 
-    /// Notes that the newest sample of a series is a histogram.
+    /// Records that the newest sample of a series is a histogram.
     mutating func noteNewest(_ histogram: Histogram, of number: UInt32) {
         updateOthers(number) { $0.noteNewest(histogram) }
     }
 
-    /// Removes the entry of a series that leaves memory.
+    /// Removes the ``OtherSamples`` of a series that leaves memory.
     mutating func removeOthers(_ number: UInt32) {
         guard let samples = others.removeValue(forKey: number) else { return }
         counts.otherBytes -= samples.size

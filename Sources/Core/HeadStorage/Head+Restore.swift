@@ -43,15 +43,16 @@ extension Head {
         guard reader.remaining == 0 else { throw .invalidField("end", offset: reader.offset) }
     }
 
-    /// Adds the series of a copy, whose labels were restored before.
+    /// Adds the series that ``copySeries(_:definedIn:)`` has copied; their labels must already be restored.
     ///
-    /// Series are copied later than the outline, so they may have samples in windows that the outline lacks. These
-    /// windows are added, because reads and cuts ignore all others.
+    /// Series are copied later than the outline (the head's windows and pending cuts), so they may have samples in
+    /// windows that the outline lacks. These windows are added, because reads and cuts ignore any window that the head
+    /// does not list.
     ///
     /// - Parameters:
     ///   - segment: The log segment that was current when the outline was copied.
     ///   - define: Called with the old number and the new reference of each series that is defined in that segment.
-    /// - Returns: The newest timestamp, ms; `Int64.min` without samples.
+    /// - Returns: The newest timestamp of the restored series in ms; `Int64.min` if there are no samples.
     public mutating func restoreSeries(
         _ copy: UnsafeRawBufferPointer,
         since segment: UInt64,
@@ -187,10 +188,11 @@ extension Head {
 extension UnsafeMutablePointer<SeriesRecord> {
     /// Sets the bytes of the open chunk of a new series.
     ///
-    /// - Parameter stream: At least one byte, and not more than 65,536 cells can hold.
+    /// - Parameter stream: The chunk's encoded samples. They must take at least one byte, and must fit into 65,536
+    ///   cells.
     fileprivate func restoreStream(_ stream: UnsafeRawBufferPointer, in arena: inout CellArena) {
         guard let base = stream.baseAddress else { return }
-        // Leave at least one byte of the stream for the tail.
+        // Leave at least one byte of the stream for the record's `tail`; the bytes before it go into full cells.
         let cellCount = (stream.count - 1) / SeriesRecord.tailCapacity
         for index in 0..<cellCount {
             let cell = arena.take()

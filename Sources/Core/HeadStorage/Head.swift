@@ -13,9 +13,9 @@ public struct Head: ~Copyable, Sendable {
     var records = PagedTable<SeriesRecord>(pageShift: 9)
     var chunks = ClosedChunks()
     var outOfOrder: [UInt32: OutOfOrderSamples] = [:]
-    /// The samples that are neither plain floats nor in a chunk yet, by series number.
+    /// The samples that the open float chunks cannot hold and that are not in a closed chunk yet, by series number.
     ///
-    /// Series keep their entry when it is empty.
+    /// A series keeps its entry even when the entry has no samples.
     var others: [UInt32: OtherSamples] = [:]
     /// The most recent start timestamp of each series' floats, by series number.
     ///
@@ -23,7 +23,9 @@ public struct Head: ~Copyable, Sendable {
     var latestStarts = PagedTable<Int64>(pageShift: 12)
     var lookup = SampleLookup()
     var labelIndex = LabelIndex()
-    /// The number of label index rebuilds so far; serials and label numbers are valid only within one generation.
+    /// The number of times that the label index has been rebuilt.
+    ///
+    /// The numbers that the index gives to series (serials) and to labels are valid only until the next rebuild.
     public internal(set) var labelGeneration: UInt64 = 0
     /// The next label index while it is being built; otherwise empty.
     var rebuild = LabelIndexRebuild()
@@ -39,7 +41,7 @@ public struct Head: ~Copyable, Sendable {
     var latestMark: UInt32 = 0
     /// The cut whose samples are being freed.
     var finishing: FinishingCut?
-    /// The newest timestamp in ms among the samples that were dropped with a cut; `Int64.min` if there are
+    /// The newest timestamp in ms among the samples that left memory when a cut finished; `Int64.min` if there are
     /// none.
     public internal(set) var newestDropped = Int64.min
     var counts = Counts()
@@ -98,10 +100,11 @@ public struct Head: ~Copyable, Sendable {
         }
     }
 
-    /// Looks up the next fingerprints by means of the index.
+    /// Looks up the fingerprints from `references.count` up to `end` in the fingerprint index, and appends the results
+    /// to `references`.
     ///
-    /// With many series, each lookup and each append misses the CPU cache. In a batch these misses overlap, which
-    /// cuts the cost per sample to a fifth.
+    /// With many series, each lookup and each append misses the CPU cache. In a batch these misses overlap, which cuts
+    /// the cost per sample to a fifth.
     private func lookUpInIndex(
         _ wanted: [Fingerprint],
         upTo end: Int,
@@ -140,7 +143,8 @@ public struct Head: ~Copyable, Sendable {
         prefetchFullChunks(of: series)
     }
 
-    /// Prefetches the full chunks of series whose records ``lookUp(_:into:)`` has already fetched.
+    /// Prefetches the cells of those open chunks that are full, for series whose records ``lookUp(_:into:)`` has
+    /// already fetched.
     package func prefetchFullChunks(of series: [SeriesReference?]) {
         withUnsafeTemporaryAllocation(of: UInt32.self, capacity: series.count) { cells in
             var count = 0
@@ -335,7 +339,7 @@ public struct Head: ~Copyable, Sendable {
     /// Running totals for ``statistics``.
     struct Counts {
         var samples = 0
-        /// Bytes of samples that are neither plain floats nor in a chunk yet.
+        /// The total size in bytes of all ``OtherSamples``.
         var otherBytes = 0
         var created: UInt64 = 0
         var removed: UInt64 = 0

@@ -1,4 +1,4 @@
-/// How a head divides samples into chunks.
+/// The settings that determine how a head divides samples into chunks.
 public struct HeadSettings: Sendable, Equatable {
     /// Length in milliseconds of the windows that blocks cover.
     ///
@@ -6,25 +6,27 @@ public struct HeadSettings: Sendable, Equatable {
     public var windowDuration: Int64 = 2 * 3600 * 1000
     /// The maximum number of samples of an open chunk, 1 … 65,535.
     ///
-    /// Open samples take two to three times the memory of closed ones.
+    /// A sample takes two to three times as much memory in an open chunk as in a closed chunk.
     public var samplesPerChunk = 120
     /// When a series has this many closed chunks in a window, they are merged into one; 1 switches merging off.
     ///
     /// Merging four chunks of 120 samples saves a sixth of their bytes, three headers and half of the time to
     /// read them, and costs 8 ns a sample.
     public var chunksPerMerge = 4
-    /// The number of different lengths for a series' first chunk in a window, which staggers the closing of chunks.
+    /// The number of different sample limits for a series' first chunk in a window, so that chunks close at different
+    /// times.
     ///
-    /// That chunk is shortened by `0..<firstChunkSpread` samples, depending on the `instance` label, but is never
+    /// The first chunk is shortened by `0..<firstChunkSpread` samples, depending on the `instance` label, but is never
     /// empty. Most series begin at the same time, and would otherwise all close their chunks at once. Series of one
-    /// scrape target still close theirs together, because chunks with the same timestamps are faster to read.
+    /// scrape target still close their chunks together, because chunks with the same timestamps are faster to read.
     public var firstChunkSpread = 90
 
     public init() {}
 
     /// The maximum number of samples for a new open chunk.
     ///
-    /// - Parameter place: Any number that is evenly distributed over the scrape targets.
+    /// - Parameter place: A number that decides by how much the first chunk of a window is shortened. It can be any
+    ///   number that is evenly distributed over the scrape targets.
     func sampleLimit(isFirstOfWindow: Bool, place: @autoclosure () -> UInt32) -> Int {
         let spread = min(firstChunkSpread, samplesPerChunk)
         guard isFirstOfWindow, spread > 1 else { return samplesPerChunk }
@@ -41,7 +43,8 @@ public struct HeadSettings: Sendable, Equatable {
 
     /// The exclusive end of a window, clamped to `Int64.max`.
     func windowEnd(ofStart start: Int64) -> Int64 {
-        // The lowest window may begin before the lowest timestamp; it ends where the next one begins.
+        // The true start of the earliest window may lie below `Int64.min`, so its end is computed as the start of the
+        // next window.
         guard start != .min else {
             let remainder = Int64.min % windowDuration
             return remainder == 0 ? .min + windowDuration : .min - remainder

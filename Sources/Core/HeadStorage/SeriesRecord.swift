@@ -4,8 +4,8 @@ internal import MetricsModel
 
 /// The fixed-size part of a series, in 128 bytes: two cache lines that are fetched together.
 ///
-/// The tail has the size of a cell's payload, and is copied to the ``CellArena`` when it is full. Appending relies on
-/// the order of the first four fields.
+/// The field `tail` holds the last bytes of the open chunk. It has the size of a cell's payload, and is copied to the
+/// ``CellArena`` when it is full. Appending relies on the order of the first four fields.
 struct SeriesRecord {
     /// The last bytes of the open chunk's ``SampleStream``.
     ///
@@ -29,7 +29,7 @@ struct SeriesRecord {
     var windowLeft: UInt32 = 0
     /// Time from the open chunk's first sample to its last, ms.
     var span: UInt32 = 0
-    /// The log segment that contains the series' definition, see ``mark(ofSegment:)``; 0 if there is none.
+    /// The log segment that contains the series' definition, as encoded by ``mark(ofSegment:)``; 0 if there is none.
     var introducedSegment: UInt32 = 0
     /// The series' newest closed chunk; see ``ClosedChunks``.
     var chunks = CellArena.none
@@ -53,11 +53,11 @@ struct SeriesRecord {
         static let live = Flags(rawValue: 1)
         /// The series has an entry in the head's out-of-order samples.
         static let outOfOrder = Flags(rawValue: 2)
-        /// The series has an entry in the head's samples that are not plain floats.
+        /// The series has an entry in the head's `others`; see ``OtherSamples``.
         static let others = Flags(rawValue: 4)
         /// Equals the head's `cutParity` if the newest cut has visited the series.
         static let cutParity = Flags(rawValue: 8)
-        /// All samples of the open chunk have the start timestamp that the head's `latestStarts` has.
+        /// All samples of the open chunk have the same start timestamp, which is stored in the head's `latestStarts`.
         static let hasStart = Flags(rawValue: 16)
     }
 
@@ -137,7 +137,7 @@ extension UnsafeMutablePointer<SeriesRecord> {
         return true
     }
 
-    /// Copies the full tail to a new cell; the bytes beyond it begin the next tail.
+    /// Copies the full tail to a new cell, and moves the bytes that were written past its end to the start of the tail.
     @inline(never)
     private func spill(after previous: UInt32, to arena: inout CellArena) {
         let cell = arena.take()
@@ -201,7 +201,7 @@ extension UnsafeMutablePointer<SeriesRecord> {
 
     /// Encodes the current samples of the open chunk.
     ///
-    /// - Parameter start: The start timestamp of all of them; 0 if it is unknown.
+    /// - Parameter start: The start timestamp that all samples of the chunk share; 0 if it is unknown.
     func encodeOpenChunk(start: Int64, in arena: borrowing CellArena) -> EncodedChunk {
         withSamples(in: arena) { timestamps, values in
             let starts = start == 0 ? [] : [Int64](repeating: start, count: values.count)

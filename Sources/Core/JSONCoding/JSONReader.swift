@@ -114,7 +114,7 @@ package struct JSONReader {
         return value
     }
 
-    /// Reads a number; a whole number that fits becomes an integer, whatever its notation.
+    /// Reads a number; a whole number that fits into `Int64` becomes an `integer`, whatever its notation.
     private mutating func number() throws(Failure) -> JSON {
         let start = offset
         _ = take("-")

@@ -2,9 +2,8 @@ public import MetricsModel
 
 /// The cached result of a search for label names or values over all series.
 ///
-/// For each name or value it knows the time of one sample. The result is valid for every time range that
-/// contains all these times, as long as none of the samples has left memory and no new name or value has been
-/// added.
+/// The search found one sample for each name or value. The result is valid for every time range that contains all of
+/// these samples, as long as none of them has left memory and no new name or value has been added.
 public struct LabelAnswer: Sendable {
     /// The label names or values, in byte order.
     public let strings: [String]
@@ -37,7 +36,8 @@ extension Head {
             && newestDropped < answer.knownSampleTimes.lowerBound
     }
 
-    /// How many values a label has or had; without a name, how many label names there are or were.
+    /// The number of values that the label `name` has or had; if `name` is nil, the number of current and former label
+    /// names.
     private func placeCount(_ name: UInt32?) -> Int {
         let names = labelIndex.pairs.names
         return name.map { names[Int($0)].pairs.count } ?? names.count

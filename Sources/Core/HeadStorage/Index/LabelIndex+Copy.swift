@@ -1,8 +1,8 @@
 internal import MetricsModel
 
-/// Copies of a label index: its tables, and for each series the positions of its labels in them.
+/// Copies and restores a label index: its tables, and for each series the positions of its labels in these tables.
 ///
-/// The tables only grow, so that each copy begins where the last one ended.
+/// The tables only grow, so each copy can begin where the last one ended.
 extension LabelIndex {
     /// Copies what was added to the tables since the last copy.
     ///
@@ -88,7 +88,7 @@ extension LabelIndex {
         }
     }
 
-    /// Adds a series that ``labelPositions(of:)`` has described, and returns its serial.
+    /// Adds a series from the bytes that ``labelPositions(of:)`` returned, and returns its serial.
     mutating func restore(
         _ reader: inout ByteReader<StoredBytesError>,
         number: UInt32
@@ -105,7 +105,7 @@ extension LabelIndex {
     }
 }
 
-/// How much of the tables of a label index was copied.
+/// The progress of copying a label index: how many entries of each table have been copied.
 public struct CopiedLabels: Sendable {
     fileprivate var symbols = 0
     fileprivate var names = 0

@@ -37,7 +37,8 @@ extension LabelIndex {
         return (serials, tests)
     }
 
-    /// The pairs of a label name with the given values, omitting pairs that no series ever had.
+    /// The numbers of the label pairs that combine `name` with each of `values`, omitting pairs that no series ever
+    /// had.
     ///
     /// `values` must not contain duplicates.
     private func pairs(name: String, values: [String]) -> [UInt32] {
@@ -91,7 +92,7 @@ extension LabelIndex {
         return (serials(with: passing), others)
     }
 
-    /// The serials of an ascending list whose series have a pair.
+    /// Returns those of the ascending `serials` whose series have the label pair `pair`.
     private func intersection(_ serials: [UInt32], with pair: UInt32) -> [UInt32] {
         serials.withUnsafeBufferPointer { serials in
             [UInt32](unsafeUninitializedCapacity: serials.count) { common, commonCount in

@@ -28,7 +28,7 @@ struct LabelIndex: ~Copyable {
     private var liveKeySize = 0
     /// The label pair numbers of the series that was added last, kept because the next series shares most of them.
     private var latest: [UInt32] = []
-    /// Pairs and names of the series that is being added.
+    /// The numbers of the label pairs, and of the label names, of the series that is being added.
     private var newPairs: [UInt32] = []
     private var newNames: [UInt32] = []
 
@@ -115,9 +115,9 @@ struct LabelIndex: ~Copyable {
         }
     }
 
-    /// Adds a series whose labels are in the tables.
+    /// Adds a series whose label names and values are already in the tables of this index.
     ///
-    /// - Parameter labelPositions: The label positions, as returned by ``labelPositions(of:)``.
+    /// - Parameter labelPositions: The encoded labels of the series, as returned by ``labelPositions(of:)``.
     mutating func append(_ labelPositions: UnsafeRawBufferPointer, number: UInt32) {
         offsets.append(
             series.append(run: labelPositions.count) { target in
@@ -181,9 +181,9 @@ struct LabelIndex: ~Copyable {
         return nil
     }
 
-    /// The series' value for a name, as its position among the values of that name.
+    /// The series' value for a label name, as its position among the values of that name.
     ///
-    /// - Parameter positions: The position of the name in all shapes; see
+    /// - Parameter positions: For each shape (set of label names), the index of the wanted name in that shape; see
     ///   ``LabelShapes/findPositions(of:into:)``.
     @inline(__always)
     func place(of serial: UInt32, at positions: [Int32]) -> UInt32? {
@@ -239,12 +239,12 @@ struct LabelIndex: ~Copyable {
     /// Prefetches the labels of a series.
     func prefetchLabels(of serial: UInt32) { engram_prefetch(series[offsets[serial].pointee]) }
 
-    /// The number of a name; nil if no series has or had it.
+    /// The number that identifies a label name; nil if no series has or had the name.
     func name(_ name: String) -> UInt32? {
         symbols.find(name).flatMap { pairs.name(symbol: $0) }
     }
 
-    /// The pair of a name and a value; nil if no series has or had it.
+    /// The number of the label pair with this name and value; nil if no series has or had the pair.
     func pair(name: UInt32, value: String) -> UInt32? {
         symbols.find(value).flatMap { pairs.pair(name: name, value: $0) }
     }

@@ -1,10 +1,8 @@
 internal import MetricsModel
 
-/// A label index under construction.
+/// A new label index under construction, which will contain only the live series of the current index.
 ///
-/// It will contain only the live series of the current index.
-///
-/// It is built in slices while the current index is in use. Series that are added or removed meanwhile are
+/// It is built a few series at a time while the current index is in use. Series that are added or removed meanwhile are
 /// taken into account.
 struct LabelIndexRebuild: ~Copyable {
     private var fresh = LabelIndex()
@@ -20,9 +18,9 @@ struct LabelIndexRebuild: ~Copyable {
     /// Approximate number of bytes allocated.
     var size: Int { fresh.size + serials.capacity * 4 }
 
-    /// Copies the live series among the next serials of the old index.
+    /// Looks at the next `limit` serials of the old index, and copies the live series among them to the new index.
     ///
-    /// - Returns: Whether there are more.
+    /// - Returns: Whether the old index has more serials to look at.
     mutating func advance(over old: borrowing LabelIndex, limit: Int) -> Bool {
         let end = UInt32(Int(next) + min(limit, old.serialCount - Int(next)))
         while next < end {
@@ -32,7 +30,7 @@ struct LabelIndexRebuild: ~Copyable {
         return Int(next) < old.serialCount
     }
 
-    /// Removes a series that left the old index.
+    /// Removes a series from the new index, because it was removed from the old index.
     mutating func remove(_ serial: UInt32, number: UInt32) {
         // The rebuild has not begun, or has not reached this series.
         guard serial < next else { return }
@@ -40,7 +38,7 @@ struct LabelIndexRebuild: ~Copyable {
         serials[Int(number)] = Self.none
     }
 
-    /// The new index, when there is nothing left to copy.
+    /// Returns the new index; call it only when there is nothing left to copy.
     ///
     /// - Parameter moved: Called with the number and the new serial of each series.
     consuming func finish(

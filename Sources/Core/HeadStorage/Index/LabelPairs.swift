@@ -11,10 +11,11 @@ struct LabelPairs: ~Copyable {
     struct Pair {
         /// Number of the name.
         let name: UInt32
-        /// Symbol of the value.
+        /// The number of the label value in the ``SymbolTable``.
         let value: UInt32
-        /// The pair's position among the pairs with the same name: a small number, which is stored for each
-        /// series.
+        /// The pair's position among the pairs with the same label name.
+        ///
+        /// Each series stores this small number in place of the label value.
         let place: UInt32
         var postings = PostingList()
     }
@@ -41,7 +42,7 @@ struct LabelPairs: ~Copyable {
         return nameNumbers[Int(symbol)] - 1
     }
 
-    /// The pair of a name and the symbol of a value; nil if no series has or had it.
+    /// The number of the label pair with this name number and value symbol; nil if no series has or had the pair.
     func pair(name: UInt32, value: UInt32) -> UInt32? {
         guard !slots.isEmpty else { return nil }
         let entry = slots[slot(name, value)]
@@ -89,7 +90,9 @@ struct LabelPairs: ~Copyable {
         pairs[Int(pair)].postings.visit(in: arena, body)
     }
 
-    /// The highest serial of a series that has or had a pair; nil if there is none since the index was restored.
+    /// The highest serial of a series that has or had a label pair.
+    ///
+    /// It is nil if the index was restored from a copy and no series has had the pair since then.
     func latestSerial(with pair: UInt32) -> UInt32? {
         let postings = pairs[Int(pair)].postings
         return postings.count > 0 ? postings.last : nil

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// A search for label names, or for the values of one label.
 ///
-/// It is continued in slices like a ``SeriesSearch``.
+/// Like a ``SeriesSearch``, it runs in slices, so that the head is locked only for a short time.
 public struct LabelSearch: Sendable {
     /// Number of the label whose values are wanted; nil if label names are wanted.
     let name: UInt32?
@@ -12,19 +12,21 @@ public struct LabelSearch: Sendable {
     var isFound: [Bool] = []
     /// The position of the label in each shape; see ``LabelShapes/findPositions(of:into:)``.
     var positions: [Int32] = []
-    /// The next name or value to probe; nil when probing is done.
+    /// The index of the next name or value to probe; nil when probing is done.
     ///
-    /// A few series of each name or value are probed before all series are searched.
+    /// Probing checks a few series of each name or value for samples, before the search falls back to checking all
+    /// series.
     var next: Int?
     /// Indexes in ``isFound`` of the names or values that probing left undecided.
     var undecided: [Int] = []
-    /// The time range that spans one known sample of each result; nil if any of these timestamps is unknown.
+    /// The time range that spans one sample of each name or value found; nil if the time of any of these samples is
+    /// unknown.
     var knownSampleTimes: ClosedRange<Int64>?
     var hasUnknownSampleTime = false
 
-    /// Records the time of a sample that belongs to a result.
+    /// Records the time of a sample that shows a name or value to be in use.
     ///
-    /// - Parameter time: nil if it is not known.
+    /// - Parameter time: The sample's timestamp; nil if it is not known.
     mutating func note(sampleTime time: Int64?) {
         guard let time, !hasUnknownSampleTime else {
             knownSampleTimes = nil
@@ -37,7 +39,7 @@ public struct LabelSearch: Sendable {
 
     /// The approximate number of series that are probed for one name or value before all series are searched.
     static let probeCount = 32
-    /// The minimum number of a label's values over which the probed series are spread, if the label has that many.
+    /// The minimum number of a label's values whose series are probed, if the label has that many values.
     static let probedPairs = 8
     /// If a name or value has at most this many series, all of them are tried: searching all series would take
     /// longer.

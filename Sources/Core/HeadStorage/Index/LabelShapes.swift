@@ -1,6 +1,6 @@
 /// Stores each shape (the set of label names of a series) once; most series of a metric have the same shape.
 struct LabelShapes {
-    /// The numbers of the names, in the order of a series key.
+    /// For each shape, the numbers of its label names, in the order in which they appear in a series key.
     private var shapes: [[UInt32]] = []
     private var numbers: [[UInt32]: UInt32] = [:]
     /// The last shape that was looked up; the next series mostly has the same.
@@ -11,7 +11,7 @@ struct LabelShapes {
 
     var count: Int { shapes.count }
 
-    /// The names of a shape.
+    /// The numbers of the label names in a shape.
     subscript(number: UInt32) -> [UInt32] { shapes[Int(number)] }
 
     /// Appends the index of `name` in each shape that `positions` does not cover yet; −1 if the shape lacks the name.

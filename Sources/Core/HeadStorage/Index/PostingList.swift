@@ -1,10 +1,10 @@
 internal import MetricsModel
 
-/// The serials of all series with one label pair, ascending.
+/// The serials (sequence numbers in the ``LabelIndex``) of all series with one label pair, ascending.
 ///
-/// They are stored as differences in a chain of cells.
+/// Each serial is stored as its difference from the previous one, in a chain of cells.
 ///
-/// A series takes one or two bytes in each of its lists. A list with a single serial needs no cell.
+/// A series takes one or two bytes in each list that contains it. A list with a single serial needs no cell.
 struct PostingList {
     private(set) var count: UInt32 = 0
     /// The highest serial; 0 if the list is empty.

@@ -91,14 +91,14 @@ struct PairTest: Sendable {
         absentPasses = matcher.matchesEmpty
     }
 
-    /// Whether a series matches.
+    /// Whether the series with this serial passes the matcher.
     @inline(__always)
     mutating func passes(_ serial: UInt32, in index: borrowing LabelIndex) -> Bool {
         guard let name, let place = index.place(of: serial, name: name) else { return absentPasses }
         return passes(place: place, of: name, in: index)
     }
 
-    /// Whether a value matches.
+    /// Whether a label value passes the matcher; `place` is the value's position among the values of the label `name`.
     @inline(__always)
     mutating func passes(
         place: UInt32,

@@ -3,8 +3,8 @@ internal import MetricsModel
 extension [String] {
     /// The strings in the order of their bytes.
     public func sortedByBytes() -> [String] {
-        // The sort compares string prefixes, which are copied into one array, with the first 16 bytes also held as
-        // integers. Comparing two `String` values takes ten times as long.
+        // The sort compares prefixes of the strings, because comparing two `String` values takes ten times as long. The
+        // prefixes are copied into one array, and their first 16 bytes are also held as integers.
         var bytes: [UInt8] = []
         var keys: [ByteKey] = []
         bytes.reserveCapacity(reduce(0) { $0 + Swift.min($1.utf8.count, ByteKey.size) })

@@ -30,21 +30,23 @@ extension Head {
         return chunk
     }
 
-    /// Moves the open chunk to the closed ones, and merges these if there are enough of them.
+    /// Moves the open chunk to the series' closed chunks, and merges the newest closed chunks if there are enough of
+    /// them.
     mutating func closeOpenChunk(_ number: UInt32) {
         let chunk = takeOpenChunk(number)
         add(merged(chunk, of: number) ?? chunk, to: number)
     }
 
-    /// Adds a chunk to the closed ones.
+    /// Adds a chunk to the series' closed chunks.
     mutating func add(_ chunk: EncodedChunk, to number: UInt32) {
         let record = records[number]
         chunks.insert(chunk, into: &record.pointee.chunks)
     }
 
-    /// Removes the series' newest closed chunks if together with `next` there are enough to merge.
+    /// Removes the series' newest closed chunks and merges them with `next`, if together they are `chunksPerMerge`
+    /// chunks.
     ///
-    /// - Returns: The samples of all of them as one chunk; nil, with nothing changed, if there are too few.
+    /// - Returns: The merged chunk; nil, with nothing changed, if there are too few chunks to merge.
     private mutating func merged(_ next: EncodedChunk, of number: UInt32) -> EncodedChunk? {
         let wanted = settings.chunksPerMerge - 1
         guard wanted > 0 else { return nil }

@@ -5,14 +5,16 @@ public import MetricsModel
 /// Counting an instant vector needs only the newest value of each series, which is far cheaper than reading whole
 /// chunks and label sets.
 extension Head {
-    /// The numbers of some label names; nil for names that no series has.
+    /// The numbers that the label index has assigned to these label names; nil for names that no series has.
     public func nameNumbers(_ names: [String]) -> [UInt32?] { names.map { labelIndex.name($0) } }
 
-    /// Counts the next series that match, and whose newest sample in the search's range is not a staleness marker.
+    /// Continues a search, and counts by group the matching series whose newest sample in the search's range is not a
+    /// staleness marker.
     ///
     /// - Parameters:
     ///   - limit: How many candidates to look at.
-    ///   - names: From ``nameNumbers(_:)``; at most ``SeriesGroup/maximumLabelCount``.
+    ///   - names: The labels to group by, as returned by ``nameNumbers(_:)``; at most
+    ///     ``SeriesGroup/maximumLabelCount``.
     /// - Returns: The groups, in which the same label values may appear several times; nil if the newest sample of any
     ///   series may be a histogram.
     public func groups(
@@ -37,10 +39,10 @@ extension Head {
         return isPlain ? groups : nil
     }
 
-    /// Calls the body for the next series that match and have a float in the search's range.
+    /// Continues a search, and calls the body for each matching series that has a float sample in the search's range.
     ///
-    /// - Parameter body: Gets the time of the newest float, and the group of the series; no group if that float is a
-    ///   staleness marker.
+    /// - Parameter body: Gets the series' fingerprint, the time of its newest float in the range, and its group. The
+    ///   group is nil if that float is a staleness marker.
     /// - Returns: false if the newest sample of a series may be a histogram.
     @inline(__always)
     public func visitNewest(
@@ -122,10 +124,10 @@ public struct SeriesGroup: Sendable {
 
     public let values: Values
     public var count: Int
-    /// The smallest fingerprint of its series.
+    /// The smallest fingerprint among the series in the group.
     package var first: Fingerprint
 
-    /// Adds other series of the same group.
+    /// Adds the series that `other` counts, which must belong to the same group.
     package mutating func add(_ other: SeriesGroup) {
         count += other.count
         first = min(first, other.first)

@@ -146,7 +146,7 @@ extension Head {
         return nil
     }
 
-    /// Prefetches the newest series with a pair, which is looked at first.
+    /// Prefetches the newest series that has a label pair, because probing looks at that series first.
     private func prefetchLatest(_ pair: UInt32) {
         let serial = labelIndex.pairs.latestSerial(with: pair)
         if let number = serial.flatMap({ labelIndex.number(of: $0) }) { records.prefetch(number) }
@@ -161,9 +161,10 @@ extension Head {
         case undecided
     }
 
-    /// Looks for a series that has one of the given pairs and samples in a range.
+    /// Looks for a series that has one of the given label pairs and has samples in the range.
     ///
-    /// - Parameter left: Reduced by the number of series that were looked at.
+    /// - Parameter left: The number of series that the caller may still look at; it is reduced by the number looked at
+    ///   here.
     private func usedSeries(
         _ pairs: ArraySlice<UInt32>,
         in range: TimeRange,
@@ -200,7 +201,9 @@ extension Head {
         return areAllAsked ? .none : .undecided
     }
 
-    /// The timestamp of one of the series' samples in the range; nil unless a chunk begins or ends in the range.
+    /// The timestamp of one of the series' samples in the range, found without decoding any chunk.
+    ///
+    /// It is nil if no chunk begins or ends in the range.
     private func knownSampleTime(of serial: UInt32, in range: TimeRange) -> Int64? {
         guard let number = labelIndex.number(of: serial) else { return nil }
         let record = records[number]
@@ -222,7 +225,7 @@ extension Head {
         labelIndex.number(of: serial).map { hasSamples($0, in: range) } ?? false
     }
 
-    /// Whether so few series have one of the given pairs that all can be looked at.
+    /// Whether the series with any of the given label pairs are few enough to check them all.
     private func areFew(_ pairs: ArraySlice<UInt32>) -> Bool {
         var count = 0
         for pair in pairs {
@@ -232,7 +235,8 @@ extension Head {
         return true
     }
 
-    /// Collects the names or values of the next series.
+    /// Looks at the search's next `limit` candidates, and marks the label names or values of the matching series as
+    /// found.
     private func findInSeries(_ search: inout LabelSearch, limit: Int) {
         let names = labelIndex.pairs.names
         let count = search.name.map { names[Int($0)].pairs.count } ?? names.count

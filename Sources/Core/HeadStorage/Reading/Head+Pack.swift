@@ -1,18 +1,20 @@
 public import ChunkCoding
 public import MetricsModel
 
-/// Reads series into a few large arrays: a query of thousands of series would otherwise spend a third of its time
-/// on allocating and freeing small ones.
+/// Reads series into a few large arrays, the ``SeriesPage`` values.
+///
+/// With small arrays for each series, a query of thousands of series would spend a third of its time on allocating and
+/// freeing them.
 extension Head {
-    /// The next series that match and may have samples in the range, with their chunks, as
-    /// ``select(_:limit:)`` returns them.
+    /// Continues a search, and returns the same series and chunks as ``select(_:limit:)``, packed into pages.
     ///
     /// - Parameter limit: How many candidates to look at.
     public func pack(_ search: inout SeriesSearch, limit: Int) -> [SeriesPage] {
         pack(&search, limit: limit, of: .all, .whole)
     }
 
-    /// Packs only the series in `shards`; `content` selects whether items contain labels, chunks or both.
+    /// Continues a search and packs the matching series that are in `shards`; `content` selects whether the pages
+    /// contain labels, chunks or both.
     public func pack(
         _ search: inout SeriesSearch,
         limit: Int,
@@ -153,9 +155,10 @@ extension Head {
         }
     }
 
-    /// Finds the size of a series; nil if it has no chunks in the range.
+    /// Finds the size that a series will take in a page; nil if it has no chunks in the range.
     ///
-    /// - Parameter room: The remaining bytes; a larger series is only measured, and its chunks are not copied.
+    /// - Parameter room: The bytes that are left in the budget. A larger series is only measured, and its chunks are
+    ///   not copied.
     private func measure(
         _ serial: UInt32,
         _ number: UInt32,

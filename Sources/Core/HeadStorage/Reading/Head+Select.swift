@@ -82,7 +82,7 @@ extension Head {
 
     // MARK: Walking
 
-    /// Calls the body with the next candidates that pass all tests.
+    /// Looks at the search's next `limit` candidates, and calls the body with each one that passes all matchers.
     @inline(__always)
     func visit(
         _ search: inout SeriesSearch,
@@ -112,8 +112,8 @@ extension Head {
 
     /// Whether a series has samples in a range.
     ///
-    /// A chunk is decoded only if it reaches over both ends of the range; otherwise its first or last time
-    /// decides.
+    /// A chunk is decoded only if it begins before the range and ends after it. For any other chunk, the first and last
+    /// timestamps give the answer.
     func hasSamples(_ number: UInt32, in range: TimeRange) -> Bool {
         let record = records[number]
         // `newest` covers samples of all kinds, so a range that starts after it contains none.

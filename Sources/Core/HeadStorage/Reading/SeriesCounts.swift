@@ -5,7 +5,7 @@ public import MetricsModel
 /// A count is made when it is first needed, and kept up to date when series are added or removed. A head
 /// without such limits counts nothing, and appending samples is not affected.
 struct SeriesCounts {
-    /// Number of series for each metric; the key is the metric name's pair in the label index.
+    /// The number of series of each metric, keyed by the number that the label index has for its `__name__` label pair.
     private var metrics: [UInt32: Int] = [:]
     /// The label sets that are counted.
     ///
@@ -20,7 +20,8 @@ struct SeriesCounts {
 
     mutating func startMetric(_ pair: UInt32, at count: Int) { metrics[pair] = count }
 
-    /// Forgets the counts by metric, because the label pairs get new numbers.
+    /// Forgets the counts by metric, because a rebuild of the label index gives new numbers to the label pairs that are
+    /// their keys.
     mutating func forgetMetrics() { metrics = [:] }
 
     func areCounted(_ wanted: [Labels]) -> Bool { sets == wanted }
@@ -34,7 +35,8 @@ struct SeriesCounts {
 
     /// Records that a series was added or removed.
     ///
-    /// - Parameter metric: The series' pair with the name `__name__`; nil if it has none.
+    /// - Parameter metric: The number of the series' `__name__` label pair in the label index; nil if it has no such
+    ///   label.
     mutating func change(by step: Int, metric: UInt32?, key: UnsafeBufferPointer<UInt8>) {
         if let metric, let count = metrics[metric] { metrics[metric] = count + step }
         guard !sets.isEmpty else { return }

@@ -3,7 +3,9 @@ public import ChunkCoding
 internal import MetricsModel
 
 extension SeriesPage {
-    /// For each item, a hash of its fingerprint and its chunks; the same with and without labels.
+    /// For each series in the page, a hash of its fingerprint and its chunks.
+    ///
+    /// The hash is the same whether or not the page contains labels.
     public var checksums: [UInt64] {
         bytes.withUnsafeBytes { bytes in
             var start = 0

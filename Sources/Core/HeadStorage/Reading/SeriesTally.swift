@@ -2,7 +2,8 @@ public import MetricsModel
 
 /// Collects the labels of a head's series in columns, for counting them.
 ///
-/// The result is split into pieces of limited size. Each piece stores a label once, and no strings are compared.
+/// The result is split into pieces, which are ``LabelColumns`` of limited size. Each piece stores each distinct label
+/// once. Labels are recognised by their numbers in the head, so no strings are compared.
 public struct SeriesTally: Sendable {
     /// The pieces that are complete.
     private var pieces: [LabelColumns] = []
@@ -10,13 +11,14 @@ public struct SeriesTally: Sendable {
     private var columns = LabelColumns()
     /// For each label pair of the head, its number in the current piece plus one; 0 if the piece lacks the pair.
     private var numbers: [UInt32] = []
-    /// Pairs of the current piece.
+    /// The head's numbers of the label pairs that the current piece contains.
     private var pairs: [UInt32] = []
     /// Labels of the series that is being added.
     private var current: [UInt32] = []
     /// Number of chunks that overlap the range.
     public private(set) var chunkCount = 0
-    /// The time range from the first time of these chunks to one past the last; empty if there are none.
+    /// The time range from the earliest timestamp of the counted chunks to one past the latest; empty if no chunk was
+    /// counted.
     public private(set) var range = TimeRange(start: 0, end: 0)
 
     public init() {}
@@ -39,7 +41,7 @@ public struct SeriesTally: Sendable {
         current.removeAll(keepingCapacity: true)
     }
 
-    /// Adds a label to the series if the current piece already has it.
+    /// Adds a label to the series if the current piece already contains that label, and returns whether it did.
     @inline(__always)
     fileprivate mutating func addKnown(_ pair: UInt32) -> Bool {
         let number = numbers[Int(pair)]
@@ -48,7 +50,7 @@ public struct SeriesTally: Sendable {
         return true
     }
 
-    /// Adds a label that the current piece does not have to the piece and to the series.
+    /// Adds a label to the series and to the current piece, which must not contain that label yet.
     fileprivate mutating func add(
         _ pair: UInt32,
         name: UnsafeBufferPointer<UInt8>,

@@ -32,7 +32,7 @@ struct CellArena: ~Copyable, @unchecked Sendable {
     }
 
     private struct Page {
-        /// nil if the page was freed.
+        /// The memory of the page's cells; nil if the page was freed.
         var memory: UnsafeMutableRawPointer?
         var capacity: UInt32 = 0
         var used: UInt32 = 0
@@ -118,7 +118,7 @@ struct CellArena: ~Copyable, @unchecked Sendable {
     ///
     /// - Parameters:
     ///   - memory: The page that a cell was just taken from.
-    ///   - next: The page's next free cell.
+    ///   - next: The index of that page's next free cell, plus one; 0 if its list of free cells is empty.
     @inline(__always)
     private func prefetchNext(_ memory: UnsafeMutableRawPointer, _ next: UInt32) {
         guard next == 0 else {

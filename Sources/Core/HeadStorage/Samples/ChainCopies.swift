@@ -9,7 +9,7 @@ struct ChainCopies {
     private struct Copy {
         /// The next cell to copy.
         var cell: UInt32
-        /// Where its bytes go.
+        /// The address to which the bytes of `cell` are copied.
         var target: UnsafeMutableRawPointer
         /// Bytes to copy from this cell on.
         var left: Int

@@ -1,12 +1,12 @@
 internal import ChunkCoding
 internal import Glibc
 
-/// Chunks that are complete.
+/// Stores the closed chunks of a head, which take no more samples.
 ///
 /// Their bytes are in the cells of an arena.
 ///
-/// A chunk is a chain of cells with a header in front, and is named by its first cell. The chunks of a series
-/// form a list in descending order of their start, so that a search begins at the newest one.
+/// A chunk is a chain of cells with a header in front, and is identified by the number of its first cell. The chunks of
+/// a series form a list in descending order of their start, so that a search begins at the newest one.
 struct ClosedChunks: ~Copyable {
     /// The cells of all chunks; open chunks take theirs from here, too.
     var arena = CellArena()
@@ -22,7 +22,8 @@ struct ClosedChunks: ~Copyable {
         var count: UInt32
         /// The ``HeadCut/mark`` of the cut that the chunk belongs to; 0 if none.
         var cut: UInt32
-        /// The longest time in ms from the first to the last sample among this chunk and all older ones.
+        /// The longest span in ms of this chunk or any older one, where a span is the time from a chunk's first to its
+        /// last sample.
         ///
         /// It saturates at `UInt32.max`, which is treated as unbounded.
         var longestSpan: UInt32

@@ -250,7 +250,7 @@ public struct ExemplarRing: Sendable {
         }
     }
 
-    /// Marks exemplars of ``pending(before:)`` as stored.
+    /// Marks exemplars that ``pending(before:)`` returned as stored in a block.
     ///
     /// - Parameter stored: For each series, the times of its first and last stored exemplar.
     public mutating func markStored(

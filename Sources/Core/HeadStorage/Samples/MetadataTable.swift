@@ -119,7 +119,7 @@ public struct MetadataTable: Sendable {
 
     // MARK: Log
 
-    /// The oldest log segment that contains an entry which no later segment has; nil if there are no entries.
+    /// The oldest log segment that holds the latest copy of any entry; nil if there are no entries.
     public var oldestSegmentNeeded: UInt64? {
         metrics.values.lazy.joined().map(\.segment).min()
     }

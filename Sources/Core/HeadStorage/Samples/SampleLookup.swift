@@ -7,7 +7,7 @@ internal import MetricsModel
 /// Without it, each such sample decodes all chunks around its timestamp, and samples in random order take quadratic
 /// time. It never changes a result, and is emptied whenever samples leave memory.
 struct SampleLookup {
-    /// The samples of one series in one window.
+    /// Identifies the lookup table for one series and one window.
     struct Key: Hashable {
         let series: UInt32
         let window: Int64
@@ -36,7 +36,8 @@ struct SampleLookup {
         private let isHistogram: Bool
     }
 
-    /// The initial limit on the entries of all tables together; each lookup raises the limit by its weight.
+    /// The initial limit on the entries of all tables together; ``countLookup(weight:)`` raises the limit with each
+    /// lookup.
     private static let freeCount = 1 << 17
     /// The estimated size of an entry in bytes, including unused table capacity.
     private static let entrySize = 48
@@ -91,7 +92,8 @@ struct SampleLookup {
         }
     }
 
-    /// Adds an out-of-order sample, if a table covers its time.
+    /// Adds an out-of-order sample to the table for `key`, if that table exists and is complete up to the sample's
+    /// timestamp.
     mutating func add(_ value: @autoclosure () -> Digest, at timestamp: Int64, _ key: Key) {
         guard !tables.isEmpty, let through = tables[key]?.through, timestamp <= through else {
             return
@@ -152,7 +154,7 @@ struct SampleLookup {
 extension SampleLookup.Digest {
     init(_ value: Double) { self.init(bits: value.bitPattern, isHistogram: false) }
 
-    /// Hashes all that ``Histogram/isIdentical(to:)`` compares.
+    /// Hashes all fields that ``Histogram/isIdentical(to:)`` compares.
     init(_ histogram: Histogram) {
         var hash = UInt64(truncatingIfNeeded: histogram.schema)
         func add(_ list: [some BitwiseCopyable]) {

@@ -1,6 +1,6 @@
 /// Encodes and decodes base64 (RFC 4648).
 package enum Base64 {
-    /// The digits for 62 and 63: `+/`, `-_`, or both pairs.
+    /// The characters that stand for the values 62 and 63: `+/`, `-_`, or either pair.
     package enum Alphabet { case standard, url, either }
 
     private static let digits = Array(

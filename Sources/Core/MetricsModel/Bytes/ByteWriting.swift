@@ -1,4 +1,4 @@
-/// The fields that our formats have in common; ``ByteReader`` reads them.
+/// Appends the fields that Engram's binary formats have in common; ``ByteReader`` reads them.
 extension [UInt8] {
     /// Appends a base-128 varint, least significant group first.
     @inlinable
@@ -12,7 +12,7 @@ extension [UInt8] {
         appendVarint(ZigZag.encode(value))
     }
 
-    /// Appends a number in its own width, least significant byte first.
+    /// Appends all bytes of a fixed-width integer, least significant byte first.
     @inlinable
     package mutating func appendFixed(_ value: some FixedWidthInteger) {
         Swift.withUnsafeBytes(of: value.littleEndian) { append(contentsOf: $0) }

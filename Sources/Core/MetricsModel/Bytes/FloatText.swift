@@ -15,9 +15,9 @@ package enum FloatText {
         return digits.sign + digits.plain
     }
 
-    /// The shortest exact decimal, with an exponent below 1e-6 and from 1e21 on.
+    /// The shortest exact decimal, written with an exponent if the magnitude is below 1e-6 or at least 1e21.
     ///
-    /// The HTTP API uses it.
+    /// The HTTP API uses this format.
     package static func api(_ value: Double) -> String {
         if let special = special(value) { return special }
         let digits = Digits(value)
@@ -25,7 +25,8 @@ package enum FloatText {
             + ((-6..<21).contains(digits.exponent) ? digits.plain : digits.scientific)
     }
 
-    /// The shortest exact decimal, with an exponent below 1e-4 and from 1e6 on, like Go's `%v` and `%g`.
+    /// The shortest exact decimal, written with an exponent if the magnitude is below 1e-4 or at least 1e6, like Go's
+    /// `%v` and `%g`.
     package static func general(_ value: Double) -> String {
         if let special = special(value) { return special }
         let digits = Digits(value)
@@ -73,7 +74,7 @@ package enum FloatText {
     /// The fewest digits that read back as the same finite float.
     private struct Digits {
         let sign: String
-        /// The digits, without zeros at either end, except for zero itself.
+        /// The digits without leading or trailing zeros; the number zero has the single digit 0.
         let digits: [UInt8]
         /// The power of ten of the first digit.
         let exponent: Int

@@ -2,11 +2,11 @@ internal import CHashing
 
 /// The 128-bit identifier of one series of one tenant.
 ///
-/// How it is computed must never change.
+/// It is the XXH3-128 of the series key (``Labels/key``), seeded with the XXH3-64 of the tenant's name. This
+/// computation must never change, because stored digests and all other processes depend on it; a golden test checks it.
 ///
-/// It is the XXH3-128 of the series key (``Labels/key``), seeded with the XXH3-64 of the tenant's name. Stored
-/// digests and all other processes depend on it, so a golden test checks it. Two series of one tenant have the
-/// same fingerprint with a probability of 2⁻¹²⁸, any two of a billion series with about 10⁻²¹.
+/// Two series of one tenant have the same fingerprint with a probability of 2⁻¹²⁸. Among a billion series, the
+/// probability of any collision is about 10⁻²¹.
 public struct Fingerprint: Sendable, Hashable, Comparable, BitwiseCopyable {
     // Messages copy both halves as they are in memory, so the order of these fields matters.
     public var high: UInt64

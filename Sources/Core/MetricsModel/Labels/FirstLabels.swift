@@ -1,4 +1,4 @@
-/// Keeps the smallest label sets in sort order, up to a limit, from an unordered stream.
+/// Keeps the `limit` label sets that sort first, out of label sets that are added in any order.
 package struct FirstLabels: Sendable {
     private let limit: Int
     private var candidates: [Labels] = []
@@ -8,7 +8,7 @@ package struct FirstLabels: Sendable {
     /// - Parameter limit: At least 1.
     package init(limit: Int) { self.limit = limit }
 
-    /// The approximate number of bytes that are kept.
+    /// The approximate size in bytes of the label sets that are currently stored.
     package private(set) var size = 0
 
     /// Adds a label set; it may have been added before.

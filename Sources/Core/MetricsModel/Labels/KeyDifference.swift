@@ -27,7 +27,7 @@ package struct KeyDifference {
         self.suffix = suffix
     }
 
-    /// Compares eight bytes.
+    /// Whether the eight bytes of `key` at `offset` equal the eight bytes of `before` at `offsetBefore`.
     private static func areEqual(
         _ key: UnsafeRawBufferPointer,
         _ offset: Int,

@@ -1,6 +1,7 @@
 /// The labels of some series in columns: each distinct label once, and for each series the indexes of its labels.
 ///
-/// It is meant for counting or comparing the labels of many series, because it needs no strings for a series.
+/// It is meant for counting or comparing the labels of many series, because no strings have to be created for each
+/// series.
 public struct LabelColumns: Sendable, Equatable {
     /// Names and values of the distinct labels without separators: the first name, its value, the second name,
     /// and so on.
@@ -60,9 +61,9 @@ public struct LabelColumns: Sendable, Equatable {
         return key
     }
 
-    /// Adds a distinct label.
+    /// Adds a label to the distinct labels.
     ///
-    /// The caller must know that it is not there yet.
+    /// The caller must ensure that the label has not been added before.
     ///
     /// - Returns: The index of the label.
     public mutating func addLabel(
@@ -76,7 +77,7 @@ public struct LabelColumns: Sendable, Equatable {
         return UInt32(labelCount - 1)
     }
 
-    /// Adds a series with labels that are already there, in order of their names.
+    /// Adds a series, given the indexes of its labels in order of their names; the labels must have been added before.
     public mutating func addSeries(_ fingerprint: Fingerprint, _ labels: some Sequence<UInt32>) {
         labelNumbers.append(contentsOf: labels)
         fingerprints.append(fingerprint)

@@ -1,7 +1,7 @@
 /// Collects series in ``LabelColumns`` of limited size; see ``LabelColumns/isFull``.
 ///
-/// Each label is first compared with the label of the previous series at the same position. Only if they differ
-/// is it looked up.
+/// Each label is first compared with the previous series' label at the same position. It is looked up among all
+/// distinct labels only if the two differ.
 public struct LabelColumnsBuilder: Sendable {
     private var columns = LabelColumns()
     private var numbers: [[UInt8]: UInt32] = [:]

@@ -87,11 +87,13 @@ public struct LabelMatcher: Sendable, Hashable {
         Fingerprint(seed: valueSeed, key: UnsafeRawBufferPointer(value))
     }
 
-    /// A matcher that stops testing values once a read has to end, so that every loop over values ends quickly.
+    /// Returns a matcher that stops testing values once the query has to end, so that every loop over values ends
+    /// quickly.
     ///
     /// From then on no value passes. The caller must discard the result; see ``wasInterrupted``.
     ///
-    /// - Parameter isOver: Once it has returned true, it must keep returning true.
+    /// - Parameter isOver: Returns whether the query has to end. Once it has returned true, it must keep returning
+    ///   true.
     package func interruptible(by isOver: @escaping @Sendable () -> Bool) -> LabelMatcher {
         guard isCostly else { return self }
         var matcher = self

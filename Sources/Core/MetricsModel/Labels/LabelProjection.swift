@@ -2,7 +2,7 @@
 public struct LabelProjection: Sendable, Hashable {
     private let names: LabelNameSet
     private let keeps: Bool
-    /// Names that are removed in any case.
+    /// The label names that are always removed, even if they are among the names to keep.
     private var dropped: LabelNameSet?
 
     /// Keeps only the labels with the given names.
@@ -33,12 +33,12 @@ public struct LabelProjection: Sendable, Hashable {
     /// Whether no label is kept, whatever labels a series has.
     public var isEmpty: Bool { keeps && names.isEmpty }
 
-    /// Appends the labels of a canonical key that are kept.
+    /// Appends to `result` those labels of a canonical key that the projection keeps.
     public func project(_ key: UnsafeBufferPointer<UInt8>, into result: inout [UInt8]) {
         guard !isEmpty else { return }
         var cursor = LabelCursor(key)
         var begin = 0
-        // A key has each name once: after the last one that is kept, the rest need not be read.
+        // A key has each name only once, so reading can stop as soon as all names to keep have been found.
         var left = keeps ? names.count : .max
         while left > 0, let (name, _) = cursor.next() {
             if names.contains(name) == keeps {

@@ -1,6 +1,7 @@
 extension Labels: Comparable {
-    /// The order of series in results: by first name, first value, second name, and so on; a prefix comes
-    /// first.
+    /// Orders label sets as in query results: by first name, first value, second name, and so on.
+    ///
+    /// A label set that is a prefix of another one comes first.
     public static func < (left: Labels, right: Labels) -> Bool { left.order(to: right) < 0 }
 
     /// Negative if these labels come before the others, zero if they are equal.

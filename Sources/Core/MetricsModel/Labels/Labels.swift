@@ -24,9 +24,9 @@ public struct Labels: Sendable, Hashable {
         self.key = key
     }
 
-    /// Sorts and encodes pairs.
+    /// Sorts and encodes (name, value) pairs.
     ///
-    /// Pairs with an empty value are ignored; of equal names the last one counts.
+    /// Pairs with an empty value are ignored. If a name occurs more than once, its last value is used.
     public init(_ pairs: some Sequence<(String, String)>) {
         var builder = LabelsBuilder()
         for (name, value) in pairs { builder.set(name, value) }

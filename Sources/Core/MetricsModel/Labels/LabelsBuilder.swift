@@ -60,7 +60,7 @@ public enum SeriesKey {
 
     /// Appends a copy of a key with one label added or replaced.
     ///
-    /// An empty value removes it.
+    /// An empty value removes the label.
     public static func copy(
         _ key: UnsafeBufferPointer<UInt8>,
         setting name: UnsafeBufferPointer<UInt8>,

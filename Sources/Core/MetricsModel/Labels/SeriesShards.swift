@@ -13,7 +13,8 @@ public struct SeriesShards: Sendable, Hashable {
         numbers.contains(Int(truncatingIfNeeded: fingerprint.high &>> UInt64(64 - Self.bitCount)))
     }
 
-    /// Parts of about equal size, in order; fewer if there are not enough shards.
+    /// Divides these shards into `count` consecutive parts of about equal size, or into fewer parts if there are not
+    /// enough shards.
     public func divided(into count: Int) -> [SeriesShards] {
         let count = min(count, numbers.count)
         func start(_ part: Int) -> Int { numbers.lowerBound + numbers.count * part / count }

@@ -2,12 +2,13 @@
 struct LiteralSet: BitwiseCopyable {
     /// The literals in order of length; those of the same length are sorted.
     private let bytes: UnsafeBufferPointer<UInt8>
-    /// For each length, the position of its first literal in ``bytes``, and finally the end.
+    /// For each length, the offset in ``bytes`` of the first literal of that length; a last entry holds the size of
+    /// ``bytes``.
     private let starts: UnsafeBufferPointer<Int>
     private let hasEmpty: Bool
     private let foldsCase: Bool
 
-    /// - Parameter literals: In lower case if `foldsCase`.
+    /// - Parameter literals: The bytes of each literal, which must be in lower case if `foldsCase` is true.
     init(_ literals: [[UInt8]], foldsCase: Bool, in memory: PatternMemory) {
         let sorted = Set(literals).sorted {
             $0.count != $1.count ? $0.count < $1.count : $0.lexicographicallyPrecedes($1)

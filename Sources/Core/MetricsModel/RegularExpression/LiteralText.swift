@@ -6,7 +6,7 @@ struct LiteralText: Hashable, Sendable {
 
     /// Whether case matters.
     enum Casing {
-        /// There are no letters, so it does not matter.
+        /// The text has no letters, so case does not matter.
         case none
         case counts
         /// ASCII letters match regardless of case; there are no other letters.

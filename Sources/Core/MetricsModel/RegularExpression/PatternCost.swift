@@ -110,7 +110,7 @@ package struct PatternCost {
         }
     }
 
-    /// Skips what follows a backslash, and returns its number of instructions.
+    /// Skips the escape sequence that follows a backslash, and returns the estimated number of RE2 instructions for it.
     private mutating func skipEscape() -> Int {
         guard let letter = rest.popFirst().map({ Unicode.Scalar($0) }) else { return 0 }
         let isUnicodeClass = letter == "p" || letter == "P"
@@ -128,7 +128,7 @@ package struct PatternCost {
         return Self.unicodeClassInstructions
     }
 
-    /// Skips a character class, and returns its number of instructions.
+    /// Skips a character class, and returns the estimated number of RE2 instructions for it.
     private mutating func readClass() -> Int {
         var count = 10
         if rest.first == UInt8(ascii: "^") { rest.removeFirst() }

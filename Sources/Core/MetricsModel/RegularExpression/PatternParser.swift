@@ -162,7 +162,7 @@ struct PatternParser {
         }
     }
 
-    /// Every shape on the left followed by every shape on the right.
+    /// Concatenates every shape in `left` with every shape in `right`.
     private mutating func product(
         _ left: [PatternShape],
         _ right: [PatternShape]

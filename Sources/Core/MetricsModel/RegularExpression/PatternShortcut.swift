@@ -13,8 +13,7 @@ final class PatternShortcut: @unchecked Sendable {
     /// Bytes that every matching text begins with.
     let literalPrefix: [UInt8]
     let matchesEverything: Bool
-    /// Whether a text with other characters than ASCII may match because of case folding, which only RE2 can
-    /// tell.
+    /// Whether a text with non-ASCII characters may match because of case folding; only RE2 can decide such a match.
     private let foldsBeyondASCII: Bool
     private let exact: LiteralSet
     private let folded: LiteralSet

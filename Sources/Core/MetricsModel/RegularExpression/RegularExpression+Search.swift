@@ -17,12 +17,13 @@ extension RegularExpression {
 
     /// The text with every match replaced.
     ///
-    /// An empty match counts, unless it directly follows another match.
+    /// An empty match is replaced too, unless it directly follows another match.
     ///
     /// - Parameters:
-    ///   - template: Refers to groups as ``ReplacementTemplate`` does.
-    ///   - willSearch: Called before each search with the bytes that it may have to read, and with the size of the result
-    ///     so far. Every search may read the whole rest of the text, so the time can be quadratic.
+    ///   - template: The replacement, which may refer to groups as described in ``ReplacementTemplate``.
+    ///   - willSearch: Called before each search with the number of bytes that the search may have to read, and with
+    ///     the size of the result so far. Every search may read the whole rest of the text, so the time can be
+    ///     quadratic.
     package func replacingMatches(
         in text: String,
         with template: String,

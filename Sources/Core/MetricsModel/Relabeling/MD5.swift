@@ -1,6 +1,6 @@
 /// The MD5 hash of RFC 1321, by which Prometheus defines `hashmod`.
 enum MD5 {
-    /// The last eight of the sixteen bytes as a number, most significant byte first.
+    /// The last eight bytes of the message's 16-byte hash as a number, most significant byte first.
     static func lastHalf(of message: [UInt8]) -> UInt64 {
         let (_, _, c, d) = digest(message)
         return UInt64(c.byteSwapped) << 32 | UInt64(d.byteSwapped)

@@ -1,6 +1,6 @@
 /// One relabelling rule of Prometheus as configured; ``Relabeling`` applies it.
 public struct RelabelRule: Sendable, Hashable {
-    /// The names are those of Prometheus.
+    /// What a rule does; the actions have the same names as in Prometheus.
     public enum Action: String, Sendable, CaseIterable {
         /// Sets the target label to the replacement if the source labels match.
         case replace

@@ -178,7 +178,7 @@ private struct RelabeledSet {
     private(set) var pairs: [(name: String, value: String)] = []
     private(set) var hasLargeValue = false
 
-    /// nil if a name or value is not valid UTF-8.
+    /// Decodes a series key; returns nil if a name or value is not valid UTF-8.
     init?(_ key: UnsafeBufferPointer<UInt8>) {
         var cursor = LabelCursor(key)
         while let (name, value) = cursor.next() {
