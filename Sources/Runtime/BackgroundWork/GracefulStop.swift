@@ -28,9 +28,10 @@ package enum GracefulStop {
         }
     }
 
-    /// Cancels work that is still under way some time after the process was told to stop, and drops its result.
+    /// Runs `work`, and cancels it and drops its result if it outlasts the grace period after the process is told to
+    /// stop.
     ///
-    /// - Parameter delay: Sleeps for the grace period.
+    /// - Parameter delay: A closure that sleeps for the grace period.
     package static func abandoning<Value: Sendable>(
         after delay: @escaping @Sendable () async throws -> Void,
         _ work: @escaping @Sendable () async throws -> Value

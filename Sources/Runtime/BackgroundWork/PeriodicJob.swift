@@ -26,9 +26,9 @@ package struct PeriodicJob {
         self.clock = clock
     }
 
-    /// Runs the rounds, which may keep their state in variables of the caller.
+    /// Calls `round` repeatedly; the closure may read and change variables of the caller.
     ///
-    /// - Parameter isDone: Ends the job early; it is called after each round.
+    /// - Parameter isDone: Whether to end the job early; it is evaluated after each round.
     package func run(
         until isDone: @autoclosure @escaping () -> Bool = false,
         _ round: @escaping () async -> Void

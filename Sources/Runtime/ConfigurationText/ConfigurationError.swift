@@ -10,7 +10,7 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
     case unknownFlag(flag: String, suggestion: String?)
     /// A flag that only other executables have.
     case flagOfOtherExecutable(flag: String, executable: Executable, others: [Executable])
-    /// A flag at the end of the line, or followed by another flag.
+    /// A flag that needs a value, but is the last argument or is followed by another flag.
     case missingValue(flag: String)
     /// A value for a flag that takes none.
     case unexpectedValue(flag: String)
@@ -112,7 +112,7 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
 package enum ValueSource: Sendable, Equatable, CustomStringConvertible {
     case flag(String)
     case environment(variable: String)
-    /// `line` starts at 1.
+    /// A line of a file; line numbers start at 1.
     case file(path: String, line: Int)
     case standard
 

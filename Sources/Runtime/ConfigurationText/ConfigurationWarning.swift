@@ -5,7 +5,7 @@ package struct ConfigurationWarning: Sendable, Equatable, CustomStringConvertibl
     package let source: ValueSource
     /// The number of other locations in the file with the same warning.
     package internal(set) var otherLocationCount = 0
-    /// The meaning of the setting in Engram, and the line to write instead.
+    /// The message, such as what the setting means in Engram and what to write instead.
     package let text: String
 
     package init(key: String, source: ValueSource, text: String) {

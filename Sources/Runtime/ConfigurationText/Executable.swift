@@ -2,11 +2,11 @@
 package enum Executable: String, Sendable, CaseIterable, Comparable {
     /// Every role in one process on an embedded store.
     case engram
-    /// The write path.
+    /// The distributor of a cluster, which receives writes.
     case distributor = "engram-distributor"
-    /// Recent data.
+    /// The ingester of a cluster, which holds recent samples.
     case ingester = "engram-ingester"
-    /// Queries.
+    /// The querier of a cluster, which answers queries.
     case querier = "engram-querier"
 
     /// The executables of a cluster, which share one store and one ring.

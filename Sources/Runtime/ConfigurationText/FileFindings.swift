@@ -9,7 +9,7 @@ package struct FileFindings {
     /// The total number of errors, including those beyond ``maximumCount``.
     package private(set) var mistakeCount = 0
     private var mistakes: [ConfigurationError] = []
-    /// Positions in ``warnings`` by their texts.
+    /// The index in ``warnings`` of each warning, keyed by its text.
     private var known: [String: Int] = [:]
 
     package init() {}
@@ -19,7 +19,7 @@ package struct FileFindings {
         if mistakes.count < Self.maximumCount { mistakes.append(mistake()) }
     }
 
-    /// Adds a warning; the same text for several places of the file is one warning.
+    /// Adds a warning; if a warning with the same text exists, only its count of other locations is increased.
     package mutating func warn(_ key: String, _ source: ValueSource, _ text: String) {
         if let index = known[text] {
             warnings[index].otherLocationCount += 1

@@ -5,7 +5,7 @@ package struct PropertyText<Settings>: Sendable {
     /// A description of the accepted type and range.
     package let expectation: String
     package let form: ValueForm
-    /// Reads a text into the property.
+    /// Parses a text, and assigns the value to the property in the given settings.
     package let assign: @Sendable (String, inout Settings) throws(ValueRefusal) -> Void
     /// Formats the property's value in the given settings, with passwords masked.
     package let text: @Sendable (Settings) -> String

@@ -15,7 +15,7 @@ package final class LimitsInForce: Sendable {
         var reasons: [String]
     }
 
-    /// The working state, which updates modify one at a time under a lock.
+    /// The mutable state; updates hold its lock, so they run one at a time.
     ///
     /// Readers use a copy and do not wait.
     private struct Work {
@@ -34,7 +34,8 @@ package final class LimitsInForce: Sendable {
             "A number for the limits of single tenants; equal in all processes that have the same."
     )
 
-    /// Whether the retention of a tenant is certain, which it must be before anything is deleted.
+    /// The facts that decide whether a tenant's retention is known for certain, which it must be before anything is
+    /// deleted.
     private struct Certainty {
         /// Whether the limits in the store have been read.
         var isStoreRead = false
@@ -60,8 +61,8 @@ package final class LimitsInForce: Sendable {
 
     /// How long a tenant's samples are kept; nil while that is not certain.
     ///
-    /// Nothing is deleted before the limits in the store have been read, nor while those of the tenant are not fully
-    /// understood: they may ask for a longer retention.
+    /// It is not certain before the limits in the store have been read, or while the tenant's stored limits are not
+    /// fully understood. Those limits may ask for a longer retention, so nothing may be deleted yet.
     package func retention(of tenant: TenantID) -> RetentionPolicy? {
         let isCertain = certainty.withLock { $0.isStoreRead && !$0.refused.contains(tenant) }
         return isCertain ? table.limits(for: tenant).retentionPolicy : nil
@@ -88,9 +89,9 @@ package final class LimitsInForce: Sendable {
 
     /// Applies override rows from the store, unless newer versions are already in force.
     ///
-    /// - Parameter version: nil if `rows` is only a subset of the store's rows. Otherwise `rows` is complete, and
-    ///   overrides the stored limits in force whose version is at most `version`: they are replaced by the tenant's row
-    ///   even if that row is older, and removed if the tenant has no row.
+    /// - Parameter version: nil if `rows` is only a subset of the store's rows. Otherwise `rows` is complete, and it
+    ///   supersedes all stored limits in force whose version is at most `version`. Such limits are replaced by the
+    ///   tenant's row even if that row is older, and are removed if the tenant has no row.
     /// - Returns: Rows that are not fully understood.
     func apply(
         stored rows: [TenantOverridesRow],

@@ -36,7 +36,7 @@ package struct TenantOverrides: Sendable, Equatable {
     package struct Entry: Sendable, Equatable {
         /// All limits of the tenant, defaults included.
         var limits: TenantLimits
-        /// Names of the limits that are set for it, such as `lateWindow`.
+        /// The names of the limits that are overridden for the tenant, such as `lateWindow`.
         var names: Set<String>
         /// The sources of the limits that are not from the file.
         var sources: [String: Source] = [:]

@@ -44,7 +44,8 @@ package struct ControlGroup: Equatable {
         guard fields.count == 3 else { return [] }
         let (controllers, path) = (fields[1].split(separator: ","), fields[2].split(separator: "/"))
         return mounts.filter { $0.has(controllers) }.flatMap { mount in
-            // A group outside of the mounted part cannot be read, but the root of that part can.
+            // If the group is outside the mounted part of the hierarchy, it cannot be read, so only the root of the
+            // mount is used.
             let isInside = path.starts(with: mount.root) && !path.contains("..")
             let below = isInside ? Array(path.dropFirst(mount.root.count)) : []
             return (0...below.count).map {

@@ -2,7 +2,7 @@ import Glibc
 
 /// The exit status of a process.
 package enum ExitCode: Int32, Sendable {
-    /// A graceful stop, or printed text such as that of `--help`.
+    /// The process stopped gracefully, or only had to print a text such as that of `--help`.
     case success = 0
     /// A failure while running.
     case failure = 1

@@ -51,7 +51,7 @@ package struct HostFacts: Sendable {
         return address(among: found)
     }
 
-    /// Prefers IPv4, and skips addresses that are valid only on one link.
+    /// Chooses the first IPv4 address, or else the first IPv6 address; link-local addresses are skipped.
     static func address(among found: [String]) -> String? {
         let routed = found.filter { !$0.hasPrefix("fe80:") && !$0.hasPrefix("169.254.") }
         return routed.first { !$0.contains(":") } ?? routed.first

@@ -1,23 +1,23 @@
 import Synchronization
 
-/// Whether the process is ready: it is when all of its named conditions are.
+/// Tracks whether the process is ready, which it is when all of its named conditions are ready.
 package final class Readiness: Sendable {
     /// The state of one condition.
     package enum Condition: Sendable, Equatable {
         case ready
-        /// The reason is one line for operators.
+        /// The condition is not met; `reason` explains this to operators in one line.
         case notReady(reason: String)
     }
 
     private let conditions: Mutex<[String: @Sendable () -> Condition]>
 
-    /// - Parameter names: Conditions that are not ready until they are set.
+    /// - Parameter names: The names of the conditions that start as not ready, and stay so until they are set.
     package init(waitingFor names: [String] = []) {
         conditions = Mutex([:])
         for name in names { set(name, .notReady(reason: "starting")) }
     }
 
-    /// Sets a condition, which may be a new one.
+    /// Sets the state of a condition, and adds the condition if its name is new.
     package func set(_ name: String, _ condition: Condition) { follow(name) { condition } }
 
     /// Registers a closure that computes a condition at each readiness check; it must not block.

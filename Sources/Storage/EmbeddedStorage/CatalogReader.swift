@@ -29,7 +29,8 @@ final class CatalogReader: Sendable {
         self.foreignChangesWithin = foreignChangesWithin
     }
 
-    /// The rows of a range, if they are in memory and the file has not changed since.
+    /// Returns the tenant's cached catalog rows that overlap a time range; nil if they are not cached or the file has
+    /// changed.
     ///
     /// Waits only for other calls that read rows.
     func known(_ tenant: TenantID, _ range: TimeRange) throws -> [BlockRecord]? {

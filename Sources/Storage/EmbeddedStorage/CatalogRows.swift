@@ -16,7 +16,8 @@ struct CatalogRows {
         var rows: [BlockRecord]
     }
 
-    /// Whether the rows of a range are in memory, whatever their version.
+    /// Whether the tenant's catalog rows for a time range are cached, even if they are from an older version of the
+    /// file.
     func covers(_ tenant: TenantID, _ range: TimeRange) -> Bool {
         tenants[tenant]?.range.includes(range) == true
     }
@@ -53,7 +54,8 @@ struct CatalogRows {
 
     /// Caches a tenant's rows for a range.
     ///
-    /// Rows of another version are removed; if there are too many rows, all others are removed.
+    /// The whole cache is emptied first if it holds rows of another file version, or if it would exceed
+    /// ``maximumCount``.
     mutating func keep(
         _ rows: [BlockRecord],
         of tenant: TenantID,

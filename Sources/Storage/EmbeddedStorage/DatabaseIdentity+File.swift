@@ -2,9 +2,10 @@ internal import ClusterInterface
 internal import Glibc
 
 extension DatabaseIdentity {
-    /// The identity of an SQLite file.
+    /// Derives the identity of an SQLite file from its inode, its device and the kernel's boot ID.
     ///
-    /// A copy has another inode. A snapshot of the disk has the same inode, but another device or kernel boot ID.
+    /// A copy of the file has a different inode. In a snapshot of the disk it has the same inode, but the device or the
+    /// boot ID differs.
     init(file path: String) throws(StoreError) {
         var status = stat()
         guard stat(path, &status) == 0 else {

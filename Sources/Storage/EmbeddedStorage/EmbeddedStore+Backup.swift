@@ -39,7 +39,7 @@ extension EmbeddedStore {
 
     /// Reads the IDs of the access tokens in a file without changing the file; blocks the calling thread.
     ///
-    /// - Returns: nil unless the file belongs to `cluster` and its tokens are newer than `version`.
+    /// - Returns: nil if the file does not belong to `cluster`, or if its tokens are not newer than `version`.
     package static func accessTokenIDs(
         in path: String,
         of cluster: String,
@@ -72,6 +72,9 @@ extension EmbeddedStore {
     }
 
     /// Resets the stored log stamp, so that the store accepts a log backup taken just before the store's backup.
+    ///
+    /// The stamp increases as the write-ahead log grows; a log with a smaller stamp than the store's counts as an
+    /// outdated copy.
     package func forgetLogStamp() async throws {
         try await write(.cluster) { _ = try $0.execute("update cluster set log_stamp = 0") }
     }

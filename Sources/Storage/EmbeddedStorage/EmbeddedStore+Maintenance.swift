@@ -2,12 +2,12 @@ import ClusterInterface
 import StorageSchema
 
 extension EmbeddedStore {
-    /// The number of bytes by which one step shrinks the file.
+    /// The number of bytes by which ``maintain()`` shrinks the file in one transaction.
     private static let stepSize = 8 << 20
 
     /// Removes old leases, and shrinks the file while more than a tenth of it is unused.
     ///
-    /// A file made before migration 3 cannot shrink; new data takes its unused pages.
+    /// A file that was created before migration 3 cannot shrink, but its unused pages are reused for new data.
     package func maintain() async throws {
         try await removeOldLeases()
         while try await giveBackPages() {}

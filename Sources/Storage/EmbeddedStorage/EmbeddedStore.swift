@@ -21,7 +21,8 @@ package final class EmbeddedStore: SQLStore, RoleStore {
 
     /// Opens the file; creates it and its folder if needed.
     ///
-    /// - Throws: ``StoreError``, and ``StoreInUse`` if the settings ask for the main writer and there is one.
+    /// - Throws: ``StoreError``, or ``StoreInUse`` if ``EmbeddedSettings/isMainWriter`` is set and the file already has
+    ///   a main writer.
     package init(path: String, settings: EmbeddedSettings = EmbeddedSettings()) throws {
         try Self.requireNoRestore(of: path)
         if settings.isMainWriter { try UnwritableStore.check(path) }
@@ -51,9 +52,10 @@ package final class EmbeddedStore: SQLStore, RoleStore {
         return try await writer.run { try $0.transaction(work) }
     }
 
-    /// Closes the file after the calls that were made before; later ones fail.
+    /// Closes the file once the calls made so far have finished; later calls fail.
     package func close() async {
-        // Readers first: they would keep the write-ahead log from being copied completely.
+        // Close the readers first, because they would keep the write-ahead log from being copied completely into the
+        // file.
         await readers.close(finishesWaiting: true)
         await catalog.close()
         if let lock {
@@ -66,7 +68,7 @@ package final class EmbeddedStore: SQLStore, RoleStore {
         }
     }
 
-    /// - Returns: The lock of the main writer, or nil for others.
+    /// - Returns: The lock that the main writer holds; nil if this process is not the main writer.
     private static func prepareFolder(
         of path: String,
         _ settings: EmbeddedSettings

@@ -8,7 +8,7 @@ struct SQLiteBodies: BlockBodies {
 
     let store: EmbeddedStore
 
-    /// Bytes of a full slab, as `0001_blocks.sqlite.sql` requires.
+    /// The size in bytes of a full slab (one row of a block's bytes), as `0001_blocks.sqlite.sql` requires.
     private static let slabSize = 1 << 16
 
     func put<Value>(
@@ -43,7 +43,7 @@ struct SQLiteBodies: BlockBodies {
         }
     }
 
-    /// - Parameter slices: In the order of the ranges.
+    /// - Parameter slices: The parts of slabs that hold the wanted bytes, in the order of `wanted.ranges`.
     private static func read(
         _ wanted: BlockRead,
         _ slices: [SlabSlice],

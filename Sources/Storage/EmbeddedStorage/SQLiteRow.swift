@@ -35,7 +35,8 @@ struct SQLiteRow: SQLRow {
     }
 
     func texts(_ column: Int) throws -> [String] {
-        // Splitting by characters would hold a connection for a long time if the text is large.
+        // Split the UTF-8 bytes, because splitting a large text by characters would occupy the connection for a long
+        // time.
         var text = try text(column)
         return text.withUTF8 { bytes in
             var (lines, rest) = ([String](), UnsafeRawBufferPointer(bytes))

@@ -9,7 +9,7 @@ final class SQLiteStatement {
     /// Makes SQLite copy a value that it is given.
     private static let copying = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
 
-    /// - Parameter connection: Must stay open as long as the statement exists.
+    /// - Parameter connection: The SQLite connection, which must stay open as long as the statement exists.
     init(_ text: String, _ connection: OpaquePointer) throws(StoreError) {
         var prepared: OpaquePointer?
         let flags = UInt32(SQLITE_PREPARE_PERSISTENT)

@@ -1,7 +1,7 @@
 import ClusterInterface
 import StorageSchema
 
-/// Reads the slabs of one block within a transaction.
+/// Reads the slabs of one block, which are the rows that hold its bytes, within a transaction.
 struct SlabReader {
     let block: BlockRecord
     let connection: SQLiteConnection

@@ -2,9 +2,9 @@ import CSQLite
 import ClusterInterface
 
 extension StoreError {
-    /// The store error for what failed last on a connection.
+    /// Creates the error for the most recent failure on a connection.
     ///
-    /// - Parameter connection: nil if there was no memory for one.
+    /// - Parameter connection: The SQLite connection; nil if there was not enough memory to open it.
     init(_ connection: OpaquePointer?) {
         let code = sqlite3_extended_errcode(connection)
         let cause = "\(String(cString: sqlite3_errmsg(connection))) (SQLite code \(code))"

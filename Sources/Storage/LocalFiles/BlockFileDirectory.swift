@@ -87,7 +87,7 @@ final class BlockFile: Sendable {
     /// If that fails, later reads reject the leftover bytes as an invalid record.
     func truncate(to size: Int) { _ = ftruncate(handle, off_t(size)) }
 
-    /// - Returns: 0 or the error's code.
+    /// - Returns: 0 on success, otherwise the `errno` value.
     func write(_ bytes: [UInt8], at offset: Int, _ calls: LogFileCalls) -> Int32 {
         bytes.withUnsafeBytes { bytes in
             var done = 0

@@ -10,7 +10,7 @@ struct BlockFileIndex {
         /// Number of the file.
         let file: UInt64
         let offset: Int
-        /// Bytes of the record.
+        /// The size of the record in bytes.
         let size: Int
     }
 
@@ -28,17 +28,19 @@ struct BlockFileIndex {
     /// The files, oldest first; the last one is being filled.
     private var files: [File] = []
 
-    /// The file size is a compromise: few enough files to keep all of them open, and small enough that deleting
-    /// one loses little.
+    /// Creates an empty index for a cache of at most `limit` bytes.
+    ///
+    /// ``fileSize`` is a compromise: there must be few enough files to keep all of them open, and each must be small
+    /// enough that deleting it loses little.
     init(limit: Int) {
         self.limit = limit
         fileSize = max(min(64 << 20, limit / 8), limit / 256)
     }
 
     var count: Int { locations.count }
-    /// Bytes of all files.
+    /// The total size in bytes of all files.
     var size: Int { files.reduce(0) { $0 + $1.size } }
-    /// Bytes of the file that is being filled.
+    /// The size in bytes of the file that is being filled.
     var lastFileSize: Int { files.last?.size ?? 0 }
     /// Numbers of the files, oldest first.
     var fileNumbers: [UInt64] { files.map(\.number) }
@@ -61,7 +63,7 @@ struct BlockFileIndex {
     mutating func begin(_ number: UInt64, expected: Int) -> [UInt64] {
         precondition(files.last.map { $0.number < number } ?? true, "file \(number) comes too late")
         var leaving: [UInt64] = []
-        // The last file is empty because every write to it failed.
+        // Delete the last file if it is empty, which happens if every write to it failed.
         if let last = files.last, last.size == 0 { leaving.append(files.removeLast().number) }
         while !files.isEmpty, size + expected > limit { leaving.append(removeOldest()) }
         files.append(File(number: number))
@@ -83,7 +85,7 @@ struct BlockFileIndex {
         if locations[key] == location { locations[key] = nil }
     }
 
-    /// Makes room on a full disk.
+    /// Removes the oldest file from the index, to make room on a full disk.
     ///
     /// - Returns: The file to delete; nil if there is only the one that is being filled.
     mutating func giveUpOldest() -> UInt64? { files.count > 1 ? removeOldest() : nil }

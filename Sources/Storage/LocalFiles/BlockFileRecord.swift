@@ -22,7 +22,7 @@ internal import MetricsModel
 struct BlockFileRecord: Equatable {
     /// "EBC1"; the last byte is the version.
     static let magic: UInt32 = 0x3143_4245
-    /// Bytes before the tenant.
+    /// The size in bytes of the fixed fields, which precede the tenant's name.
     static let fixedSize = 56
     /// The maximum size of a tenant's name, in bytes.
     static let maximumTenantSize = 1024
@@ -65,12 +65,12 @@ struct BlockFileRecord: Equatable {
         return BlockFileKey(high: hash.high, low: hash.low)
     }
 
-    /// Bytes of the record in a file.
+    /// The size in bytes of the whole record in a file.
     var storedSize: Int { identity.count + 8 + size }
 
-    /// Appends the record.
+    /// Appends the encoded record to `file`.
     ///
-    /// - Parameter content: ``size`` bytes.
+    /// - Parameter content: The bytes to cache; there must be ``size`` of them.
     func append(_ content: [UInt8], to file: inout [UInt8]) {
         file += identity.prefix(Self.fixedSize - 8)
         Self.append(Self.checksum(of: content[...]), to: &file)
@@ -80,7 +80,7 @@ struct BlockFileRecord: Equatable {
 
     /// The content of a stored record; nil if it is damaged or belongs to another range.
     ///
-    /// - Parameter stored: ``storedSize`` untrusted bytes.
+    /// - Parameter stored: The ``storedSize`` bytes that were read from the file; they are not trusted.
     func content(of stored: [UInt8]) -> [UInt8]? {
         guard stored.count == storedSize,
             stored.prefix(Self.fixedSize - 8) == identity.prefix(Self.fixedSize - 8),

@@ -60,7 +60,7 @@ final class CheckpointFile: CheckpointWriter {
             try write(&state)
             try directory.publish(.checkpoint, segment)
             state.isPublished = true
-            // The log may have deleted the segment meanwhile.
+            // The log may have deleted this checkpoint's segment while the checkpoint was being written.
             try directory.removeLostCheckpoints()
             for number in try directory.checkpoints() where number < segment {
                 try directory.remove(.checkpoint, number)
@@ -88,7 +88,7 @@ final class CheckpointFile: CheckpointWriter {
 
     // MARK: Reading
 
-    /// Reads the newest checkpoint of a segment before the given one; see ``FileLog/readCheckpoint(_:)``.
+    /// Reads the newest checkpoint whose segment number is below `end`; see ``FileLog/readCheckpoint(_:)``.
     static func read(
         before end: UInt64,
         in directory: LogDirectory,

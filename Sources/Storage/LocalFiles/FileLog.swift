@@ -25,7 +25,7 @@ package final class FileLog: SampleLog {
         case off
     }
 
-    /// Size of a segment file.
+    /// The default size in bytes of a segment file.
     package static let defaultSegmentSize = 64 << 20
     /// The maximum number of bytes that may wait to be written; see ``hasRoom``.
     package static let defaultQueueSize = 64 << 20
@@ -40,15 +40,15 @@ package final class FileLog: SampleLog {
     private let calls: LogFileCalls
     private let counters = LogCounters()
     private let finished = Semaphore()
-    /// Locked while the log restarts, closes or writes a trim.
+    /// Held while the log restarts, closes or writes a ``TenantTrim``.
     private let changing = Mutex(())
 
     /// Opens a log directory and begins a new segment after the existing ones.
     ///
     /// - Parameters:
-    ///   - directory: Created if it does not exist.
-    ///   - segmentSize: Bytes of a segment. A larger record gets a segment of its own.
-    ///   - queueSize: When this many bytes wait, ``hasRoom`` becomes false.
+    ///   - directory: The path of the directory, which is created if it does not exist.
+    ///   - segmentSize: The size in bytes of a segment. A larger record gets a segment of its own.
+    ///   - queueSize: The number of bytes waiting to be written at which ``hasRoom`` becomes false.
     /// - Throws: ``FileLogError``.
     package convenience init(
         directory: String,
@@ -74,7 +74,8 @@ package final class FileLog: SampleLog {
     ) throws(FileLogError) {
         let directory = try LogDirectory(path)
         try directory.removeUnfinished()
-        // Otherwise an orphaned checkpoint might seem to belong to a later segment with the same number.
+        // Delete checkpoints whose segment is gone, because they might seem to belong to a later segment with the same
+        // number.
         try directory.removeLostCheckpoints()
         try directory.extent.adopt(try directory.segments(), calls)
         // The number of a missing segment is not used again, because that would hide the loss.
@@ -208,15 +209,13 @@ package final class FileLog: SampleLog {
     /// Reads the newest checkpoint of the segments that existed before this log was opened.
     ///
     /// - Parameter visit: Called with the bytes of each record.
-    /// - Returns: Bytes of the checkpoint; nil if there is none.
+    /// - Returns: The size of the checkpoint in bytes; nil if there is none.
     /// - Throws: Any error that `visit` throws, ``FileLogError``, or ``DamagedCheckpoint``.
     package func readCheckpoint(_ visit: (UnsafeRawBufferPointer) throws -> Void) throws -> Int? {
         try CheckpointFile.read(before: firstSegment, in: directory, calls, visit)
     }
 
-    /// The segments with numbers in a range.
-    ///
-    /// The report lists the missing ones.
+    /// Returns the numbers of the existing segments in a range, and a report that lists the missing segments.
     package func segments(
         in range: Range<UInt64>
     ) throws -> (numbers: [UInt64], report: ReplayReport) {

@@ -9,7 +9,7 @@ package final class FlushDirectory: FlushArchive {
     private let calls: LogFileCalls
 
     private static let notesName = "notes"
-    /// The name that the notes file gets when a flush is missing from its contents.
+    /// The name that the file with the `FlushNotes` gets when a flush could not be recorded in it.
     ///
     /// The file is marked by renaming it, because a rename works even on a full disk.
     private static let incompleteNotesName = "notes.incomplete"
@@ -18,7 +18,7 @@ package final class FlushDirectory: FlushArchive {
     /// The free disk space in bytes that block files leave for the log, so that writes are not refused.
     private static let reservedSize = 256 << 20
 
-    /// Touches no file yet.
+    /// Creates the object without accessing any file.
     package convenience init(path: String) { self.init(path: path, calls: .posix) }
 
     init(path: String, calls: LogFileCalls) {

@@ -2,7 +2,7 @@ package import MetricsModel
 package import YAMLCoding
 
 extension SettingType where Value == Labels {
-    /// Labels by name.
+    /// A mapping from label names to label values.
     package static var labels: Self {
         Self(
             "LABELS",

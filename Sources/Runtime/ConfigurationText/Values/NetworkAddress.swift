@@ -63,7 +63,9 @@ extension NetworkAddress {
         host.isEmpty ? NetworkAddress(host: HostFacts.wildcard, port: port) : self
     }
 
-    /// Where other machines reach a server that listens here: a wildcard becomes the address or the name of the host.
+    /// The address at which other machines reach a server that listens on this address.
+    ///
+    /// A wildcard is replaced by the machine's IP address, or by its host name if it has no such address.
     package func reachable(on facts: HostFacts = .current()) -> NetworkAddress {
         isWildcard ? NetworkAddress(host: facts.address ?? facts.name, port: port) : self
     }

@@ -130,7 +130,7 @@ private enum RetentionRulesText {
 }
 
 extension LabelMatcher {
-    /// Whether it is one of the usual ways to select all metrics.
+    /// Whether this matcher is one of the usual ways to select all metrics, such as `__name__=~".+"`.
     fileprivate var matchesEveryName: Bool {
         name == Labels.metricName
             && (operation == .notEqual && value.isEmpty

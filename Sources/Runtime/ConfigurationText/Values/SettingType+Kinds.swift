@@ -48,7 +48,7 @@ extension SettingType where Value == Duration {
 }
 
 extension SettingType where Value == Int64 {
-    /// A duration that is kept in milliseconds.
+    /// A duration whose parsed value is a number of milliseconds.
     package static func milliseconds(_ range: ClosedRange<Duration>) -> Self {
         let type = SettingType<Duration>.duration(range)
         return Self(
@@ -77,7 +77,7 @@ extension SettingType where Value == Int {
         )
     }
 
-    /// A size that is kept as a number of bytes.
+    /// A size whose parsed value is a number of bytes, and which is shown with a unit.
     package static func byteCount(_ range: ClosedRange<ByteCount>) -> Self {
         Self(
             "SIZE",
@@ -112,7 +112,7 @@ extension SettingType where Value == NetworkAddress? {
 }
 
 extension SettingType where Value == StoreURL {
-    /// Formatted values are shown to users, so passwords are masked.
+    /// The URL of the store; its formatted value has passwords masked, because it is shown to users.
     package static var storeURL: Self {
         Self(
             "URL",

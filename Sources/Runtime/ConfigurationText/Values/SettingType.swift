@@ -25,7 +25,9 @@ package struct SettingType<Value: Sendable>: Sendable {
         self.format = format
     }
 
-    /// Creates a type that refuses a value with "expected" and the `expectation` if `read` returns nil.
+    /// Creates a type from a `read` closure that returns nil for an invalid text.
+    ///
+    /// The reason given for such a text is the word "expected", followed by `expectation`.
     package init(
         _ placeholder: String,
         _ expectation: String,

@@ -17,7 +17,7 @@ package enum StructuredValue {
         maximumRepeatedSize: maximumSize
     )
 
-    /// Why a value is refused, and where in it.
+    /// Creates the error for a refused value, from the location within the value and the problem found there.
     package static func refusal(_ place: String, _ problem: String) -> ValueRefusal {
         ValueRefusal(reason: "\(place) \(problem)")
     }

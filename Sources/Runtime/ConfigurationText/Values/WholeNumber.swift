@@ -1,6 +1,6 @@
 /// Whole numbers as people and programs write them: `1000000`, `1e+06`, `50000.0`.
 package enum WholeNumber {
-    /// - Parameter roundingUp: Whether a number with a fraction is read too, as the next whole one.
+    /// - Parameter roundingUp: Whether a number with a fraction is accepted and rounded up, instead of being refused.
     package static func parse(_ text: String, roundingUp: Bool = false) -> Int? {
         if let number = Int(text) { return number }
         // The type Double would also read hexadecimal numbers and words such as "infinity".

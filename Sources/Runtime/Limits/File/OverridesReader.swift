@@ -122,7 +122,7 @@ package struct OverridesReader {
         }
     }
 
-    /// The content of a section by tenant.
+    /// Splits a section into the YAML node of each tenant, and reports invalid or repeated tenant names as errors.
     private mutating func tenants(
         _ node: YAMLNode,
         _ section: String
@@ -256,7 +256,7 @@ package struct OverridesReader {
         )
     }
 
-    /// The entries of a mapping, merged ones last; empty if the node is null.
+    /// The entries of a mapping, with those that come from YAML merge keys last; empty if the node is null.
     private mutating func pairs(
         of node: YAMLNode,
         _ place: String

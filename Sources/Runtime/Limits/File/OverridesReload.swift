@@ -21,7 +21,7 @@ struct OverridesReload {
 
     private var last: Look?
 
-    /// - Parameter content: The content that the limits in force were read from.
+    /// - Parameter content: The bytes of the file from which the current limits were read.
     init(content: [UInt8]?) { last = content.map(Look.content) }
 
     func isChange(_ look: Look) -> Bool { look != last }

@@ -71,7 +71,8 @@ package final class OverridesWatch<WaitClock: Clock>: Service where WaitClock.Du
             } _: {
                 let seen = look()
                 if reload.isChange(seen) {
-                    // A file that is written in place may be incomplete.
+                    // A file that is being written in place may be incomplete, so use it only if it is unchanged 100 ms
+                    // later.
                     guard (try? await clock.sleep(for: .milliseconds(100))) != nil, look() == seen
                     else { return }
                 }

@@ -5,7 +5,10 @@ package import YAMLCoding
 extension TenantOverrides {
     /// The maximum file size in bytes; ten thousand tenants take less than a tenth of it.
     static let maxSize = 16 << 20
-    /// The YAML limits, enough for ten thousand tenants that each merge all limits, with rules for relabelling.
+    /// The limits for parsing the file as YAML.
+    ///
+    /// They are enough for ten thousand tenants that each include all limits, even relabelling rules, through a YAML
+    /// merge key.
     package static let yamlLimits = YAMLLimits(
         maximumNodeCount: 5_000_000,
         maximumRepeatedSize: 128 << 20
@@ -40,9 +43,10 @@ extension TenantOverrides {
     ///   - path: The path of the file, for messages.
     ///   - defaults: The limits that a tenant has if the file does not say otherwise.
     ///   - isStrategySet: Whether the configuration sets the ingestion rate strategy.
-    ///   - earlier: The previous contents of the file. Tenants whose limits are now invalid keep their previous
-    ///     limits; if nil, such a file is refused.
-    /// - Throws: All errors in the file, if any is outside the tenants' entries or if the valid entries change nothing.
+    ///   - earlier: The overrides from the previous read of the file. A tenant whose entry is invalid keeps its limits
+    ///     from `earlier`. If `earlier` is nil, any invalid entry causes the whole file to be refused.
+    /// - Throws: All errors in the file, if it is refused as a whole. This also happens if an error is outside the
+    ///   tenants' entries, or if some entries are invalid and the valid ones change nothing.
     init(
         path: String,
         bytes: [UInt8],

@@ -50,7 +50,7 @@ package struct LimitsReader {
     private let section: String
     /// Whether values are converted so that they keep their Cortex meaning, instead of causing a warning.
     private let isConverting: Bool
-    /// The error for an unknown name.
+    /// Creates the error for a name that is not a known limit.
     private let unknown: (Name, _ place: String) -> ConfigurationError
     /// The values that were read, each limit at most once.
     package private(set) var values: [Value] = []

@@ -3,7 +3,7 @@ internal import JSONCoding
 
 /// Values of limits as the overrides API accepts and stores them.
 extension JSON {
-    /// Reads a text and sorts its members, so that equal documents are equal values.
+    /// Parses JSON text and sorts the members of its objects, so that equal documents are equal values.
     init(parsing text: String) throws(JSONReader.Failure) {
         self = try JSONReader.read(Array(text.utf8), isLenient: true).sorted
     }

@@ -7,7 +7,7 @@ package struct OverridesDocument: Sendable, Equatable {
         package var name: String
         /// The value in the earlier document as JSON; nil if it does not have the limit.
         package var before: String?
-        /// The value in the later document, likewise.
+        /// The value in the later document as JSON; nil if that document does not have the limit.
         package var after: String?
     }
 

@@ -2,7 +2,8 @@ package import MetricsModel
 
 /// Changes limits of tenants, and keeps their history.
 package protocol OverridesEditing: Sendable {
-    /// - Parameter expectedVersion: The version that the edit expects, 0 for no limits yet; nil for any.
+    /// - Parameter expectedVersion: The version that the tenant's stored limits must have for the edit to be applied.
+    ///   Pass 0 if the tenant must have no stored limits yet, or nil to accept any version.
     /// - Returns: The version that is now in force.
     /// - Throws: ``OverridesError``.
     func edit(
@@ -35,7 +36,7 @@ package enum OverridesEdit: Sendable, Equatable {
 
 /// A tenant's limits after one change.
 package struct OverridesVersion: Sendable, Equatable {
-    /// The values of a limit before and after.
+    /// The values of one limit before and after a change.
     package struct Change: Sendable, Equatable {
         package var name: String
         /// The previous value as JSON; nil if it was not set.

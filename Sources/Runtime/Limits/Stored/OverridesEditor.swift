@@ -125,7 +125,9 @@ package struct OverridesEditor: OverridesEditing {
         try await store.tenantOverrides(of: tenant, through: version, limit: 1).first
     }
 
-    /// The document that a change starts from; an operator may replace a malformed one.
+    /// Parses the document that a change starts from.
+    ///
+    /// A malformed document is an error, except for an operator, whose change then starts from an empty document.
     private func readable(_ row: TenantOverridesRow) throws -> OverridesDocument {
         do {
             return try Self.document(row)

@@ -15,13 +15,14 @@ package final class StoredOverrides: Service {
     private struct State {
         /// The version of the newest row that was read.
         var version: Int64 = 0
-        /// Successful polls.
+        /// The number of successful polls.
         var polls = 0
         var isAway = false
         /// The store's term as read before the last successful poll; a database restart, failover or restore changes
         /// it.
         var term: String?
-        /// The rows in the local copy; nil before the first read.
+        /// The rows that are saved in the local copy for the next start of the process; nil before the store is first
+        /// read.
         var rows: [TenantID: TenantOverridesRow]?
     }
 
@@ -78,7 +79,7 @@ package final class StoredOverrides: Service {
 
     private var uptime: Duration { .milliseconds(clock.uptime) }
 
-    /// Whether the store may have other limits than before, because its server has changed.
+    /// Whether the database's term has changed since the last successful poll, so that it may hold different limits.
     private var isNewTerm: Bool {
         state.withLock { !$0.isAway && $0.polls > 0 && $0.term != term.current }
     }
@@ -117,8 +118,8 @@ package final class StoredOverrides: Service {
         let (known, polls, isNewTerm) = state.withLock { ($0.version, $0.polls, $0.term != term) }
         let isWhole = isNewTerm || polls % Self.pollsForAll == 0
         let rows = try await read(after: isWhole ? 0 : known)
-        // After a server change, replace all versions: the store may have lost rows that this process wrote since the
-        // last poll.
+        // After a database restart, failover or restore, let the rows replace even newer versions in memory: the store
+        // may have lost rows that this process wrote since the last poll.
         let replaced = isNewTerm ? .max : known
         let refused = limits.apply(stored: rows, replacingThrough: isWhole ? replaced : nil)
         let newest = rows.last?.version ?? (isWhole ? 0 : known)
@@ -153,7 +154,7 @@ package final class StoredOverrides: Service {
         }
     }
 
-    /// Puts a row that this process has written in force at once.
+    /// Applies a row that this process has just written, without waiting for the next poll.
     package func take(_ row: TenantOverridesRow) {
         note(limits.apply(stored: [row], replacingThrough: nil))
     }

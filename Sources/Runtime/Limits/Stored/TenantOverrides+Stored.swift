@@ -10,7 +10,7 @@ extension TenantOverrides {
         case merge(json: String)
         /// Removes every limit that may be changed.
         case removeAll
-        /// Makes everything as it was in an earlier document.
+        /// Restores the limits of an earlier document.
         case restore(OverridesDocument)
     }
 
@@ -169,7 +169,7 @@ extension TenantOverrides {
         )
     }
 
-    /// A value as the configuration writes it; nil if the limit has values of another form.
+    /// Converts a JSON value to the syntax of the configuration; nil if the value does not fit `form`.
     private static func text(of value: JSON, form: ValueForm) -> String? {
         switch value {
         case .array(let values):

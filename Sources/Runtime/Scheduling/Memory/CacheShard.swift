@@ -9,15 +9,17 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         var isOnProbation: Bool
     }
 
-    /// Bytes of all values.
+    /// The total size in bytes of all values.
     private(set) var size = 0
     private let limit: Int
     private var entries: [Key: Entry] = [:]
     private var probation = KeyQueue<Key>()
-    /// Bytes of the values in the small queue.
+    /// The total size in bytes of the values in `probation`, the small queue of S3-FIFO.
     private var probationSize = 0
     private var main = KeyQueue<Key>()
-    /// The hashes of keys that recently left the small queue unused; never more than there are entries.
+    /// The ghost queue of S3-FIFO: the hashes of keys that were recently evicted from the small queue without a hit.
+    ///
+    /// It never holds more hashes than the shard has entries.
     private var ghosts = KeyQueue<Int>()
     private var isGhost: Set<Int> = []
 
@@ -29,7 +31,8 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         return entries.values[index].value
     }
 
-    /// - Parameter note: Called with each value that is added or removed, and the change of ``size``.
+    /// - Parameter note: Called with each value that is added or removed, and the number of bytes by which this changes
+    ///   ``size``.
     /// - Returns: The number of values that were evicted.
     mutating func insert(
         _ value: Value,
@@ -66,7 +69,9 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         return evicted
     }
 
-    /// Evicts and returns the oldest entry of a queue; if it was used, requeues it in `main` and returns nil.
+    /// Evicts and returns the oldest entry of the small or the main queue.
+    ///
+    /// If that entry has had hits, it is moved to the end of `main` instead, and the result is nil.
     private mutating func removeOne() -> Entry? {
         if probationSize > limit / 10 || main.isEmpty {
             guard let key = probation.next(), let entry = entries[key] else {

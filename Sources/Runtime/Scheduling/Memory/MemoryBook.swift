@@ -7,8 +7,8 @@ struct MemoryBook {
         case none
         /// At 80 % memory use or more, large requests are cancelled.
         case short
-        /// At 90 % memory use or more, a tenant is refused if it holds at least both the average and 1/32 of the
-        /// process's memory.
+        /// At 90 % memory use or more, a tenant is refused if it holds at least the average amount of all tenants, and
+        /// at least 1/32 of the process's memory.
         case critical
         /// At 95 % memory use or more, no tenant gets more.
         case exhausted
@@ -89,11 +89,11 @@ struct MemoryBook {
         if holders[id]?.size == 0 { holders[id] = nil }
     }
 
-    /// Why a claim may not grow; nil if it may.
+    /// Returns the reason why a claim may not grow by `bytes`; nil if it may.
     ///
     /// - Parameters:
-    ///   - held: The bytes that the claim has.
-    ///   - limit: Replaces the limit of the use.
+    ///   - held: The bytes that the claim holds already.
+    ///   - limit: A limit in bytes to apply instead of the one set for the requester's ``MemoryUse``.
     func shortage(
         of bytes: Int,
         for requester: Requester,
@@ -110,7 +110,8 @@ struct MemoryBook {
         if !requester.use.isWriting, let found = shortage(of: bytes, for: requester, in: nil) {
             return found
         }
-        // Exempt small tenants, because they too can be above the average just after a large request has ended.
+        // Exempt tenants that hold little memory, because just after a large request has ended even they can be above
+        // the average.
         guard
             pressure == .exhausted || whole.shares.amount(of: requester.tenant) >= processSize / 32
         else { return nil }
@@ -128,7 +129,7 @@ struct MemoryBook {
         return processShortage(for: tenant, isLarge ? .limit : .crowded)
     }
 
-    /// Chooses a request to cancel from a tenant above its share, if `bytes` more would exceed a limit.
+    /// If `bytes` more would exceed a limit, chooses a request to cancel from a tenant that holds more than its share.
     ///
     /// It checks the limit of the requester's use first, and then the limit on the sum of all uses.
     mutating func chooseEnding(for requester: Requester, wanting bytes: Int) -> Ending? {
@@ -174,8 +175,8 @@ struct MemoryBook {
 
     /// Whether a refused claim might succeed once the tenant's other claims are released.
     ///
-    /// That is so if the grown claim alone fits the limit of its use, and the tenant's other claims for that use hold
-    /// more than an eighth of `held`.
+    /// Two conditions must hold. The claim, at `held + bytes`, must fit within the limit of its use on its own. And the
+    /// tenant's other claims for that use must hold more than an eighth of `held`.
     func mayFitAlone(_ requester: Requester, held: Int, wanting bytes: Int) -> Bool {
         let others = uses[requester.use.rawValue].shares.amount(of: requester.tenant) - held
         return bytes <= limit(of: requester.use) - held && others > held / 8

@@ -57,7 +57,7 @@ package final class MemoryClaim: Sendable {
         ledger.add(size - held.exchange(size, ordering: .relaxed), to: self)
     }
 
-    /// Returns an account with its own `limit`, which parsing, fetching and evaluation use to charge this claim.
+    /// Returns an account through which parsing, fetching and evaluation charge this claim, up to `limit` bytes.
     package func account(named name: String, limit: Int) -> MemoryAccount {
         let step = min(BufferedClaim.largestStep, ledger.limit(of: use) / 1024)
         return MemoryAccount(name: name, limit: limit, source: BufferedClaim(self, step: step))

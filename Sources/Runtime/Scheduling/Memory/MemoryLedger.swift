@@ -12,9 +12,9 @@ package final class MemoryLedger: Sendable {
     private let limits: LimitsTable?
 
     /// - Parameters:
-    ///   - processSize: The bytes at which the process is killed.
-    ///   - budget: The limit on the sum of all uses.
-    ///   - limits: The table with the weights of tenants; nil if all are the same.
+    ///   - processSize: The resident size in bytes at which the process is killed.
+    ///   - budget: The limit in bytes on the sum of all uses.
+    ///   - limits: The table with the weights of tenants; nil if all tenants have the same weight.
     package init(processSize: Int = .max, budget: Int = .max, limits: LimitsTable? = nil) {
         book = Mutex(MemoryBook(processSize: processSize, budget: budget))
         self.limits = limits
@@ -27,10 +27,11 @@ package final class MemoryLedger: Sendable {
         book.withLock { $0.setLimit(bytes, key: key, for: use) }
     }
 
-    /// The limit of a use, or of their sum if it is nil.
+    /// The limit in bytes of a use; if `use` is nil, the limit on the sum of all uses.
     package func limit(of use: MemoryUse?) -> Int { book.withLock { $0.limit(of: use) } }
 
-    /// The bytes that all tenants hold for a use, or for all uses that take memory if it is nil.
+    /// The bytes that all tenants hold for a use; if `use` is nil, the sum over all uses except `spool`, which is on
+    /// disk.
     package func size(of use: MemoryUse?) -> Int { book.withLock { $0.size(of: use) } }
 
     /// The greatest ``size(of:)`` so far.
@@ -62,9 +63,11 @@ package final class MemoryLedger: Sendable {
         book.withLock { $0.add(bytes, for: .init(tenant: tenant, weight: weight, use: use)) }
     }
 
-    /// Why a tenant may not allocate more for a use whose growth is measured only afterwards; nil if it may.
+    /// Returns the reason why a tenant may not allocate more memory for a use; nil if it may.
     ///
-    /// - Parameter limit: Replaces the limit of the use.
+    /// It is meant for uses whose growth can be measured only after the allocation.
+    ///
+    /// - Parameter limit: A limit in bytes to apply instead of the one set for `use`.
     package func shortage(
         of tenant: TenantID,
         weight: Int,

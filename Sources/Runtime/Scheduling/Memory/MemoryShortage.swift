@@ -8,7 +8,7 @@ package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertib
     package let key: String
     /// The limit, in bytes like all sizes in this type.
     package let limit: Int
-    /// The memory that all tenants together would have held.
+    /// The memory that all tenants together would have held if the request had been granted.
     package let needed: Int
     package let refusal: TenantShares.Refusal
     /// The memory that the tenant holds for each use.

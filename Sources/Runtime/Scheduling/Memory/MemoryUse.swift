@@ -6,7 +6,7 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     case incomingWrites
     /// Decoded writes, until their last replica has answered.
     case writes
-    /// Blocks that a flush or merge is writing, whose size the settings limit.
+    /// Blocks that a flush or merge is writing; their size is limited by the settings.
     case blocks
     /// The bodies of all other requests.
     case requests
@@ -16,11 +16,11 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     case responses
     /// Alerts, and the series that recording rules have written last.
     case rules
-    /// The rule groups themselves, which every process that evaluates rules has.
+    /// The definitions of rule groups, which every process that evaluates rules holds.
     case definitions
     /// Alerts that have not been delivered to a receiver yet.
     case notifications
-    /// The buffers of connections, whose tenants are not known; they count for the anonymous tenant.
+    /// The buffers of connections; their tenants are not known, so they are charged to the anonymous tenant.
     case connections
     /// Caches, which evict entries at their own limits.
     case caches

@@ -27,7 +27,7 @@ package final class ShardedCache<Key: Hashable & Sendable, Value: Sendable>: Sen
 
     /// - Parameters:
     ///   - limit: The maximum size in bytes of all values together; 0 disables the cache.
-    ///   - shardCount: Each shard may hold an equal part.
+    ///   - shardCount: The number of shards; each may hold an equal part of `limit`.
     package init(
         limit: Int,
         shardCount: Int = 1,
@@ -40,7 +40,7 @@ package final class ShardedCache<Key: Hashable & Sendable, Value: Sendable>: Sen
         self.metrics = metrics
     }
 
-    /// The value, which then counts as used; nil if it is not in the cache.
+    /// Returns the value for a key and counts a cache hit for it; nil if the key is not in the cache.
     package subscript(key: Key) -> Value? {
         let value = shard(key).shard.withLock { $0.use(key)?.value }
         if value == nil { metrics?.misses.increment() } else { metrics?.hits.increment() }

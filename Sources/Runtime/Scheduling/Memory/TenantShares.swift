@@ -8,11 +8,12 @@ package import MetricsModel
 package struct TenantShares {
     /// Why a tenant may not have more.
     package enum Refusal: Equatable, Sendable {
-        /// The tenant would have more than its share, which is less than the limit because others have some.
+        /// The tenant would exceed its share, which is less than the limit because other tenants hold a part of the
+        /// total.
         case share(Int)
         /// The tenant alone would exceed the limit.
         case limit
-        /// The tenant is within its share, but others have not given back enough yet.
+        /// The tenant is within its share, but other tenants have not released enough yet.
         case crowded
     }
 

@@ -3,13 +3,13 @@ internal import MetricsModel
 /// Tracks whether more than one tenant has sent requests recently.
 struct ActiveTenants {
     private var latest: TenantID?
-    /// When requests last changed from one tenant to another.
+    /// When a request last came from a different tenant than the request before it.
     private var changed: ContinuousClock.Instant?
 
     /// How long other tenants must be inactive before one counts as alone; longer than a usual scrape interval.
     static let quietTime = Duration.seconds(90)
 
-    /// Notes a request, and returns whether only its tenant has sent any lately.
+    /// Records a request, and returns whether its tenant is the only one that has sent requests within ``quietTime``.
     mutating func isAlone(_ tenant: TenantID, at now: ContinuousClock.Instant) -> Bool {
         if let latest, latest != tenant { changed = now }
         latest = tenant

@@ -22,7 +22,7 @@ package final class ConcurrencyLimiter: Sendable {
 
     /// The maximum number of waiting queries per tenant; it caps the tenant's own limit.
     private let maximumWaiting: Int
-    /// The tenants' own limits; nil if they do not apply.
+    /// The table of per-tenant limits; nil if they do not apply.
     private let limits: LimitsTable?
     private let use: TenantUse
     private let waiting: Meter?
@@ -91,7 +91,7 @@ package final class ConcurrencyLimiter: Sendable {
         }
     }
 
-    /// The tenant's own limit on queries that run at the same time.
+    /// The maximum number of queries that the tenant may run at the same time.
     private func mostRunning(_ tenant: TenantID, _ aloneCounts: [TenantID: Int]) -> Int {
         guard aloneCounts[tenant] == nil else { return 1 }
         let limit = limits?.limits(for: tenant).maxConcurrentQueries ?? 0

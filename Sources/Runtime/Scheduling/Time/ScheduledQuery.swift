@@ -12,7 +12,7 @@ package final class ScheduledQuery: EvaluationWorkers {
     private struct State {
         /// The number of threads that are running.
         var running = 0
-        /// The time in nanoseconds up to which computation has been counted.
+        /// The clock reading in nanoseconds up to which compute time has been added to `computed` and `untaken`.
         var counted: Int64 = 0
         /// The total compute time of all threads, in nanoseconds.
         var computed: Int64 = 0
@@ -43,7 +43,7 @@ package final class ScheduledQuery: EvaluationWorkers {
     private let sizeOfWork = Atomic(0)
     private let isSlowedDown = Atomic(false)
 
-    /// The sample count up to which a query counts as small; it takes some tens of milliseconds.
+    /// The sample count up to which a query counts as small; a query of this size takes some tens of milliseconds.
     private static let smallSize = 1 << 20
 
     init(
@@ -110,7 +110,8 @@ package final class ScheduledQuery: EvaluationWorkers {
         let more = scheduler.takeIdle(max(0, min(self.count, count) - 1), self)
         guard more > 0 else { return SerialWorkers().forEach(count, body) }
         let next = NextIndex()
-        // Each call releases its core when it ends, so that no thread holds a core while it waits for the others.
+        // Each thread releases its core when it runs out of indices, so that it does not hold a core while it waits for
+        // the other threads.
         helpers.forEach(1 + more) { [scheduler] _ in
             while let index = next.take(below: count) { body(index) }
             scheduler.leave(self)

@@ -14,7 +14,7 @@ package final class Scheduler: Sendable {
         let query: ScheduledQuery
         /// Whether the waiter is a thread that yielded in the middle of its work.
         let isParked: Bool
-        /// Called with false if the query was abandoned.
+        /// Called with true when the query gets a core, or with false if the query was abandoned.
         let wake: @Sendable (Bool) -> Void
     }
 
@@ -131,13 +131,13 @@ package final class Scheduler: Sendable {
         return next
     }
 
-    /// Notes that a query has computed for some nanoseconds.
+    /// Adds `time` nanoseconds of a query's compute time to its tenant's usage.
     private func count(_ time: Int64, of query: ScheduledQuery, _ state: inout State) {
         use.add(time, to: query.tenant)
         state.balance.add(time, of: query.tenant, byRule: query.isForRule)
     }
 
-    /// The index of the earliest waiter with the lowest rank.
+    /// The index of the waiter that gets a core next: the earliest of those with the lowest `rank`.
     private func best(_ state: State) -> Int? {
         let ranks = state.waiting.map { rank($0.query, state) }
         return ranks.indices.min { ranks[$0] < ranks[$1] }

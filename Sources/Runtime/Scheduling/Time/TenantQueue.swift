@@ -44,11 +44,11 @@ package struct TenantQueue<Work> {
         if runningOfTenant[tenant] == 0 { runningOfTenant[tenant] = nil }
     }
 
-    /// Starts work of the tenant that has computed the least, if the limits allow it.
+    /// Starts work of the tenant that has used the least compute time, if the limits allow it.
     ///
     /// - Parameters:
     ///   - limit: Returns the maximum number of running work items of a tenant.
-    ///   - time: How long a tenant has computed.
+    ///   - time: Returns the compute time that a tenant has used.
     package mutating func next(
         limit: (TenantID) -> Int = { _ in .max },
         time: (TenantID) -> Int64
@@ -62,7 +62,7 @@ package struct TenantQueue<Work> {
         return (tenant, work)
     }
 
-    /// Removes the first work that waits and meets a condition.
+    /// Removes and returns the tenant's first waiting work item that meets a condition.
     package mutating func remove(of tenant: TenantID, where condition: (Work) -> Bool) -> Work? {
         waiting[tenant]?.firstIndex(where: condition).flatMap { remove($0, of: tenant) }
     }

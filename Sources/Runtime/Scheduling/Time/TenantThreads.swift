@@ -20,7 +20,7 @@ package final class TenantThreads: Sendable {
     private let freeCount: Atomic<Int>
     private let use: TenantUse
     private let queue: Mutex<TenantQueue<Part>>
-    /// The threads whose running part has not yet enqueued a successor (another part of its tenant), with that tenant.
+    /// The tenant of each thread whose running executor job has not yet enqueued another job of the same tenant.
     private let withoutSuccessor = Mutex<[pthread_t: TenantID]>([:])
     private let active = Mutex(ActiveTenants())
 
@@ -28,9 +28,10 @@ package final class TenantThreads: Sendable {
     package static let spareCount = 14
 
     /// - Parameters:
-    ///   - threads: One for each core.
-    ///   - spareThreads: ``spareCount`` more. They are a pool of their own, because a pool wakes its threads
-    ///     round-robin: in one large pool, each thread's stack and allocator state would drop out of the CPU caches.
+    ///   - threads: A pool with one thread for each core.
+    ///   - spareThreads: A pool of ``spareCount`` extra threads. It is separate from `threads` because a pool wakes its
+    ///     threads round-robin: in one large pool, each thread's stack and allocator state would drop out of the CPU
+    ///     caches.
     package init(cores: Int, threads: any WorkerPool, spareThreads: any WorkerPool, use: TenantUse)
     {
         self.threads = threads
@@ -71,7 +72,7 @@ package final class TenantThreads: Sendable {
         }
     }
 
-    /// Runs a part, and then others that wait.
+    /// Runs an executor job on this thread, and then the waiting jobs until there is none that may start.
     private func run(_ first: Part) {
         var next: Part? = first
         while let part = next {

@@ -14,12 +14,12 @@ package final class TenantUse: Sendable {
         /// The tenants whose work runs or waits.
         var active: [TenantID: Active] = [:]
 
-        /// The least time among tenants with work.
+        /// The lowest compute time among the tenants that have running or waiting work.
         var floor: Int64? { active.keys.lazy.map { time[$0] ?? 0 }.min() }
     }
 
     private struct Active {
-        /// Pieces of work that run or wait; more than 0.
+        /// The number of the tenant's work items that are running or waiting; always more than 0.
         var count = 0
         var weight: Int64 = 1
     }
@@ -27,7 +27,7 @@ package final class TenantUse: Sendable {
     private let state = Mutex(State())
     private let limits: LimitsTable?
 
-    /// - Parameter limits: The weights of tenants; nil if all are the same.
+    /// - Parameter limits: The table with the weights of tenants; nil if all tenants have the same weight.
     package init(limits: LimitsTable? = nil) { self.limits = limits }
 
     /// Nanoseconds that the tenant has computed, divided by its weight; only comparisons with other tenants have a

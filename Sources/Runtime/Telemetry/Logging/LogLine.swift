@@ -65,7 +65,7 @@ struct LogLine {
         }
     }
 
-    /// `slSignal`, `sl-signal` and `sl.signal` become `sl_signal`.
+    /// Converts a name to snake_case: `slSignal`, `sl-signal` and `sl.signal` all become `sl_signal`.
     static func snakeCase(_ name: String) -> String {
         var result = ""
         var previousIsLower = false

@@ -1,7 +1,9 @@
 internal import Logging
 internal import MetricsModel
 
-/// Rewrites the fields of a text line for people; JSON lines keep them as programs expect them.
+/// Makes the fields of log lines in the text format easier for people to read.
+///
+/// JSON lines are not rewritten, so that their fields stay as programs expect them.
 enum ReadableLog {
     typealias Field = (key: String, value: Logger.MetadataValue)
 

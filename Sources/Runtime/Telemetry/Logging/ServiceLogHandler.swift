@@ -13,7 +13,7 @@ package struct ServiceLogHandler: LogHandler {
     private let write: @Sendable (String) -> Void
 
     /// - Parameters:
-    ///   - clock: Milliseconds since the Unix epoch.
+    ///   - clock: Returns the current time in milliseconds since the Unix epoch.
     ///   - write: Called with each complete line and its newline.
     package init(
         label: String,

@@ -7,7 +7,8 @@ import Synchronization
 /// It has a lock instead of atomics, so that count, sum and buckets of one scrape agree.
 final class BucketedHistogram: MetricSeriesStorage, RecorderHandler, TimerHandler {
     private struct State {
-        /// Observations per bucket, not cumulative; the last one is above every bound.
+        /// The number of observations in each bucket, not cumulative; the last element counts those above the highest
+        /// bound.
         var counts: [Int64]
         var sum = 0.0
         /// The last traced observation of each bucket that has one.
@@ -17,7 +18,7 @@ final class BucketedHistogram: MetricSeriesStorage, RecorderHandler, TimerHandle
     private let bounds: [Double]
     private let state: Mutex<State>
 
-    /// - Parameter bounds: Upper bounds, included, ascending.
+    /// - Parameter bounds: The inclusive upper bounds of the buckets, in ascending order.
     init(bounds: [Double]) {
         self.bounds = bounds
         state = Mutex(State(counts: Array(repeating: 0, count: bounds.count + 1)))

@@ -37,7 +37,7 @@ final class CounterSeries: MetricSeriesStorage, CounterHandler, FloatingPointCou
 }
 
 extension Atomic where Value == UInt64 {
-    /// Adds to the Double whose bit pattern this holds.
+    /// Adds an amount to the `Double` whose bit pattern is stored in this atomic.
     borrowing func add(_ amount: Double) {
         var bits = load(ordering: .relaxed)
         while true {

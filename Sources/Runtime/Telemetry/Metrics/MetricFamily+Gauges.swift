@@ -4,7 +4,7 @@ extension MetricFamily {
         MetricFamily(name: name, help: help, kind: .gauge, series: [.init(value: .double(value))])
     }
 
-    /// A gauge with these series in any order; nil if there are none.
+    /// Creates a gauge from series that may be in any order; nil if `series` is empty.
     package static func gauge(_ name: String, help: String, _ series: [Series]) -> MetricFamily? {
         guard !series.isEmpty else { return nil }
         let sorted = series.sorted { $0.labels.lexicographicallyPrecedes($1.labels) }

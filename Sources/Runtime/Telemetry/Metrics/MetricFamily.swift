@@ -9,7 +9,7 @@ package struct MetricFamily: Sendable, Equatable {
 
     /// The value of one series.
     package enum Value: Sendable, Equatable {
-        /// Separate from ``double(_:)``, so that counters above 2⁵³ are written exactly.
+        /// A whole number; it is separate from ``double(_:)`` so that counters above 2⁵³ are written exactly.
         case integer(Int64)
         case double(Double)
 
@@ -32,7 +32,7 @@ package struct MetricFamily: Sendable, Equatable {
 
     /// One line of the exposition.
     package struct Series: Sendable, Equatable {
-        /// Empty, or `_bucket`, `_sum`, `_count` of a histogram.
+        /// The suffix of the metric name: `_bucket`, `_sum` or `_count` for a histogram, otherwise empty.
         package var suffix: String
         /// The labels, sorted by name, names distinct.
         package var labels: [MetricLabel]
@@ -54,7 +54,7 @@ package struct MetricFamily: Sendable, Equatable {
     }
 
     package var name: String
-    /// One sentence; empty if there is no description.
+    /// The help text, one sentence; empty if the metric has none.
     package var help: String
     package var kind: Kind
     package var series: [Series]

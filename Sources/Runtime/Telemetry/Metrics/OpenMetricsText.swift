@@ -25,7 +25,10 @@ package enum OpenMetricsText {
         return text + "# EOF\n"
     }
 
-    /// A counter is declared without its `_total` suffix; if that is not possible, its type is declared as unknown.
+    /// Returns the name and type for the `# TYPE` line of a metric.
+    ///
+    /// A counter is declared without its `_total` suffix. If it lacks the suffix, or the shortened name is already in
+    /// `names`, it keeps its name and is declared with the type `unknown`.
     private static func declaration(
         of family: MetricFamily,
         among names: Set<String>

@@ -86,7 +86,9 @@ package enum ProcessMetrics {
         return MetricFamily(name: name, help: help, kind: kind, series: [.init(value: value)])
     }
 
-    /// CPU seconds, and the start in seconds since the epoch; proc(5), `/proc/[pid]/stat`.
+    /// Reads the process's CPU time in seconds, and its start time in seconds since the Unix epoch.
+    ///
+    /// See `/proc/[pid]/stat` in proc(5).
     static func cpuAndStart() -> (cpu: Double?, start: Double?) {
         let ticksPerSecond = Double(sysconf(Int32(_SC_CLK_TCK)))
         guard let stat = read("/proc/self/stat"), ticksPerSecond > 0,

@@ -3,8 +3,9 @@ import Synchronization
 
 /// The metrics of this process: the backend of swift-metrics behind `/metrics`.
 ///
-/// Handlers with the same name and labels share one series. All series of a name have the same kind. Series of another
-/// kind, and series above the limit of a name, are not exposed; ``droppedSeriesName`` counts them.
+/// Handlers with the same name and labels share one series. All series with one metric name must be of the same kind,
+/// such as counter or gauge. A series is not exposed if it is of another kind, or if its name already has
+/// ``maxSeriesPerName`` series. The counter ``droppedSeriesName`` counts such series.
 package final class PrometheusMetricsRegistry: MetricsFactory, Sendable {
     /// The name of the counter of series that are not exposed.
     package static let droppedSeriesName = "engram_telemetry_series_dropped_total"
@@ -38,7 +39,8 @@ package final class PrometheusMetricsRegistry: MetricsFactory, Sendable {
 
     /// Adds metrics that are computed at each scrape; the closure must not block for long.
     ///
-    /// Names must differ from those of handlers and of other collectors.
+    /// Their names must differ from those of the metrics created through swift-metrics, and from those of other
+    /// collectors.
     package func addCollector(_ collect: @escaping @Sendable () -> [MetricFamily]) {
         state.withLock { $0.collectors.append(collect) }
     }

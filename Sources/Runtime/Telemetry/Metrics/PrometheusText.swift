@@ -16,7 +16,7 @@ package enum PrometheusText {
         return text
     }
 
-    /// Name, labels and value, without a newline.
+    /// Formats one series as a line with its name, labels and value, without a newline.
     static func line(_ series: MetricFamily.Series, of family: MetricFamily) -> String {
         "\(family.name)\(series.suffix)\(labels(series.labels)) \(number(series.value))"
     }

@@ -37,7 +37,9 @@ extension CallerTrace {
         return headers
     }
 
-    /// `00-TRACE-SPAN-FLAGS`; later versions may have more parts (W3C Trace Context, section 3.2).
+    /// Parses the `traceparent` header, which has the form `00-TRACE-SPAN-FLAGS`.
+    ///
+    /// Later versions of the header may have more parts (W3C Trace Context, section 3.2).
     private static func w3c(_ headers: TraceHeaders) -> Self? {
         guard var rest = headers[.parent]?.bytes else { return nil }
         let version = rest.takePart()
@@ -53,7 +55,7 @@ extension CallerTrace {
         return found
     }
 
-    /// `TRACE-SPAN`, perhaps with `-DECISION` and `-PARENT`, or only `DECISION`.
+    /// Parses the `b3` header, which is either `TRACE-SPAN[-DECISION[-PARENT]]` or only the sampling `DECISION`.
     private static func b3(_ value: String) -> Self? {
         var rest = value.bytes
         let first = rest.takePart()

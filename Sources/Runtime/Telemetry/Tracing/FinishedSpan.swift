@@ -1,6 +1,6 @@
 /// A span that has ended, as it is sent.
 package struct FinishedSpan: Sendable {
-    /// The raw values are those of OTLP.
+    /// The kind of a span; the raw values are those of OTLP.
     package enum Kind: Int, Sendable {
         case inner = 1
         case server
@@ -18,13 +18,13 @@ package struct FinishedSpan: Sendable {
 
     package var trace: TraceID
     package var id: UInt64
-    /// nil for the first span of a trace.
+    /// The ID of the parent span; nil for the first span of a trace.
     package var parent: UInt64?
     /// The `tracestate` of the caller.
     package var state = ""
     package var name: String
     package var kind = Kind.inner
-    /// Nanoseconds since the Unix epoch; the end is not before the start.
+    /// The start time in nanoseconds since the Unix epoch; `end` is never earlier.
     package var start: UInt64
     package var end: UInt64
     /// The attributes, sorted by name.
@@ -32,7 +32,7 @@ package struct FinishedSpan: Sendable {
     /// Why the work has failed; nil if it has not.
     package var error: String?
 
-    /// About how many bytes it takes in memory.
+    /// The approximate size of the span in memory, in bytes.
     var size: Int {
         attributes.reduce(200 + name.utf8.count + state.utf8.count + (error?.utf8.count ?? 0)) {
             guard case .text(let text) = $1.value else { return $0 + 64 }

@@ -1,7 +1,7 @@
 internal import Synchronization
 package import Tracing
 
-/// The part of a trace that one request or job has in this process.
+/// The state shared by all spans that one request or job creates in this process.
 final class LocalTrace: Sendable {
     let tracer: ProcessTracer
     let id: TraceID
@@ -33,7 +33,7 @@ struct SpanPosition: Sendable, ServiceContextKey {
 /// A span of ``ProcessTracer``: a name, attributes and perhaps an error.
 package final class ProcessSpan: Tracing.Span {
     private struct State {
-        /// nil if the span is not recorded, or has ended.
+        /// The data recorded so far; nil if the span is not recorded, or has ended.
         var span: FinishedSpan?
         var attributes = SpanAttributes()
     }

@@ -15,7 +15,7 @@ package final class ProcessTracer: Tracer {
     /// A system call for each ID would be the main tracing cost of an unsampled request.
     private let random = Atomic(UInt64.random(in: .min ... .max))
 
-    /// - Parameter queueSize: The maximum size in bytes of the spans that wait.
+    /// - Parameter queueSize: The maximum total size in bytes of the spans that wait to be sent.
     package init(_ sampling: TraceSampling, queueSize: Int = 8 << 20) {
         self.sampling = sampling
         queue = Mutex(SpanQueue(maximumSize: queueSize))

@@ -7,13 +7,13 @@ struct SpanQueue {
     private var lanes = [[FinishedSpan]](repeating: [], count: TraceLane.count)
     private var sizes = [Int](repeating: 0, count: TraceLane.count)
     private var size = 0
-    /// The lane whose turn it is.
+    /// The index of the lane from which spans are taken next.
     private var next = 0
 
     /// The maximum number of spans taken from one lane before moving to the next.
     private static let spansPerRound = 128
 
-    /// - Parameter maximumSize: In bytes.
+    /// - Parameter maximumSize: The maximum total size in bytes of the queued spans.
     init(maximumSize: Int) { self.maximumSize = maximumSize }
 
     var count: Int { lanes.reduce(0) { $0 + $1.count } }

@@ -14,7 +14,7 @@ package struct TraceHeaders: Sendable {
 
     package private(set) var fields: [(name: Name, value: String)] = []
 
-    /// The maximum size in bytes of a value, as W3C asks for `tracestate`.
+    /// The maximum size in bytes of a header value; it is the size that W3C Trace Context recommends for `tracestate`.
     static let maximumSize = 512
     private static let maximumCount = 16
 
@@ -22,7 +22,7 @@ package struct TraceHeaders: Sendable {
 
     /// Keeps a header if it is a trace header whose value is printable ASCII and within the limits.
     ///
-    /// - Parameter name: In lower case.
+    /// - Parameter name: The name of the header, in lower case.
     package mutating func add(_ name: String, _ value: @autoclosure () -> String) {
         // Fast path: the first letter rules out most other headers.
         switch name.utf8.first {

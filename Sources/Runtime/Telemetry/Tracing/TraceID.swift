@@ -10,7 +10,7 @@ package struct TraceID: Sendable, Hashable, CustomStringConvertible {
         self.low = low
     }
 
-    /// Reads 32 hexadecimal digits, or the 16 of an older Zipkin.
+    /// Parses an ID of 32 hexadecimal digits, or of 16 digits as older versions of Zipkin send it.
     init?(_ digits: ArraySlice<UInt8>) {
         let isShort = digits.count == 16
         guard isShort || digits.count == 32,

@@ -9,9 +9,9 @@ struct TraceLane: Sendable, Equatable {
 }
 
 extension TraceLane {
-    /// - Parameter isOfCaller: Whether the caller has begun the trace.
+    /// - Parameter isOfCaller: Whether the request arrived with the caller's trace context.
     init(tenant: String, name: String, isOfCaller: Bool) {
-        // FNV-1a.
+        // The hash function is FNV-1a.
         var hash: UInt32 = 0x811C_9DC5
         for text in [tenant, isOfCaller ? "\u{1}" : "\u{2}", name] {
             for byte in text.utf8 { hash = (hash ^ UInt32(byte)) &* 0x0100_0193 }

@@ -45,7 +45,7 @@ package final class TracingLosses: Sendable {
 
     func countCutValues(_ count: Int) { cut.increment(by: count) }
 
-    /// The dropped spans and skipped traces since the last call, by their names in the log.
+    /// Returns the numbers of dropped spans and skipped traces since the last call, each with its log field name.
     package func takeUnreported() -> [(name: String, count: Int)] {
         unreported.withLock { counts in
             defer { counts = [:] }
