@@ -2,15 +2,16 @@ public import ClusterInterface
 public import MetricsModel
 internal import RemoteWrite
 
-/// Writes samples that this process has made, within the limits of their tenant.
+/// Writes samples that this process has produced, such as the results of rules, within the limits of their tenant.
 ///
-/// They do not count against the tenant's ingestion rate, so that a tenant that sends too much keeps its alerts.
+/// The samples do not count against the tenant's ingestion rate, so that a tenant's alerts still work if it sends too
+/// much.
 public struct TenantWriter: SampleWriter {
     private let distributor: Distributor
     private let limits: LimitsTable
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
-    /// Whether the samples are recorded counts of the tenant's stored series.
+    /// Whether the samples are recordings, that is, counts that were computed from the tenant's stored series.
     ///
     /// `limits.maxSampleAge` and relabelling then do not apply: the counts can have any age, and need all their labels.
     package var isForRecordings = false
@@ -34,7 +35,7 @@ public struct TenantWriter: SampleWriter {
     }
 
     /// - Parameters:
-    ///   - exemplars: By the index of their series.
+    ///   - exemplars: At most one exemplar for each series, keyed by the index of the series in `series`.
     ///   - isFromClient: Whether the samples are checked and counted as in remote write.
     package func write(
         _ series: [SampledSeries],

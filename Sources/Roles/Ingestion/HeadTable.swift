@@ -8,7 +8,7 @@ internal import Synchronization
 final class HeadTable: Sendable {
     private let settings: IngestionSettings
     private let limits: LimitsTable
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
     private let ledger: MemoryLedger
     private let isTemporary: Bool
@@ -26,7 +26,7 @@ final class HeadTable: Sendable {
         var flushedAt = Int64.min
     }
 
-    /// - Parameter isTemporary: Whether the heads are temporary ones for the time of a replay; see ``ReplayGate``.
+    /// - Parameter isTemporary: Whether the heads only hold the writes that arrive during a replay; see ``ReplayGate``.
     init(
         settings: IngestionSettings,
         limits: LimitsTable,
@@ -63,7 +63,8 @@ final class HeadTable: Sendable {
         head(of: tenant, limit: .max) { .min }
     }
 
-    /// - Parameter begin: Returns the initial `storedThrough` of a new head: it has accepted no samples before then.
+    /// - Parameter begin: Returns the initial `storedThrough` of a new head, a time before which it has accepted no
+    ///   samples.
     private func head(of tenant: TenantID, limit: Int, begin: () -> Int64) -> TenantHead? {
         state.withLock { state in
             if let head = state.heads[tenant] { return head }
@@ -84,7 +85,7 @@ final class HeadTable: Sendable {
 
     /// Removes a head that has no series.
     ///
-    /// A write that already has the head will ask for a new one.
+    /// A write that still holds a reference to the removed head will ask the table for a new head.
     ///
     /// - Returns: Whether the head was removed.
     func forgetIfEmpty(_ head: TenantHead) -> Bool {
@@ -108,9 +109,9 @@ final class HeadTable: Sendable {
     /// Removes all heads, so that the log can be replayed from its beginning.
     func removeAll() { state.withLock { $0.heads = [:] } }
 
-    /// The timestamp of the newest sample of a tenant that has left memory, or a later time; in milliseconds.
+    /// An upper bound on the timestamps of a tenant's samples that have left memory, in milliseconds.
     ///
-    /// The result may be later because all removed heads share one timestamp.
+    /// The bound is not always exact, because only one timestamp is remembered for the removed heads of all tenants.
     func newestDropped(of tenant: TenantID) -> Int64 {
         let (head, forgotten) = state.withLock { ($0.heads[tenant], $0.newestForgotten) }
         return max(forgotten, head?.state.withReadLock { $0.head.newestDropped } ?? .min)
@@ -124,7 +125,7 @@ final class HeadTable: Sendable {
         }
     }
 
-    /// The uptime at which flushed samples of a tenant last left memory, or a later one; in milliseconds.
+    /// An upper bound on the uptime at which flushed samples of a tenant last left memory, in milliseconds.
     func flushedAt(of tenant: TenantID) -> Int64 {
         let (head, forgotten) = state.withLock { ($0.heads[tenant], $0.flushedAt) }
         return max(forgotten, head?.state.withReadLock { $0.flushedAt } ?? .min)
@@ -145,6 +146,6 @@ final class HeadTable: Sendable {
     /// All heads, in any order.
     var unordered: [TenantHead] { state.withLock { Array($0.heads.values) } }
 
-    /// All heads, by tenant.
+    /// All heads, sorted by tenant.
     var all: [TenantHead] { state.withLock { $0.heads.values.sorted { $0.tenant < $1.tenant } } }
 }

@@ -16,7 +16,7 @@ public final class Ingester: IngesterClient {
     let limits: LimitsTable
     let journal: IngesterLog
     let workers: any WorkerPool
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64
     let metrics = IngestionMetrics()
     let heads: HeadTable
@@ -29,9 +29,9 @@ public final class Ingester: IngesterClient {
     let senders: ShardedCache<Fingerprint, String>
     /// See ``setSeenRing(instances:departure:)``.
     let seenRing = Mutex((instances: Set<ByteString>(), departure: Int64.min))
-    /// The change number assigned to the ingester's start; see ``SampleChange/number``.
+    /// The initial change number of this run of the ingester, chosen at random; see ``SampleChange/number``.
     let firstChange: UInt64
-    /// The number of the latest change of any tenant.
+    /// The number of the latest change to the samples of any tenant.
     let latestChange: Atomic<UInt64>
     private let storedBefore: Mutex<StoredPast>
     let heartbeats = Mutex(RuleHeartbeats())
@@ -42,8 +42,9 @@ public final class Ingester: IngesterClient {
     let repeated = Mutex(RepeatedSamples())
 
     /// - Parameters:
-    ///   - limits: Read once for each batch.
-    ///   - flushShare: Called once for each flush of a tenant; returns nil if there is only one copy of each series.
+    ///   - limits: The limits of all tenants, which are read once for each batch.
+    ///   - flushShare: Returns the series that this ingester stores first, or nil if there is only one copy of each
+    ///     series. It is called for each flush of a tenant.
     public init(
         settings: IngestionSettings,
         limits: LimitsTable = LimitsTable(),
@@ -106,9 +107,9 @@ public final class Ingester: IngesterClient {
     /// Information about the samples that earlier runs have stored.
     var past: StoredPast { storedBefore.withLock { $0 } }
 
-    /// Sets what earlier runs have stored.
+    /// Sets the information about the samples that earlier runs of this ingester have stored in blocks.
     ///
-    /// Call it before the first read. By default nothing is known.
+    /// Call it before the first read. By default nothing is known about these samples.
     public func setPast(_ past: StoredPast) { storedBefore.withLock { $0 = past } }
 
     /// Sets this ingester's share of all series, for limits on the whole cluster.
@@ -123,7 +124,8 @@ public final class Ingester: IngesterClient {
         seenRing.withLock { $0 = (Set(instances.map { ByteString($0) }), departure) }
     }
 
-    /// Sets the function that implements ``logStamp(lastSeen:)``; only the code that manages the disk knows the stamp.
+    /// Sets the function that implements ``logStamp(lastSeen:)``, because only the code that manages the disk knows the
+    /// log's stamp.
     package func compareStamps(with compare: @escaping @Sendable (Int64) -> Int64) {
         callbacks.withLock { $0.compareStamp = compare }
     }
@@ -205,9 +207,10 @@ public final class Ingester: IngesterClient {
         return append
     }
 
-    /// Adds the next slice of a batch to head and log under the head's lock, so that both have the same order.
+    /// Adds the next slice of a batch to the head and the log under the head's lock, so that both get samples in the
+    /// same order.
     ///
-    /// - Returns: Whether the batch is finished. If the head was removed, nothing has happened.
+    /// - Returns: Whether the batch is finished. If the head was removed from the table, nothing is appended.
     private func appendSlice(
         of append: inout BatchAppend,
         to tenant: TenantHead
@@ -219,14 +222,15 @@ public final class Ingester: IngesterClient {
             // it includes all accepted samples.
             let life = life
             guard life.takesWrites else { throw .notAcceptingWrites(state: life.name) }
-            // Check the log under the lock too, so that no sample is added after the flush of `recoverLog` and before
-            // the log works again.
+            // Check the log under the lock too, so that no sample is added between the flush in `recoverLog` and the
+            // moment when the log works again.
             if let cause = log.failureReason {
                 throw .notAcceptingWrites(state: "read only, its log failed: \(cause)")
             }
             let lookupSize = state.head.lookupSize
             append.runSlice(on: &state.head, segment: log.currentSegment)
-            // Charge for out-of-order lookups here, because only the head can tell which samples are out of order.
+            // Charge the memory of out-of-order lookups here, because only the head can tell which samples are out of
+            // order.
             if case let growth = state.head.lookupSize - lookupSize, growth > 0 {
                 tenant.memory.add(growth)
             }
@@ -294,7 +298,9 @@ public final class Ingester: IngesterClient {
     }
 }
 
-/// A mutex must not hold a closure directly: each access would wrap it again, until a call overflows the stack.
+/// Wraps the closures, because a mutex must not hold a closure directly.
+///
+/// Each access would wrap such a closure in another thunk, until calling it overflows the stack.
 private struct Callbacks {
     var compareStamp: @Sendable (Int64) -> Int64 = { _ in 0 }
     var onMissedWrites: @Sendable (String) -> Void = { _ in }

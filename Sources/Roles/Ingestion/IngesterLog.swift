@@ -11,7 +11,7 @@ final class IngesterLog: Sendable {
     let checkpoints = Mutex(CheckpointSchedule())
     /// The sequence number of the newest record that was appended.
     private let newestSequence = Atomic<UInt64>(0)
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
 
     init(_ log: any SampleLog, now: @escaping @Sendable () -> Int64) {
@@ -21,7 +21,7 @@ final class IngesterLog: Sendable {
 
     var life: MemberLife { lifecycle.withLock { $0 } }
 
-    /// Appends a record without series; such a record may be in any segment.
+    /// Appends a record that uses no series references, and so may go into any segment.
     func append(_ record: [UInt8]) -> LogTicket {
         while true {
             guard let ticket = log.append(record, encodedFor: log.currentSegment) else { continue }
@@ -30,9 +30,11 @@ final class IngesterLog: Sendable {
         }
     }
 
-    /// Counts a record for checkpoints; call it under the lock of the head that the record has changed.
+    /// Counts an appended record towards the next checkpoint.
     ///
-    /// - Parameter size: The bytes of the record, without its definitions of series.
+    /// Call it while holding the lock of the head that the record has changed.
+    ///
+    /// - Parameter size: The size of the record in bytes, without its definitions of series.
     func noteAppended(_ ticket: LogTicket, size: Int) {
         newestSequence.max(ticket.sequence, ordering: .relaxed)
         checkpoints.withLock { $0.noteLogged(size) }
@@ -53,7 +55,7 @@ final class IngesterLog: Sendable {
         }
     }
 
-    /// Records the number of a cut in the old log.
+    /// Records the number of a cut from an earlier run, so that new cuts get larger numbers.
     func noteCut(_ id: UInt64) { newestCut.withLock { $0 = max($0, id) } }
 
     func wait(for ticket: LogTicket) async throws {

@@ -21,7 +21,8 @@ final class IngestionMetrics: Sendable {
         label: "engram_ingester_exemplars_lost_total",
         help: "Exemplars that left memory before they were in a block."
     )
-    /// Metadata entries that were refused because of the limits on metrics of a tenant and on entries of a metric.
+    /// Count the metadata entries that were refused because the tenant has too many metrics (this counter), or because
+    /// the metric has too many entries (the next counter).
     let metadataOfNewMetrics = IngestionMetrics.metadataRefused("per_user_metadata_limit")
     let metadataOfFullMetrics = IngestionMetrics.metadataRefused("per_metric_metadata_limit")
     let blocksFlushed = Counter(
@@ -96,7 +97,7 @@ final class IngestionMetrics: Sendable {
         flushDuration.recordNanoseconds(seconds * 1_000_000_000 + attoseconds / 1_000_000_000)
     }
 
-    /// Series in memory, by tenant.
+    /// Sets the gauge of a tenant's series in memory.
     func setSeries(_ count: Int, of tenant: TenantID) {
         series.withLock { gauges in
             if let gauge = gauges[tenant] {
@@ -113,7 +114,7 @@ final class IngestionMetrics: Sendable {
         }
     }
 
-    /// Removes the metric of a tenant that has no more series.
+    /// Removes a tenant's gauge of series in memory, once the tenant has no more series.
     func forgetSeries(of tenant: TenantID) {
         series.withLock { $0.removeValue(forKey: tenant)?.destroy() }
     }

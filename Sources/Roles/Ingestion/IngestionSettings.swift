@@ -12,8 +12,8 @@ public struct IngestionSettings: Sendable {
     /// Delay between the flush of the ingester's own share of a window and the search for samples that no replica has
     /// stored.
     ///
-    /// It should exceed the duration of a flush plus the clock skew. Samples that are stored later are stored by
-    /// several replicas.
+    /// It should exceed the duration of a flush plus the clock skew. If a replica takes longer to store its share,
+    /// other replicas store the same samples too.
     public var replicaDelay: Int64 = 120_000
     /// Maximum number of series in a block; a larger window becomes several blocks.
     public var maximumSeriesPerBlock = 200_000
@@ -21,7 +21,7 @@ public struct IngestionSettings: Sendable {
     package var maximumBlockMemory = Int.max
     /// The approximate limit in bytes on a series' decoded samples per block; a larger series spans several blocks.
     package var maximumSeriesSize = Int.max
-    /// Maximum number of tenants; others are refused.
+    /// Maximum number of tenants; writes of further tenants are refused.
     public var maximumTenants = 100_000
     /// Maximum number of metrics with metadata for each tenant, even if its limits allow more.
     public var maximumMetadata = 1_000_000
@@ -38,11 +38,11 @@ public struct IngestionSettings: Sendable {
     public var readConcurrency = 1
     /// Size in bytes at which a piece of a streamed answer is sent.
     public var pieceSize = PackedSeries.pieceSize
-    /// The memory ledger of the process; nil gives the ingester its own.
+    /// The memory ledger of the process; if nil, the ingester creates a separate ledger.
     package var ledger: MemoryLedger?
     /// Suspends a flush that has crashed the process twice.
     package var crashGuard = CrashGuard.none
-    /// Milliseconds of a clock that does not go back.
+    /// Returns the time of a monotonic clock, in milliseconds.
     package var uptime: @Sendable () -> Int64 = { [start = ContinuousClock.now] in
         Int64((ContinuousClock.now - start) / .milliseconds(1))
     }

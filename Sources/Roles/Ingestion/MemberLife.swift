@@ -12,7 +12,7 @@ public enum MemberLife: Sendable, Equatable {
 
     init() { self = .starting }
 
-    /// The state in which an ingester accepts these requests.
+    /// Creates the state that accepts the given kinds of requests.
     public init(takesReads: Bool, takesWrites: Bool) {
         self =
             switch (takesReads, takesWrites) {
@@ -25,7 +25,10 @@ public enum MemberLife: Sendable, Equatable {
 
     public var takesWrites: Bool { self == .active || self == .replaying }
 
-    /// False during the replay, when a response would lack samples and the needed segments are not known.
+    /// Whether the ingester accepts reads.
+    ///
+    /// It does not during the replay, when a response would lack samples and it is not known yet which log segments are
+    /// needed.
     public var takesReads: Bool { self != .starting && self != .replaying }
 
     public var name: String {

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The cached value for a series; ``nothing`` if it is unknown.
+/// A value that a ``SeriesCache`` holds for a series; ``nothing`` stands for a series that is not cached.
 protocol RememberedValue: Equatable, Sendable {
     static var nothing: Self { get }
 
@@ -10,15 +10,15 @@ protocol RememberedValue: Equatable, Sendable {
 
 /// A bounded cache of series, in two generations.
 ///
-/// When the young generation is full, it becomes the old one. Entries of the previous old generation are dropped unless
-/// they were used since.
+/// When the young generation is full, it replaces the old one, whose entries are dropped. A lookup copies an entry from
+/// the old generation to the young one, so entries that are in use survive.
 struct SeriesCache<Value: RememberedValue> {
     private var young = SeriesTable<Value>()
     private var old = SeriesTable<Value>()
     /// The maximum number of entries in each generation.
     var maximumEntries = Int.max
 
-    /// Entries of both generations.
+    /// The number of entries in both generations together.
     var count: Int { young.count + old.count }
 
     /// Replaces the contents of `values` with the cached value of each series.

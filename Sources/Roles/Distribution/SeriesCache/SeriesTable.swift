@@ -19,7 +19,7 @@ struct SeriesTable<Value: RememberedValue> {
 
     func find(_ key: UInt64) -> Value { number(of: key).map { entries[$0].value } ?? .nothing }
 
-    /// Appends the value of each series.
+    /// Appends the value of each series to `values`, or `Value.nothing` if the series is not in the table.
     func find(_ fingerprints: [Fingerprint], salt: UInt64, into values: inout [Value]) {
         values.append(addingCapacity: fingerprints.count) { values in
             var next = entries.count

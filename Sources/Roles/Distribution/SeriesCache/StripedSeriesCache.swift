@@ -3,8 +3,9 @@ internal import Synchronization
 
 /// A bounded cache of the series of all tenants.
 ///
-/// It grows with the series that are sent. Tenants are spread over stripes, each with a lock. While there is room, a
-/// stripe may take all of it; when the cache is full, each stripe keeps at least its share.
+/// It grows with the series that clients send. Tenants are spread over stripes, each with a lock. One stripe may use
+/// all the free capacity of the cache. When the cache is full, each stripe in use may still hold an equal share of the
+/// capacity.
 final class StripedSeriesCache<Value: RememberedValue>: Sendable {
     /// The number of stripes, high enough that large tenants rarely share a lock.
     private static var stripeCount: Int { 64 }

@@ -49,10 +49,12 @@ extension Distributor {
         return PreparedWrite(preparation, of: request, standing: .stored, reservation)
     }
 
-    /// Checks the label bytes that the decoder hashed without parsing them, except those of known series.
+    /// Validates the label bytes that the decoder hashed without parsing them, skipping series that are in
+    /// ``KnownSeries``.
     ///
-    /// - Returns: The ``KnownSeries`` entry of each row; the rows' fingerprints are then in `preparation.columns`.
-    ///   Empty if the caller still has to compute the fingerprints and look them up.
+    /// - Returns: The ``KnownSeries`` entry of each row, in which case the rows' fingerprints are in
+    ///   `preparation.columns`. The result is empty if the caller still has to compute the fingerprints and look them
+    ///   up.
     private func confirmLabels(
         of scratch: WriteScratch,
         _ preparation: inout WritePreparation
@@ -92,7 +94,7 @@ extension Distributor {
         return bounds
     }
 
-    /// Refuses the whole request if the tenant has sent too much.
+    /// Refuses the whole request if it exceeds the tenant's ingestion rate limit.
     private func checkRate(
         of scratch: WriteScratch,
         _ preparation: WritePreparation
@@ -179,7 +181,7 @@ extension Distributor {
         return .stored
     }
 
-    /// Puts a request that is not stored into the failover buffer, if an election may need it.
+    /// Puts a request from a non-elected HA replica into the failover buffer, if a failover may need its samples.
     private func keep(
         _ request: ReceivedRequest,
         of claim: HAClaim,

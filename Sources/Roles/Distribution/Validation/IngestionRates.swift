@@ -2,17 +2,17 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Synchronization
 
-/// The recent ingestion of each tenant, for the limits on rates; called once for each request.
+/// Enforces the ingestion rate limits with a token bucket for each tenant; called once for each request.
 ///
-/// Tenants are spread over stripes, each with a lock. The number of buckets is limited: full buckets are forgotten
-/// first.
+/// Tenants are spread over stripes, each with a lock. The number of buckets is limited. When the limit is reached, the
+/// buckets that are full of tokens are removed first.
 final class IngestionRates: Sendable {
     private static let stripeCount = 8
     /// Maximum number of buckets in one stripe.
     private static let maximumBuckets = 8192
 
     private let stripes: [Stripe]
-    /// Distributors that share the rates, at least 1.
+    /// The number of distributors that share each tenant's rate limit, at least 1.
     private let distributorCount = Atomic(1)
 
     init() { stripes = (0..<Self.stripeCount).map { _ in Stripe() } }
@@ -21,10 +21,10 @@ final class IngestionRates: Sendable {
         distributorCount.store(max(1, count), ordering: .relaxed)
     }
 
-    /// Takes the samples of a request from the tenant's rate.
+    /// Charges the samples of a request against the tenant's rate limit.
     ///
     /// - Parameter limits: The tenant's limits, whose rate must be above 0.
-    /// - Returns: nil if the request may be stored, else why not.
+    /// - Returns: nil if the request may be stored; otherwise the details of the refusal.
     func take(_ count: Int, of tenant: TenantID, now: Int64, limits: WriteLimits) -> RateLimited? {
         let sharing =
             limits.sharesIngestionRate ? distributorCount.load(ordering: .relaxed) : 1
@@ -71,8 +71,8 @@ final class IngestionRates: Sendable {
     private static func makeRoom(in buckets: inout [TenantID: TokenBucket], now: Int64) {
         guard buckets.count >= maximumBuckets else { return }
         buckets = buckets.filter { !$0.value.isFull(now: now) }
-        // If few buckets are full, all are removed: otherwise each new tenant would cost another search through all of
-        // them.
+        // If removing the full buckets has freed little room, remove all buckets. Otherwise each new tenant would cause
+        // another scan of all buckets.
         if buckets.count > maximumBuckets * 3 / 4 { buckets = [:] }
     }
 
@@ -87,11 +87,11 @@ final class IngestionRates: Sendable {
 
 /// The refusal of a request that exceeds its tenant's rate limit, or whose tenant is blocked (a limit of 0).
 public struct RateLimited: Sendable, Equatable, CustomStringConvertible {
-    /// Samples and native histograms of the request.
+    /// The number of samples and native histograms in the request.
     public var sampleCount: Int
     /// Samples that the tenant may send in a second; 0 if it may not write.
     public var limit: Int
-    /// Distributors that share the limit; 1 if each has its own.
+    /// The number of distributors that share the limit; 1 if each distributor allows the whole limit.
     public var distributorCount: Int
     /// The burst size of this distributor, in samples.
     public var burst: Int
@@ -115,7 +115,9 @@ public struct RateLimited: Sendable, Equatable, CustomStringConvertible {
     /// Whether the tenant may not write, so that trying again does not help.
     public var isBlocked: Bool { limit == 0 }
 
-    /// The label of metrics for writes of a tenant that may not write; ``DiscardReason`` cannot get new cases.
+    /// The `reason` label of metrics for the writes of a blocked tenant.
+    ///
+    /// It is a separate constant because ``DiscardReason`` cannot get new cases.
     public static let blockedLabel = "writes_blocked"
 
     /// The `reason` label of metrics.

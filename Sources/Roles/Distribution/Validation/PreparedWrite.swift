@@ -20,9 +20,9 @@ public final class PreparedWrite: Sendable {
     let dropped: IntendedDrops
     let seed: TenantSeed
     let salt: UInt64
-    /// When it was checked, in milliseconds since the Unix epoch.
+    /// The time at which the request was checked, in milliseconds since the Unix epoch.
     let time: Int64
-    /// The tenant's limits, for messages.
+    /// The tenant's limits, which error messages quote.
     let limits: WriteLimits
     /// For each row, its index in the decoded request; empty if all rows kept their index.
     private let sourceRows: [UInt32]
@@ -36,10 +36,10 @@ public final class PreparedWrite: Sendable {
     ///
     /// Empty if no sample has one.
     let startTimestamps: [Int64]
-    /// One past each row's last histogram; empty if no row has any.
+    /// For each row, the index after its last histogram in ``histograms``; empty if no row has histograms.
     let histogramEnds: [UInt32]
     let histograms: HistogramColumns
-    /// One past each row's last exemplar; empty if no row has any.
+    /// For each row, the index after its last exemplar in ``exemplars``; empty if no row has exemplars.
     let exemplarEnds: [UInt32]
     let exemplars: [Exemplar]
     let metadata: [MetricMetadata]
@@ -121,7 +121,9 @@ public final class PreparedWrite: Sendable {
         return (row == 0 ? 0 : Int(exemplarEnds[row - 1]))..<Int(exemplarEnds[row])
     }
 
-    /// The kinds of data in a request, in the order in which they are numbered in one common sequence.
+    /// The kinds of data in a request.
+    ///
+    /// All items of a request are numbered in one sequence, kind by kind in the order of these cases.
     enum SampleKind {
         case float
         case histogram
@@ -129,9 +131,9 @@ public final class PreparedWrite: Sendable {
         case metadata
     }
 
-    /// Converts a number in the common sequence to the kind of data and the index within that kind.
+    /// Converts the number of an item of the request to its kind and its index within that kind.
     ///
-    /// Floats are numbered first, then histograms, exemplars and metadata.
+    /// All items are numbered in one sequence: floats first, then histograms, exemplars and metadata.
     func place(ofSample sample: Int) -> (kind: SampleKind, index: Int) {
         let histogram = sample - timestamps.count
         guard histogram >= 0 else { return (.float, sample) }
@@ -141,7 +143,7 @@ public final class PreparedWrite: Sendable {
         return entry < 0 ? (.exemplar, exemplar) : (.metadata, entry)
     }
 
-    /// The number of a metadata entry in the common sequence; see ``place(ofSample:)``.
+    /// The number of a metadata entry in the sequence of all items of the request; see ``place(ofSample:)``.
     func number(ofMetadata entry: Int) -> Int {
         timestamps.count + histograms.timestamps.count + exemplars.count + entry
     }
@@ -159,7 +161,7 @@ public final class PreparedWrite: Sendable {
 
     private func source(ofRow row: Int) -> Int { sourceRows.isEmpty ? row : Int(sourceRows[row]) }
 
-    /// Bytes of a row's series key, unless relabelling changes it.
+    /// The size in bytes of a row's series key; the stored key may have another size if relabelling changes it.
     func receivedKeySize(ofRow row: Int) -> Int {
         Int(request.scratch.series.rows[source(ofRow: row)].keySize)
     }
@@ -187,10 +189,10 @@ struct WriteColumns {
     var values: [Double] = []
     /// The start timestamp of each sample; empty if no sample has one.
     var startTimestamps: [Int64] = []
-    /// Filled only if the request has histograms.
+    /// For each row, the index after its last histogram; filled only if the request has histograms.
     var histogramEnds: [UInt32] = []
     var histograms = HistogramColumns()
-    /// Filled only if the request has exemplars that are stored.
+    /// For each row, the index after its last exemplar; filled only if the request has exemplars that are stored.
     var exemplarEnds: [UInt32] = []
     var exemplars: [Exemplar] = []
     var metadata: [MetricMetadata] = []

@@ -2,14 +2,13 @@ internal import MetricsModel
 // This import keeps the module's recorded API unchanged, which lists a conformance of `Optional` declared in PromQL.
 internal import PromQL
 
-/// The result of relabelling for known series, so that the rules are applied once for a series instead of once for a
-/// request.
+/// Caches the result of relabelling, so that the rules are applied to a series once instead of in every request.
 ///
-/// Only a cache: a forgotten series is relabelled again.
+/// A series that is evicted from the cache is relabelled again.
 final class RelabelCache: Sendable {
     /// The result for one series.
     enum Fate: Sendable, Equatable {
-        /// Stored with this fingerprint, which is the series' own if the rules change nothing.
+        /// The series is stored under this fingerprint, which is its original fingerprint if the rules change nothing.
         case stored(Fingerprint)
         case dropped
     }
@@ -30,7 +29,7 @@ final class RelabelCache: Sendable {
         return fates
     }
 
-    /// Records results.
+    /// Caches the results of relabelling, each under the fingerprint that its series had when it was received.
     func note(_ fates: [(sent: Fingerprint, fate: Fate)], tenant: TenantSeed, salt: UInt64) {
         guard !fates.isEmpty else { return }
         memory.withMemory(of: tenant) { memory in

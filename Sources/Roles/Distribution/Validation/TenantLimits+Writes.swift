@@ -6,7 +6,8 @@ extension TenantLimits {
     /// The labels that identify HA clusters and replicas; nil if there is no deduplication.
     public var highAvailability: HALabels? {
         get {
-            // The two labels must differ, or each replica would be a cluster of its own and lose its name.
+            // The two labels must differ. Otherwise each HA replica would count as a separate cluster, and removing the
+            // replica label would also remove the cluster label.
             guard acceptHASamples, ByteString(haClusterLabel) != ByteString(haReplicaLabel) else {
                 return nil
             }

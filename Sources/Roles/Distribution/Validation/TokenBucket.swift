@@ -1,9 +1,9 @@
-/// How many samples a tenant may send now.
+/// Tracks how many samples a tenant may send now, with one token for each sample.
 ///
 /// Tokens arrive at a steady rate and are saved up to the burst size.
 ///
-/// A request larger than the burst size is accepted when the bucket is full. It leaves a debt that later requests wait
-/// for, so that the rate holds for any size of requests.
+/// A request larger than the burst size is accepted when the bucket is full. The token count then becomes negative, and
+/// later requests have to wait until that debt is paid. So the rate limit holds for requests of any size.
 struct TokenBucket {
     /// The refill rate in tokens per second, greater than 0.
     private var rate: Double
@@ -30,9 +30,11 @@ struct TokenBucket {
     /// Takes tokens for a request.
     ///
     /// - Parameters:
-    ///   - rate: Applies from now on; tokens until now arrived at the previous rate.
-    ///   - now: If the clock was set back, no tokens arrive.
-    /// - Returns: nil if the request is accepted; else the seconds until it would be, and no tokens are taken.
+    ///   - rate: The refill rate from now on, in tokens per second; the time until now is refilled at the previous
+    ///     rate.
+    ///   - now: The current time in milliseconds since the Unix epoch; if the clock was set back, no tokens are added.
+    /// - Returns: nil if the request is accepted. Otherwise no tokens are taken, and the result is the number of
+    ///   seconds until the request would be accepted.
     mutating func take(_ count: Int, rate: Double, burst: Double, now: Int64) -> Double? {
         refill(now)
         self.rate = rate
@@ -47,7 +49,7 @@ struct TokenBucket {
         return (needed - tokens) / rate
     }
 
-    /// Whether the bucket may be forgotten, because a new one would be the same.
+    /// Whether the bucket is full of tokens, so that it may be removed: a new bucket starts full too.
     func isFull(now: Int64) -> Bool {
         var bucket = self
         bucket.refill(now)

@@ -4,7 +4,8 @@ internal import RemoteWrite
 
 /// Exemplars and metadata; if they are refused, the samples are stored all the same.
 extension WritePreparation {
-    /// Counts the exemplars that are not accepted: all if the tenant keeps none, else those beyond the limit.
+    /// Counts the refused exemplars: all of them if the tenant stores no exemplars, otherwise those beyond the limit
+    /// per request.
     mutating func noteExemplars(of scratch: WriteScratch) {
         let limit = scratch.series.exemplars.count
         takesExemplars = limits.keepsExemplars && limit > 0
@@ -36,7 +37,8 @@ extension WritePreparation {
                 let exemplar = try exemplar.content.get()
                 let timestamp = exemplar.timestamp
                 guard !isSuperseded(timestamp) else {
-                    // Drop the exemplar, because the previously elected HA replica has already delivered this time.
+                    // Drop the exemplar, because the previously elected HA replica has already delivered the data for
+                    // its timestamp.
                     dropped.exemplars += 1
                     continue
                 }
@@ -59,7 +61,8 @@ extension WritePreparation {
         }
     }
 
-    /// The first part of an entry that is longer than the tenant's limit; nil if there is none.
+    /// The refusal for the first of a metadata entry's name, help and unit that is too long; nil if all are within the
+    /// limit.
     private func lengthFault(of entry: MetricMetadata) -> (reason: DiscardReason, text: String)? {
         let limit = limits.maxMetadataLength
         let parts: [(String, DiscardReason, String)] = [

@@ -3,7 +3,7 @@ internal import RemoteWrite
 
 /// Native histograms of a request.
 extension WritePreparation {
-    /// Whether a row has floats as well as histograms, and its protocol forbids it.
+    /// Whether a row has both float samples and histograms although the request's protocol forbids that.
     func hasForbiddenMix(_ row: Int, of scratch: WriteScratch) -> Bool {
         scratch.series.forbidsMixedSeries && scratch.series.rows[row].histogramCount > 0
             && !scratch.series.sampleRange(ofRow: row).isEmpty

@@ -11,15 +11,15 @@ extension WritePreparation {
         /// Relabelling changes the row's labels; the new fingerprint is cached, but the new labels are not built yet.
         case relabeled
         case dropped
-        /// Dropped, and the series was not known before.
+        /// The rules drop the row, and this result was not cached yet.
         case newlyDropped
 
         var isDropped: Bool { self == .dropped || self == .newlyDropped }
     }
 
-    /// Replaces the fingerprints of rows by those of their new labels.
+    /// Applies the relabelling rules, and replaces each row's fingerprint with the fingerprint of its new labels.
     ///
-    /// - Parameter maximumSize: Bytes that the new labels of all rows may have.
+    /// - Parameter maximumSize: The maximum total size in bytes of the new labels of all rows.
     mutating func relabel(
         _ scratch: WriteScratch,
         cache: RelabelCache,

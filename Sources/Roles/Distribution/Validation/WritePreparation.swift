@@ -6,7 +6,7 @@ internal import RemoteWrite
 struct WritePreparation {
     let tenant: TenantID
     let limits: WriteLimits
-    /// Milliseconds since the Unix epoch.
+    /// The time at which the request is checked, in milliseconds since the Unix epoch.
     let time: Int64
     let seed: TenantSeed
     /// A hash of the label limits, which invalidates cached validation results when the limits change.
@@ -15,7 +15,7 @@ struct WritePreparation {
     let maximumLabels: Int
     var columns = WriteColumns()
     var refusals = RefusalTally()
-    /// Exemplars that are not stored; the samples of their series are.
+    /// The refused exemplars; refusing an exemplar does not affect the samples of its series.
     var exemplarRefusals = RefusalTally()
     /// Metadata entries that are not stored.
     var metadataRefusals = RefusalTally()
@@ -32,7 +32,7 @@ struct WritePreparation {
     var claim: HAClaim?
     /// The label that is different for each HA replica and is not stored.
     var droppedLabel: [UInt8] = []
-    /// Samples up to this time are dropped because another HA replica has delivered them; nil stores all.
+    /// Samples up to this time are dropped because another HA replica has delivered them; nil if none are dropped.
     var supersededTime: Int64?
     /// The number of samples dropped because of ``supersededTime``.
     var supersededCount = 0
@@ -49,10 +49,10 @@ struct WritePreparation {
         acceptedTimestamps = limits.acceptedTimestamps(now: now)
     }
 
-    /// Hashes the label bytes of all rows as they were received.
+    /// Computes the fingerprint of each row from its label bytes as they were received.
     ///
-    /// If a fingerprint is known, the label bytes are canonical and were checked before; ``run(on:masks:lookUp:)``
-    /// checks all others.
+    /// If a fingerprint is in ``KnownSeries``, the label bytes are canonical and were checked before.
+    /// ``run(on:masks:lookUp:)`` checks the labels of all other rows.
     mutating func fingerprint(_ scratch: WriteScratch) {
         let count = scratch.series.rows.count
         let seed = seed
@@ -130,11 +130,11 @@ struct WritePreparation {
             }
             take(row, of: scratch, fingerprint: fingerprint, mask: mask)
         }
-        // All rows with start timestamps may have been refused.
+        // Drop the column of start timestamps if all the rows that had any were refused.
         columns.startTimestamps.emptyIfUnknown()
     }
 
-    /// Handles the usual case: all series are known, and all timestamps are accepted.
+    /// Takes all rows at once if all series are known and all timestamps are accepted, which is the usual case.
     private mutating func takeAll(of scratch: WriteScratch, masks: [UInt64]) -> Bool {
         let rows = scratch.series.rows
         let timestamps = scratch.series.timestamps
@@ -247,7 +247,7 @@ struct WritePreparation {
         return timestamp <= supersededTime
     }
 
-    /// Samples, histograms and exemplars in the columns.
+    /// The total number of samples, histograms and exemplars in the columns.
     private var takenCount: Int {
         columns.timestamps.count + columns.histograms.timestamps.count + columns.exemplars.count
     }

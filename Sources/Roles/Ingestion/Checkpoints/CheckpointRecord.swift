@@ -11,7 +11,7 @@ enum CheckpointRecord {
     case tenant(CopiedTenant)
     /// Labels of the series that follow; `copy` is what `Head.restoreLabels` reads.
     case labels(copy: UnsafeRawBufferPointer)
-    /// Series as they were at a position; `copy` is what `Head.restoreSeries` reads.
+    /// A copy of some series, made when the log ended at the given position; `Head.restoreSeries` reads `copy`.
     case series(at: LogPosition, copy: UnsafeRawBufferPointer)
     /// Marks the preceding tenant's records as incomplete, so that they must be ignored.
     case interrupted
@@ -33,10 +33,10 @@ enum CheckpointRecord {
         return bytes
     }
 
-    /// The bytes before the copy of a head's series.
+    /// The header of a `series` record, which precedes the copy of a head's series.
     static func seriesHeader(at position: LogPosition) -> [UInt8] { header(.series, position) }
 
-    /// The byte before the copy of a head's labels.
+    /// The one-byte header of a `labels` record, which precedes the copy of a head's labels.
     static let labelsHeader = [Kind.labels.rawValue]
     static let interruptedBytes = [Kind.interrupted.rawValue]
     static let endBytes = [Kind.end.rawValue]
@@ -78,7 +78,7 @@ enum CheckpointRecord {
 /// A tenant's in-memory state other than its series.
 struct CopiedTenant {
     let tenant: TenantID
-    /// Records of the log before this position are included.
+    /// The copy includes the effects of all log records before this position.
     let position: LogPosition
     /// The oldest log segment that may have exemplars or metadata that are still needed.
     let oldestSegment: UInt64

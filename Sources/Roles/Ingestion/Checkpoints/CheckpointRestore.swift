@@ -6,9 +6,11 @@ internal import WriteAheadLog
 
 /// The part of a log that a checkpoint covers.
 public struct RestoredLog: Sendable, Equatable {
-    /// All records before this position are included.
+    /// The checkpoint includes all log records before this position.
     public let start: LogPosition
-    /// No record from this position on is included; between ``start`` and here, inclusion is tracked per series.
+    /// The checkpoint includes no log record from this position on.
+    ///
+    /// A record between ``start`` and this position may be included for some series and not for others.
     public let end: LogPosition
 }
 
@@ -20,7 +22,10 @@ struct CheckpointRestore {
     private var end = LogPosition(segment: 0, offset: 0)
     private(set) var newestCut: UInt64 = 0
     private var tenant: TenantHead?
-    /// Whether the current tenant is skipped, because it was trimmed and will be rebuilt from the log alone.
+    /// Whether the current tenant's records are skipped, because its log was trimmed after the checkpoint had copied
+    /// it.
+    ///
+    /// Such a tenant is rebuilt from the log alone.
     private var isSkipping = false
     private var isComplete = false
 
@@ -56,7 +61,8 @@ struct CheckpointRestore {
         }
     }
 
-    /// - Throws: If the copy is out of date, and the replay after the checkpoint would not replace it.
+    /// - Throws: If the tenant's log was trimmed after `copy` was made, and the replay from the checkpoint's start
+    ///   would skip samples that are needed to rebuild the tenant.
     private func isTrimmed(_ copy: CopiedTenant) throws -> Bool {
         guard let trim = trims[copy.tenant], copy.position.segment < trim.rest else { return false }
         guard let start, start.segment < trim.samples else {
@@ -71,7 +77,7 @@ struct CheckpointRestore {
     }
 }
 
-/// The end of a checkpoint was lost, as by a power failure.
+/// The error for a checkpoint whose end was lost, for example in a power failure.
 private struct IncompleteCheckpoint: Error, CustomStringConvertible {
     var description: String { "the checkpoint is not complete" }
 }
@@ -113,7 +119,7 @@ extension TenantHead.State {
 
 /// Records which series of a tenant a checkpoint has restored, and how much of the log each includes.
 struct RestoredSeries {
-    /// All records of the tenant before this position are included.
+    /// The checkpoint includes all log records of the tenant before this position.
     let start: LogPosition
     /// The slices in which the series were copied, in the order of series numbers.
     ///

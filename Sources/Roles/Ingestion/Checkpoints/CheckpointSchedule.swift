@@ -10,11 +10,11 @@ struct CheckpointSchedule {
 
     mutating func noteLogged(_ bytes: Int) { grown += bytes }
 
-    /// - Parameter least: The minimum number of sample bytes to log between two checkpoints.
+    /// - Parameter least: The minimum number of bytes of samples that must be logged between two checkpoints.
     func isDue(least: Int) -> Bool { grown >= max(least, size / 8) }
 
     mutating func begin() { grown = 0 }
 
-    /// Notes the bytes of a checkpoint that was written or read.
+    /// Records the size in bytes of a checkpoint that was written or read.
     mutating func noteSize(_ bytes: Int) { size = bytes }
 }

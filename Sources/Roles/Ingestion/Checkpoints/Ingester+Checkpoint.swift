@@ -90,7 +90,7 @@ extension Ingester {
     }
 }
 
-/// Flushes of a tenant have begun and ended so often that it could not be copied.
+/// The error for a tenant that could not be copied into a checkpoint, because flushes interrupted every attempt.
 struct InterruptedCheckpoint: Error, CustomStringConvertible {
     let tenant: TenantID
 
@@ -109,14 +109,14 @@ struct CheckpointCopy: Sendable {
     /// The memory claim for copying a series that is larger than a slice.
     private let claim: MemoryClaim
     private var labels = CopiedLabels()
-    /// The number of the next series.
+    /// The number of the next series to copy.
     private var next = 0
     private(set) var isComplete = false
 
     /// The number of slices that are copied before the thread is yielded to other work.
     private static let slicesInARow = 16
 
-    /// Writes everything but the series.
+    /// Starts the copy by writing all of the tenant's state except its series.
     ///
     /// - Returns: nil if the head is still starting or finishing a cut, and so cannot be copied.
     init?(
@@ -142,7 +142,7 @@ struct CheckpointCopy: Sendable {
         self.cutState = cutState
     }
 
-    /// Copies the next series.
+    /// Copies the next few slices of series, and returns the updated state.
     ///
     /// - Returns: nil if a cut has begun or ended meanwhile.
     func advanced() throws -> CheckpointCopy? {
@@ -181,7 +181,7 @@ struct CheckpointCopy: Sendable {
 }
 
 extension TenantHead.State {
-    /// Copies everything but the series.
+    /// Encodes all of the tenant's state except its series as a checkpoint record.
     fileprivate func copy(of tenant: TenantID, at position: LogPosition) -> [UInt8] {
         let oldest = [exemplars.oldestSegmentNeeded, metadata.oldestSegmentNeeded]
         return CopiedTenant.encode(

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Where an ingester learns what was deleted.
+/// The source from which an ingester reads deletion requests.
 struct DeletionSource: Sendable {
     let store: any DeletionStore
     /// Returns the matchers of a PromQL selector.
@@ -12,7 +12,7 @@ struct DeletionSource: Sendable {
         try DeletionRules(await store.deletionsInForce(of: tenant, overlapping: .all), parse: parse)
     }
 
-    /// The deletions of a tenant with a number above `seen`, all treated as pending.
+    /// The rules for a tenant's deletion requests with a number above `seen`, all treated as pending.
     func missed(of tenant: TenantID, after seen: Int64) async throws -> DeletionRules {
         var missed = try await store.deletions(of: tenant, overlapping: .all)
             .filter { $0.number > seen }

@@ -4,9 +4,13 @@ public import MetricsModel
 internal import Synchronization
 internal import WriteAheadLog
 
-/// Removes deleted series, exemplars and metadata from memory; deleted samples are flushed and removed from blocks.
+/// Removes deleted series, exemplars and metadata from memory.
+///
+/// Deleted samples are flushed like all other samples, and are then removed from the blocks.
 extension Ingester {
-    /// Sets where deletions are read; without it, deleted series, exemplars and metadata stay in memory until they are old.
+    /// Sets the store from which deletion requests are read.
+    ///
+    /// Without such a store, deleted series, exemplars and metadata stay in memory until they expire.
     ///
     /// - Parameter parse: Returns the matchers of a PromQL selector.
     package func readDeletions(
@@ -23,8 +27,8 @@ extension Ingester {
         if let head = heads.existing(tenant) {
             let rules = try await deletionSource.withLock { $0 }?.pending(of: tenant)
             let report = await flusher.flush([head], isUrgent: true) { _, _ in
-                // Rotate while the head is locked, so that older segments have no sample that this flush leaves in
-                // memory.
+                // Start a new log segment while the head is locked, so that this flush stores all of the tenant's
+                // samples in the older segments.
                 log.rotate()
                 return .max
             }
@@ -88,7 +92,9 @@ extension Ingester {
         }
     }
 
-    /// The deleted ranges of the series without samples; selectors may be slow, so they are matched without the lock.
+    /// The deleted time ranges of each series that has no samples in memory.
+    ///
+    /// Selectors may be slow, so they are matched without holding the head's lock.
     private func deletedRanges(
         of tenant: TenantHead,
         _ rules: DeletionRules
@@ -139,7 +145,7 @@ extension Ingester {
 }
 
 extension DeletionRules {
-    /// Whether a pending deletion includes a series at a time.
+    /// Whether a pending deletion request covers the series with these labels at `time`.
     fileprivate func deletes(_ labels: Labels, at time: Int64) -> Bool {
         hidden(of: labels, in: .memory).contains { $0.contains(time) }
     }

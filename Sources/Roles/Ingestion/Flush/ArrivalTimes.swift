@@ -1,6 +1,6 @@
-/// Tracks the arrival time up to which all samples of a head are in cuts, which means frozen for a flush.
+/// Tracks the time before which every sample that a head received has been cut, that is, set aside for a flush.
 ///
-/// A cut selects samples by timestamp, and timestamps may be ahead of the clock. So the arrival time cannot be derived
+/// A cut selects samples by timestamp, and timestamps may be ahead of the clock. So this arrival time cannot be derived
 /// from the end of a cut. All times are milliseconds since the Unix epoch.
 struct ArrivalTimes {
     /// All samples that were received before this time belong to cuts.

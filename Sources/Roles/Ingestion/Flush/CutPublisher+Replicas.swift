@@ -4,10 +4,10 @@ internal import HeadStorage
 internal import MetricsModel
 
 extension CutPublisher {
-    /// The series of one window of a cut whose samples the store already has.
+    /// The series in one window of a cut whose samples are already in stored blocks.
     ///
-    /// Blocks have a digest of each series. If other ingesters have stored so many blocks that reading the digests
-    /// would cost more than storing copies, the result is empty.
+    /// They are found by comparing digests; a block has a digest of each of its series. If other ingesters have stored
+    /// so many blocks that reading the digests would cost more than storing the series again, the result is empty.
     ///
     /// - Throws: `StoreError`. Blocks whose digests cannot be read are ignored.
     func storedSeries(
@@ -18,7 +18,8 @@ extension CutPublisher {
         let (end, isBeyond) = window.addingReportingOverflow(settings.blockDuration)
         let range = TimeRange(start: window, end: isBeyond ? .max : end)
         let unconfirmed = tenant.state.withLock { $0.unconfirmedBlocks }
-        // Skip blocks in the bucket, because a flush must not wait for it; at worst, samples are stored twice.
+        // Skip blocks in object storage, because a flush must not wait for the bucket. At worst, samples are stored
+        // twice.
         let blocks = try await store.blocks(of: tenant.tenant, overlapping: range).filter {
             range.start <= $0.range.start && $0.range.end <= range.end && $0.objectKey == nil
                 && !unconfirmed.contains($0.id)

@@ -30,7 +30,7 @@ final class CutPublisher: Sendable {
         self.metrics = metrics
     }
 
-    /// The series of a cut to store.
+    /// Specifies which series of a cut are stored.
     enum Part {
         case all
         /// The series that this ingester has to store before other replicas.

@@ -26,13 +26,13 @@ struct FlushJournal {
     static let maximumTraces = 256
     /// The maximum number of tenants in a trace; beyond it, the trace applies to all tenants.
     static let maximumTenantsPerTrace = 64
-    /// The maximum number of remembered deletion requests, and the maximum size in bytes of their selectors.
+    /// The maximum number of remembered deletion requests; the next constant limits the total bytes of their selectors.
     static let maximumDeletions = 1000
     static let maximumDeletionsSize = 4 << 20
 
     private(set) var notes: FlushNotes
     private(set) var entries: [Entry]
-    /// Bytes of the kept blocks.
+    /// The total size in bytes of the blocks that have a copy in the archive.
     private(set) var keptSize: Int
     private(set) var newestNumber: UInt64
     private let settings: FlushKeeper.Settings
@@ -55,10 +55,10 @@ struct FlushJournal {
 
     // MARK: Flushes
 
-    /// Notes a block that the database has committed, and makes room for its bytes.
+    /// Records a block that the database has committed, and makes room in the archive for a copy of it.
     ///
-    /// - Parameter term: The term that was known before the block was sent.
-    /// - Returns: The block's entry, and the numbers of older blocks whose bytes have to go.
+    /// - Parameter term: The database term that was current, as far as is known, before the block was sent.
+    /// - Returns: The block's entry, and the numbers of older blocks whose copies must be removed from the archive.
     mutating func add(_ record: BlockRecord, in term: String?) -> (Entry, evicted: [UInt64]) {
         let isKept = settings.duration > 0 && record.size <= settings.maximumSize
         var evicted: [UInt64] = []
@@ -77,7 +77,7 @@ struct FlushJournal {
         return (entry, evicted)
     }
 
-    /// Notes that the bytes of a block could not be written.
+    /// Records that the copy of a block could not be written to the archive.
     mutating func noteNotKept(_ number: UInt64) {
         if let index = entries.lastIndex(where: { $0.number == number }) { dropBytes(at: index) }
     }
@@ -85,19 +85,21 @@ struct FlushJournal {
     /// Notes that the journal may lack earlier flushes.
     mutating func doubtPast() { notes.completeSince = nil }
 
-    /// The notes to save, marked as incomplete while some block has neither its bytes nor a trace on disk.
+    /// The notes to save in the archive.
+    ///
+    /// They are marked as incomplete while the disk has neither a copy nor a trace of some flushed block.
     var notesToSave: FlushNotes {
         var notes = notes
         if entries.contains(where: { !$0.isKept }) { notes.completeSince = nil }
         return notes
     }
 
-    /// Whether a block waits for its receipt.
+    /// Whether some block still needs a receipt, that is, a database mark that was made after the block was committed.
     var needsMark: Bool { firstWithoutReceipt < entries.count }
 
     // MARK: A new term
 
-    /// The terms of all marks.
+    /// The database terms of all the marks that the journal holds, sorted.
     var terms: [String] {
         let marks = notes.receipts.map(\.mark) + notes.traces.map(\.mark)
         return Set(marks.map(\.term) + [notes.known?.term].compactMap(\.self)).sorted()
@@ -110,7 +112,8 @@ struct FlushJournal {
         Self.united(notes.traces.filter { !$0.mark.isReached(by: terms) }.flatMap(\.losses))
     }
 
-    /// Forgets the marks that a database lacks; call it once ``losses(given:)`` are recorded.
+    /// Forgets the marks that the database has not reached after a failover; call it after recording
+    /// ``losses(given:)``.
     mutating func goBack(to terms: [String: Int64]) {
         notes.receipts = Array(notes.receipts.prefix { $0.mark.isReached(by: terms) })
         notes.traces = notes.traces.compactMap { trace in
@@ -124,12 +127,12 @@ struct FlushJournal {
         }
     }
 
-    /// The blocks that the database of a term may lack.
+    /// The blocks that are not known to be in the database in the given term.
     func doubtful(in term: String) -> [Entry] {
         entries[firstWithoutReceipt...].filter { $0.term != term }
     }
 
-    /// Notes that the database of a term has these blocks, except those that are permanently lost.
+    /// Records that the database has the given blocks in `term`, and forgets those among them that are in `lost`.
     mutating func noteFound(_ numbers: Set<UInt64>, lost: Set<UInt64>, in term: String) {
         for index in entries.indices where numbers.contains(entries[index].number) {
             if lost.contains(entries[index].number) { dropBytes(at: index) }
@@ -140,10 +143,11 @@ struct FlushJournal {
 
     // MARK: Time passes
 
-    /// Records a new mark of the database, whose term must have been checked.
+    /// Records a new mark of the database; the check for lost blocks must already have run for the mark's term.
     ///
-    /// - Parameter through: The newest block that was committed before the mark was made; nil if there is none.
-    /// - Returns: The numbers of the blocks whose bytes are no longer needed.
+    /// - Parameter through: The number of the newest block that was committed before the mark was made; nil if there is
+    ///   none.
+    /// - Returns: The numbers of the blocks whose copies are no longer needed.
     mutating func advance(to mark: StoreMark, covering through: UInt64?) -> [UInt64] {
         notes.known = mark
         if notes.completeSince == nil { notes.completeSince = mark.progress }
@@ -172,7 +176,7 @@ struct FlushJournal {
             }.reversed()
     }
 
-    /// The deletion requests that the notes do not have.
+    /// Those of the given deletion requests that the journal does not remember yet.
     func unknown(among deletions: [SeriesDeletion]) -> [SeriesDeletion] {
         deletions.filter { one in !notes.deletions.contains { Self.isSame($0, one) } }
     }
@@ -197,7 +201,8 @@ struct FlushJournal {
         return entries.lastIndex { $0.number <= through }.map { $0 + 1 } ?? 0
     }
 
-    /// Turns blocks with a receipt into traces if they are old, or if their bytes are not kept.
+    /// Replaces blocks that have a receipt with traces, if the receipt is older than `horizon` or the block has no copy
+    /// in the archive.
     private mutating func expire(before horizon: Int64, now: Int64) -> [UInt64] {
         let isAnyOld = notes.receipts.contains { $0.mark.progress < horizon }
         guard isAnyOld || entries.contains(where: { !$0.isKept }) else { return [] }
@@ -247,7 +252,7 @@ struct FlushJournal {
         notes.traces[later - 1].losses = Self.united(earlier.losses + traces[later].losses)
     }
 
-    /// - Returns: The numbers of the removed blocks whose bytes were kept.
+    /// - Returns: The numbers of the removed blocks that had a copy in the archive.
     private mutating func remove(first count: Int) -> [UInt64] {
         let kept = entries.prefix(count).filter(\.isKept)
         keptSize -= kept.reduce(0) { $0 + $1.record.size }
@@ -255,7 +260,7 @@ struct FlushJournal {
         return kept.map(\.number)
     }
 
-    /// - Returns: Whether the block was kept.
+    /// - Returns: Whether the block had a copy in the archive.
     @discardableResult
     private mutating func dropBytes(at index: Int) -> Bool {
         guard entries[index].isKept else { return false }

@@ -12,13 +12,14 @@ public final class FlushKeeper: BlockStore {
     public struct Settings: Sendable {
         /// How long blocks and deletion requests are kept, in milliseconds.
         public var duration: Int64 = 900_000
-        /// The maximum size in bytes of kept blocks; the oldest go first.
+        /// The maximum total size in bytes of the local copies of blocks; beyond it, the oldest copies are removed
+        /// first.
         public var maximumSize = 4 << 30
 
         public init() {}
     }
 
-    /// The result of a check.
+    /// The result of checking whether the database has lost anything in a failover.
     public struct Report: Sendable, Equatable {
         /// Whether the database has lost commits that this ingester knew of.
         public var wentBack = false
@@ -32,18 +33,18 @@ public final class FlushKeeper: BlockStore {
 
     private struct State {
         var journal: FlushJournal
-        /// The notes as last saved in the archive.
+        /// The journal's ``FlushNotes`` as they were last saved in the archive.
         var saved: FlushNotes
         /// See ``StoreStatus/deletionsSeen``.
         var deletionsSeen: Int64 = 0
-        /// The term of the last complete check of this process.
+        /// The database term in which this process last completed ``FlushKeeper/check()``.
         var checkedTerm: String?
-        /// Collects what checks have done until one of them succeeds.
+        /// What the checks have done since the last successful one, which the next successful check returns.
         var report = Report()
     }
 
     private let instance: String
-    /// Whether blocks are to be kept at all.
+    /// Whether the settings enable keeping local copies of flushed blocks.
     private let isKeeping: Bool
     private let store: any BlockStore
     private let history: any StoreHistory
@@ -70,16 +71,17 @@ public final class FlushKeeper: BlockStore {
 
     /// The maximum number of blocks in one request to the catalog.
     private static let pageSize = 1000
-    /// After this many blocks, other processes are told that this ingester is still at work.
+    /// While lost blocks are stored again, other processes are told after this many blocks that the recovery is still
+    /// running.
     private static let blocksPerNotice = 8
     /// The overlap in milliseconds between successive reads of deletion requests, which may be committed late.
     private static let deletionOverlap: Int64 = 60_000
-    /// The minimum time in milliseconds between saves when only the known mark has changed.
+    /// The minimum time in milliseconds between two saves of the notes, if only the latest database mark has changed.
     private static let saveInterval: Int64 = 10_000
 
     /// - Parameters:
     ///   - instance: The ingester's name on the ring.
-    ///   - workers: Run the calls to the archive.
+    ///   - workers: The worker pool that runs the calls to the archive.
     /// - Throws: If the archive cannot be opened.
     public init(
         settings: Settings,
@@ -165,7 +167,7 @@ public final class FlushKeeper: BlockStore {
     ///
     /// Call it about once a second and before the process ends, but not twice at the same time.
     ///
-    /// - Throws: ``StoreError``; the next call continues.
+    /// - Throws: ``StoreError``; the next call continues the unfinished work.
     public func check() async throws -> Report { try await check(on: nil) }
 
     /// Checks as ``check()`` does, and also recovers the ring if the ingester is on one.
@@ -184,8 +186,8 @@ public final class FlushKeeper: BlockStore {
             limit: FlushJournal.maximumDeletions
         )
         if !doubtful.isEmpty {
-            // Lower `seen` below all unknown requests, because a database that has lost commits may reuse request
-            // numbers.
+            // Set `seen` below the number of every request that the journal does not know, so that these requests apply
+            // to the restored blocks. A database that has lost commits may reuse request numbers.
             let unknown = state.withLock { $0.journal.unknown(among: deletions) }
             let seen = unknown.reduce(status.deletionsSeen) { min($0, $1.number - 1) }
             try await storeAgain(doubtful, in: term, seenAtMost: seen)
@@ -215,7 +217,10 @@ public final class FlushKeeper: BlockStore {
         }
     }
 
-    /// Lets queries stop waiting for this ingester, unless their copy of the ring may still lack it.
+    /// Records that this ingester has checked the term, so that queries stop waiting for it.
+    ///
+    /// After a complete recovery of lost commits, this is postponed while the queriers' copy of the ring may still lack
+    /// this ingester.
     private func endWait(
         in term: String,
         isComplete: Bool,
@@ -227,7 +232,7 @@ public final class FlushKeeper: BlockStore {
         try await history.noteChecked(instance, in: term, isComplete: isComplete)
     }
 
-    /// Compares the marks of earlier terms with the database, and repeats lost deletions.
+    /// Finds out whether the database has lost commits of earlier terms, and submits lost deletion requests again.
     private func review(since known: StoreMark) async throws {
         let terms = try await history.progress(ofTerms: state.withLock { $0.journal.terms })
         if !known.isReached(by: terms) { try await noteWentBack() }
@@ -259,7 +264,8 @@ public final class FlushKeeper: BlockStore {
             }
             if block.deletionsSeen ?? 0 > seen {
                 block.deletionsSeen = seen
-                // The copy needs the lower number too, in case the database loses the block again.
+                // Write the lowered `deletionsSeen` to the archived copy too, in case the database loses the block
+                // again.
                 await useArchive { [block] in try $0.write(block, number: entry.number) }
             }
             try await store.publish(block)
@@ -287,7 +293,7 @@ public final class FlushKeeper: BlockStore {
         return absent
     }
 
-    /// - Returns: nil if the block is not kept or cannot be read.
+    /// - Returns: nil if the archive has no copy of the block, or if the copy cannot be read.
     private func read(_ entry: FlushJournal.Entry) async throws -> NewBlock? {
         guard entry.isKept else { return nil }
         do {
@@ -310,7 +316,8 @@ public final class FlushKeeper: BlockStore {
         state.withLock { $0.report.losses = FlushJournal.united($0.report.losses + found) }
     }
 
-    /// Saves the notes if they have changed, and then removes blocks that have become traces.
+    /// Saves the journal's notes if they have changed, and then removes the copies of the expired blocks from the
+    /// archive.
     private func save(removing expired: [UInt64]) async {
         let (notes, saved, size) = state.withLock {
             ($0.journal.notesToSave, $0.saved, $0.journal.keptSize)

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Decides which windows are due.
+/// Decides which time windows are due to be flushed.
 ///
 /// Windows are half-open and aligned to multiples of the block duration.
 struct FlushSchedule {

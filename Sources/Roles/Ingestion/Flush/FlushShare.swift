@@ -1,17 +1,18 @@
 public import HashRing
 public import MetricsModel
 
-/// The series that an ingester stores first: those of which it is the first replica.
+/// The series that an ingester stores before the other replicas do: those for which it is the first replica.
 ///
 /// Replicas hold the same samples, and one copy in the store is enough. Each ingester stores its share of a window at
-/// once. Later it stores those other series that no replica has stored. If ingesters see different rings for a moment,
-/// a series may be stored twice, but is never omitted.
+/// once. Later it stores any of its other series that no replica has stored. If ingesters see different rings for a
+/// moment, a series may be stored twice, but is never omitted.
 public struct FlushShare: Sendable {
     private let ring: HashRing
     private let instance: String
     private let writers: @Sendable (TenantID, HashRing) -> [Int]?
 
-    /// - Parameter writers: Positions of the ring members that a tenant's series go to; nil for all members.
+    /// - Parameter writers: Returns the indices of the ring members that receive a tenant's series, or nil if all
+    ///   members do.
     public init(
         ring: HashRing,
         instance: String,

@@ -16,7 +16,7 @@ struct Flusher: Sendable {
     private let heads: HeadTable
     private let journal: IngesterLog
     private let limits: LimitsTable
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
     /// The series that this ingester stores before other replicas; nil if there is only one copy of each series.
     private let share: @Sendable () -> FlushShare?
@@ -42,17 +42,22 @@ struct Flusher: Sendable {
 
     private var metrics: IngestionMetrics { publisher.metrics }
 
-    /// Consecutive failures after which the store counts as unavailable; each may have taken as long as its timeout.
+    /// The number of consecutive tenants for which the store must be unavailable before a flush gives up.
+    ///
+    /// Each of these failures may have taken as long as the store's timeout.
     private static let patience = 3
 
     /// The state of one tenant's flush after its samples are cut and before its blocks are stored.
     private struct Begun {
-        /// Milliseconds since the Unix epoch.
+        /// The time at which the tenant's flush began, in milliseconds since the Unix epoch.
         let time: Int64
         var takesAll = false
         /// The ticket of the cut's log record; nil if no new cut was logged.
         var ticket: LogTicket?
-        /// The uptime before which the cut is not stored; nil if it has no samples that may still be withdrawn.
+        /// The uptime in milliseconds until which storing the cut must wait, because distributors may still withdraw
+        /// samples.
+        ///
+        /// It is nil if no sample of the cut can be withdrawn any more.
         var heldUntil: Int64?
     }
 
@@ -98,7 +103,7 @@ struct Flusher: Sendable {
                     if failuresInARow >= Self.patience { break }
                 }
             }
-            // While the log is being read, it is not known which segments are needed.
+            // Do not trim during the replay, when it is not known yet which log segments are needed.
             if journal.life.takesReads { await trimmer.trim() }
             if report.blocks > 0 {
                 within(report.span) { metrics.countFlush(lasting: ContinuousClock.now - began) }
@@ -190,10 +195,10 @@ struct Flusher: Sendable {
         trimmer.noteForgotten(tenant.tenant)
     }
 
-    /// The time before which all received samples are stored.
+    /// The arrival time before which all samples that the tenant has sent are stored in blocks.
     ///
-    /// Samples that a flush did not cut are newer than the cut, and no sample was further in the future than the
-    /// tenant's limit allows.
+    /// Samples that a flush did not cut have timestamps from `cutBefore` on. The tenant's limits say how far a
+    /// timestamp may be ahead of the clock, so these samples arrived at most that long before `cutBefore`.
     private func storedThrough(cutBefore: Int64, at now: Int64, of tenant: TenantID) -> Int64 {
         guard cutBefore < .max else { return now }
         let ahead = limits.limits(for: tenant).creationGracePeriodMilliseconds
@@ -238,10 +243,10 @@ struct Flusher: Sendable {
         await finish(cut, of: tenant)
     }
 
-    /// Removes a cut that is in blocks.
+    /// Removes a cut from the head after all its samples are stored in blocks.
     private func finish(_ cut: UInt64, of tenant: TenantHead) async {
-        // No query misses these samples: an earlier one got them from memory, and a later one reads the catalog after
-        // asking this ingester, so it finds the blocks.
+        // No query misses these samples. A query that asked this ingester earlier got them from memory. A query that
+        // asks it later reads the catalog afterwards, and so finds the blocks.
         let idleBefore = now() - idleTime
         tenant.state.withLock { state in
             state.head.startFinishing(cut, removingSeriesIdleSince: idleBefore)

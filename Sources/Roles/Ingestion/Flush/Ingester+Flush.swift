@@ -21,8 +21,7 @@ extension Ingester {
         return await flusher.flush(nil, isUrgent: true) { _, _ in .max }
     }
 
-    /// The age of the oldest sample that may be in no block, in milliseconds since it was received; nil if it is not
-    /// known.
+    /// How many milliseconds ago the oldest sample arrived that may not be in a block yet; nil if that is not known.
     public var unstoredAge: Int64? {
         guard life.takesReads else { return nil }
         // Read the time before listing the heads, so that a head created later has no older samples.

@@ -4,13 +4,13 @@ internal import MetricsModel
 internal import Synchronization
 internal import WriteAheadLog
 
-/// Drops what the log does not have to keep.
+/// Removes the segments and records of the write-ahead log that are no longer needed.
 final class LogTrimmer: Sendable {
     private let heads: HeadTable
     private let journal: IngesterLog
     private let gate: FlushGate
     private let workers: any WorkerPool
-    /// Tenants without a head whose records may still be in the log, each with the last segment that may have some.
+    /// The tenants whose head was removed, each with the last log segment that may still contain its records.
     private let forgotten = Mutex<[TenantID: UInt64]>([:])
 
     init(heads: HeadTable, journal: IngesterLog, gate: FlushGate, workers: any WorkerPool) {
@@ -30,7 +30,9 @@ final class LogTrimmer: Sendable {
         forgotten.withLock { $0[tenant] = log.currentSegment }
     }
 
-    /// Deletes the segments whose samples and exemplars are all stored; metadata in them is written again first.
+    /// Deletes the log segments whose samples and exemplars are all stored in blocks.
+    ///
+    /// Metadata in these segments is first appended to the log again.
     func trim() async {
         // Read the segment before listing the heads, so that a head created later needs no older segment.
         var needed = log.currentSegment
@@ -50,7 +52,7 @@ final class LogTrimmer: Sendable {
                     return
                 }
                 let entries = state.metadata.entries(before: needed)
-                // Read before the append, so that the record is in this segment or a later one.
+                // Read the segment number before appending, so that the record is in this segment or a later one.
                 let segment = log.currentSegment
                 guard
                     let ticket = journal.note(
@@ -62,7 +64,7 @@ final class LogTrimmer: Sendable {
             }
         }
         if let last {
-            // The old copies stay until the new ones are durable. A log that has failed is not changed.
+            // Keep the old segments until the rewritten metadata is durable. If the log has failed, remove nothing.
             guard (try? await journal.wait(for: last)) != nil else { return }
         }
         log.removeSegments(below: needed)
@@ -92,7 +94,8 @@ final class LogTrimmer: Sendable {
         }
     }
 
-    /// Begins a segment that repeats the exemplars and metadata of a tenant.
+    /// Starts a new log segment, writes the tenant's exemplars and metadata to it again, and returns the resulting
+    /// trim.
     private func beginSegment(for tenant: TenantHead) -> TenantTrim {
         tenant.state.withLock { state in
             log.rotate()
@@ -109,7 +112,7 @@ final class LogTrimmer: Sendable {
 }
 
 extension TenantHead.State {
-    /// Records with the exemplars that are in no block yet, and with all metadata.
+    /// Encodes log records with the tenant's exemplars that are not in a block yet, and with all its metadata.
     func exemplarAndMetadataRecords(of tenant: TenantID) -> [[UInt8]] {
         let pending = exemplars.allPending.map {
             LoggedExemplar(series: $0.labels, exemplar: $0.exemplar)

@@ -9,7 +9,7 @@ struct WindowSeries: Sendable {
     private let isLeftOut: @Sendable (Fingerprint) -> Bool
     private let sliceSize: Int
     private var position: CutPosition
-    /// The series that were copied and not taken yet, the next one last.
+    /// The series that were copied but not returned yet, in reverse order.
     private var copied: [CutSeries] = []
 
     /// - Parameter sliceSize: About how many bytes are copied at a time.

@@ -24,7 +24,8 @@ struct WindowWriter {
     private let pending: PendingExemplars
     private let metadata: [MetricMetadata]
     private var builder: BlockBuilder
-    /// For each series, the times of the first and last exemplar that was stored.
+    /// For each series with exemplars, the time range around its written samples from which exemplars were put into
+    /// blocks.
     private(set) var storedExemplars: [Fingerprint: ClosedRange<Int64>] = [:]
 
     /// - Parameters:
@@ -50,7 +51,7 @@ struct WindowWriter {
         builder = BlockBuilder(range: range)
     }
 
-    /// Writes the next series into a block, until it is full; nil if there are none.
+    /// Builds the next block from the series of `source`, until the block is full; nil if no series are left.
     mutating func nextBlock(from source: inout WindowSeries) throws -> NewBlock? {
         var samples = SampleColumns()
         while !isFull, var series = source.next() {
@@ -101,7 +102,7 @@ struct WindowWriter {
         }
     }
 
-    /// The pending exemplars of a series that are close enough to its samples.
+    /// The exemplars of a series that are not stored yet and whose timestamps are close to those of `samples`.
     private mutating func takeExemplars(
         of fingerprint: Fingerprint,
         near samples: SampleColumns

@@ -3,7 +3,8 @@ internal import MetricsModel
 internal import Scheduling
 internal import Synchronization
 
-/// The claim of one head in the ledger: its last measured size, and an estimate of what writes have added since.
+/// The memory that one head is charged in the ledger: its last measured size, plus an estimate of what writes have
+/// added since.
 final class HeadMemory: Sendable {
     private let claim: MemoryClaim
     /// The estimated bytes that writes have added since the last measurement.
@@ -43,7 +44,8 @@ final class HeadMemory: Sendable {
 extension IngesterError {
     /// The error for a write or read that is refused for lack of memory.
     ///
-    /// - Parameter suffix: Says what has to wait, if it is not the whole request.
+    /// - Parameter suffix: Text for the end of the message that says which part of the request has to wait, if not all
+    ///   of it does.
     init(_ shortage: MemoryShortage, suffix: String = "") {
         let what =
             switch (shortage.use, shortage.refusal) {

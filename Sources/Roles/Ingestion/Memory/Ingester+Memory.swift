@@ -54,7 +54,7 @@ extension Ingester {
         }
     }
 
-    /// Why a tenant may not add series; nil if it may.
+    /// The error for a tenant that may not add series because memory is short; nil if it may add them.
     func refusal(ofNewSeries tenant: TenantID, weight: Int) -> IngesterError? {
         let found = ledger.shortage(
             of: tenant,
@@ -67,7 +67,7 @@ extension Ingester {
         return IngesterError(found, suffix: suffix + "; its new series have to wait")
     }
 
-    /// - Returns: Bytes of all heads.
+    /// - Returns: The total size of all heads in bytes.
     private func measureMemory() -> Int {
         let all = heads.unordered + (replayer.gate.temporaryHeads?.unordered ?? [])
         let total = all.reduce(0) { $0 + $1.measure() }
@@ -107,9 +107,10 @@ extension Ingester {
         return report
     }
 
-    /// Stores samples while the old log is being read, if the heads have become too large.
+    /// Flushes samples during the replay of the log, if the heads have become too large.
     ///
-    /// The log does not record it. After a crash the samples are read and stored again, and queries merge the copies.
+    /// Such a flush is not recorded in the log. After a crash the samples are replayed and stored again, and queries
+    /// merge the copies.
     public func relieveReplay() async -> FlushReport? {
         guard measureMemory() > marks.highMark else { return nil }
         return await relieveMemory()

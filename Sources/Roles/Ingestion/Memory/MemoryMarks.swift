@@ -1,6 +1,6 @@
-/// The sizes of all heads at which an ingester flushes early and refuses new series.
+/// The thresholds for the total size of all heads, in bytes, at which an ingester flushes early and refuses new series.
 struct MemoryMarks: Equatable {
-    /// The size from which writes of tenants with more than their share are refused.
+    /// The total size from which writes are refused for tenants that use more than their share of the memory.
     let limit: Int
 
     /// Above this size, windows are flushed before they end.
@@ -8,7 +8,7 @@ struct MemoryMarks: Equatable {
     /// Four fifths of the limit, so that a flush can finish in time.
     var highMark: Int { limit / 5 * 4 }
 
-    /// The size from which new series of tenants with more than their share are refused.
+    /// The total size from which new series are refused for tenants that use more than their share of the memory.
     var seriesMark: Int { limit / 10 * 9 }
 
     /// The maximum size in bytes of a tenant's exemplars, and separately of its metadata; no flush frees either.
@@ -17,12 +17,12 @@ struct MemoryMarks: Equatable {
     /// The estimated growth in bytes after which a head is measured again.
     var step: Int { limit / 100 }
 
-    /// A flush ends at this size, so that the next samples do not start another one.
+    /// The total size at which an early flush stops, low enough that the next samples do not start another flush.
     var target: Int { limit / 5 * 3 }
 
     /// The tenants to flush: the largest ones, until their total size covers the excess over ``target``.
     ///
-    /// - Parameter sizes: Bytes of each tenant; the result has positions in this list.
+    /// - Parameter sizes: The size of each tenant's head in bytes; the result consists of indices into this array.
     func largest(of sizes: [Int]) -> [Int] {
         var excess = sizes.reduce(0, +) - target
         var chosen: [Int] = []

@@ -31,11 +31,11 @@ extension HeadRead {
     }
 }
 
-/// Finds the names or values in a head, and then copies them, both in slices.
+/// Finds label names or label values in a head and then copies them, doing both in slices.
 private struct HeadLabelList {
-    /// nil if no series has the label.
+    /// The search in the head; nil if no series has the label.
     private(set) var search: LabelSearch?
-    /// The copies so far, in no particular order.
+    /// The names or values that were copied so far, in no particular order.
     private(set) var strings: [String] = []
     /// The memory in bytes that the copies need while they are being sorted.
     private(set) var size = 0

@@ -19,7 +19,8 @@ struct HeadRead: Sendable {
     static let seriesPerSlice = 512
     /// The approximate number of bytes that a slice copies before they are charged.
     static let sliceSize = 1 << 20
-    /// The number of series that justifies another task; with three hours of chunks, copying them takes a millisecond.
+    /// The number of series that justifies another task, chosen so that copying three hours of their chunks takes a
+    /// millisecond.
     private static func seriesPerTask(in range: TimeRange) -> Int {
         let hours = Double(range.end) / 3_600_000 - Double(range.start) / 3_600_000
         return Int(256 * 3 / min(max(hours, 3), 48))
@@ -93,7 +94,7 @@ struct HeadRead: Sendable {
     /// Runs a search to its end.
     ///
     /// - Parameters:
-    ///   - slice: Continues the search.
+    ///   - slice: Performs the next slice of the search while the head is locked.
     ///   - settle: Runs after each slice without the lock, and returns the bytes that the search holds.
     /// - Throws: `CancellationError` between two slices, and errors for a lack of memory.
     func run<Search>(
@@ -127,11 +128,11 @@ struct HeadRead: Sendable {
         return count > 1 ? search.parts(count) : [search]
     }
 
-    /// The results of all slices of a search; a large search runs in several tasks.
+    /// Runs a search and collects the results of all its slices; a large search runs in several tasks.
     ///
     /// - Parameters:
-    ///   - size: Returns the bytes of a result.
-    ///   - finishPart: Changes the results of one of these tasks, without the lock.
+    ///   - size: Returns the size of a result in bytes.
+    ///   - finishPart: Post-processes the results of one task, while the head is not locked.
     func collect<Found: Sendable>(
         _ slice: @escaping @Sendable (borrowing Head, inout SeriesSearch, _ limit: Int) -> [Found],
         size: @escaping @Sendable (Found) -> Int,
@@ -198,7 +199,7 @@ struct HeadRead: Sendable {
 }
 
 extension Head {
-    /// The number of series in a slice that copies label sets.
+    /// The number of series per slice when label sets are copied, which is lower if the head has long labels.
     var labelSetsPerSlice: Int {
         min(1 + HeadRead.sliceSize / (1 + largestKeySize), HeadRead.seriesPerSlice)
     }

@@ -25,7 +25,7 @@ extension Ingester {
         }
     }
 
-    /// Copies the labels of groups; it stops early if the head has renumbered its labels.
+    /// Copies the labels and series counts of the groups; stops early if the head has renumbered its labels.
     private static func counts(
         of groups: [SeriesGroup],
         _ names: [UInt32?],

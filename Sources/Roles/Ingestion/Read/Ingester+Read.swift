@@ -147,11 +147,12 @@ extension Ingester {
     }
 }
 
-/// Information about samples that are only in blocks because earlier runs have stored them.
+/// Information about the samples that earlier runs of the ingester have stored, and that are therefore only in blocks.
 public struct StoredPast: Sendable, Equatable {
     /// Nothing is known of samples that were received before this time, in milliseconds since the Unix epoch.
     public var unknownBefore: Int64
-    /// The newest timestamp of samples that were received later, in milliseconds since the Unix epoch.
+    /// The newest timestamp of the samples that were received from ``unknownBefore`` on, in milliseconds since the Unix
+    /// epoch.
     public var newest: Int64
 
     public init(unknownBefore: Int64, newest: Int64) {

@@ -46,7 +46,7 @@ extension Ingester {
         }
     }
 
-    /// Passes on pages as the head makes them; a large search runs in several tasks.
+    /// Sends each page of matching series as soon as it is read from the head; a large search runs in several tasks.
     private func sendAlone(_ request: SelectRequest, _ take: @escaping Take) async throws {
         guard let read = try await beginRead(request) else { return }
         @Sendable func send(_ search: SeriesSearch) async throws {
@@ -79,7 +79,8 @@ extension Ingester {
         }
     }
 
-    /// The newest sample of each series; nil if the series cannot be counted in this way.
+    /// The timestamp of the newest sample of each series, and its group by `labels`; nil if the series cannot be
+    /// counted from these.
     private func newestSamples(
         _ request: SelectRequest,
         by labels: [String]

@@ -7,7 +7,7 @@ struct LabelAnswers: Sendable {
     private struct Key: Hashable {
         /// See ``TenantHead/number``.
         let head: Int
-        /// nil for the names of all labels.
+        /// The label whose values are cached; nil for the names of all labels.
         let name: ByteString?
     }
 

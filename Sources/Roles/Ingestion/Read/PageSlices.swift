@@ -4,7 +4,7 @@ internal import HeadStorage
 internal import MetricsModel
 internal import Scheduling
 
-/// Packs the series of a ``ReplicaRead`` slice by slice, each of about the size of a piece.
+/// Packs the series of a ``ReplicaRead`` in slices, each about as large as one piece of the streamed response.
 struct PageSlices {
     private let request: SelectRequest
     private let content: ItemContent
@@ -17,7 +17,7 @@ struct PageSlices {
     /// The number of candidate series at the start of the search.
     private var total = 0
     private var sliceCount = 0
-    /// The series that did not fit into the last slice, and the bytes of the first of them.
+    /// The series that did not fit into the last slice, and the size in bytes of the first of these series.
     private var leftOut: (series: [Fingerprint], size: Int) = ([], 0)
     /// The memory claim for a slice that has a very large series.
     private var claim: MemoryClaim?

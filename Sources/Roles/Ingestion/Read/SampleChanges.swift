@@ -1,10 +1,10 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// When the samples of a tenant have changed, for each slot of ten minutes.
+/// Records the latest change to a tenant's samples for each ten-minute slot of timestamps.
 ///
-/// This tells queriers which of their cached results are still valid. Samples that leave memory are in blocks by then,
-/// which does not count as a change.
+/// This tells queriers which of their cached results are still valid. Removing flushed samples from memory does not
+/// count as a change, because they are in blocks by then.
 struct SampleChanges {
     private static let slotDuration: Int64 = 600_000
     /// The maximum number of slots, enough for two weeks; beyond it, the older half is merged into one slot.
@@ -12,12 +12,12 @@ struct SampleChanges {
 
     /// The number of the latest change in each slot, by the start of the slot.
     private var numbers: [Int64: UInt64] = [:]
-    /// The end of the first slot, which has no length limit.
+    /// The end of the first slot, which covers all earlier timestamps.
     private var firstEnd = slot(of: .min).end
 
-    /// Records a change.
+    /// Records a change to a sample with this timestamp.
     ///
-    /// - Parameter number: Not lower than those before.
+    /// - Parameter number: The number of the change, which must not be lower than that of any earlier change.
     /// - Returns: The slot of the timestamp.
     mutating func note(_ timestamp: Int64, number: UInt64) -> TimeRange {
         let slot = range(of: timestamp)
@@ -26,7 +26,8 @@ struct SampleChanges {
         return slot
     }
 
-    /// The changes in a time range, oldest first, always ending with the latest change of any time range.
+    /// The changes in a time range, oldest first, always ending with the tenant's latest change even if it is outside
+    /// the range.
     func changes(in range: TimeRange) -> [SampleChange] {
         let latest = numbers.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
         return numbers.map { SampleChange(range: self.range(of: $0.key), number: $0.value) }

@@ -11,9 +11,11 @@ extension Ingester {
 
     /// Rebuilds the heads from a checkpoint; call it before the log is replayed.
     ///
-    /// - Parameter read: Passes the bytes of all records in order, and returns their size; nil if there is no checkpoint.
+    /// - Parameter read: Calls its argument with each record of the checkpoint in order. It returns the total size in
+    ///   bytes, or nil if there is no checkpoint.
     /// - Returns: Where the replay has to begin; nil if there is no checkpoint.
-    /// - Throws: If the checkpoint cannot be used. All heads are then empty again, and the whole log has to be replayed.
+    /// - Throws: If the checkpoint cannot be used. All heads are then empty again, and the whole log has to be
+    ///   replayed.
     public func restore(
         _ read: ((UnsafeRawBufferPointer) throws -> Void) throws -> Int?
     ) throws -> RestoredLog? {
@@ -23,8 +25,8 @@ extension Ingester {
     /// Reads the log of the last run, and then the writes that have arrived meanwhile.
     ///
     /// - Parameters:
-    ///   - first: The first segment of this run.
-    ///   - read: Passes the records of these segments to ``replay(_:segment:)``.
+    ///   - first: The number of the first log segment that this run writes.
+    ///   - read: Reads the given range of segments, and passes their records to ``replay(_:segment:)``.
     package func replayLog(
         before first: UInt64,
         _ read: (Range<UInt64>) async throws -> Void
@@ -32,12 +34,12 @@ extension Ingester {
         try await replayer.replayLog(before: first, read)
     }
 
-    /// Ends the segment of the writes that have arrived during the replay, so that it can be read too.
+    /// Closes the log segment with the writes that have arrived during the replay, so that it can be replayed too.
     ///
-    /// Call it after the old segments were read, and again after each part until the last one. Writes wait during the
-    /// last part.
+    /// Call it after the old segments were read, and again after reading the segments that it returns, until `isLast`
+    /// is true. Writes wait during that last round.
     ///
-    /// - Returns: The number after the last segment to be read; nil if there is nothing to read.
+    /// - Returns: In `end`, the number after the last segment to read, or nil if there is nothing to read.
     public func endArrivals() async -> (end: UInt64?, isLast: Bool) {
         await replayer.endArrivals()
     }
@@ -51,7 +53,7 @@ extension Ingester {
         replay(record, at: LogPosition(segment: segment, offset: .max))
     }
 
-    /// Repeats what a record of the log describes, unless the checkpoint that was restored includes it or it was trimmed.
+    /// Applies a log record, unless the restored checkpoint already includes it or a ``TenantTrim`` excludes it.
     public func replay(_ record: LogRecord, at position: LogPosition) {
         replayer.replay(record, at: position)
     }

@@ -6,7 +6,7 @@ internal import HeadStorage
 /// hashing. A damaged, very large reference only lengthens the list of pages, because unused pages stay empty.
 struct ReplayedReferences {
     private var segment: UInt64 = 0
-    /// Series numbers plus one; 0 if there is no series.
+    /// Pages that hold, for each reference, the number of its series plus one, or 0 if the reference has no series.
     ///
     /// A page without references is empty.
     private var pages: [[UInt32]] = []
