@@ -17,7 +17,7 @@ struct AnswerLabels: Decodable {
         labels = Labels(pairs)
     }
 
-    /// JSON with `"metric":["a","1"]` in place of each `"metric":{"a":"1"}`.
+    /// Returns the JSON with each `"metric":{"a":"1"}` replaced by `"metric":["a","1"]`.
     static func asLists(in json: [UInt8]) -> [UInt8] {
         var json = json
         var lastText = 0..<0
@@ -35,8 +35,8 @@ struct AnswerLabels: Decodable {
             case "}" where isInLabels:
                 json[index] = UInt8(ascii: "]")
                 isInLabels = false
-            // Forget the last string: it is not the key of the next object, because only a colon and spaces may follow
-            // a key.
+            // Reset the last string. It cannot be the key of the next object, because only a colon and spaces may come
+            // between a key and its value.
             case ",", "[": lastText = 0..<0
             default: break
             }

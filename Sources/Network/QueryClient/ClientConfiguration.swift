@@ -6,8 +6,8 @@ internal import OutgoingHTTP
 extension HTTPClient.Configuration {
     /// The client configuration for a single request to an Engram server.
     ///
-    /// - Parameter environment: `SSL_CERT_FILE` names a PEM file with the trusted authorities, as for curl; without it,
-    ///   those of the system are trusted.
+    /// - Parameter environment: The environment variables. As for curl, `SSL_CERT_FILE` names a PEM file with the
+    ///   trusted certificate authorities; without it, the system's authorities are trusted.
     static func single(environment: [String: String], proxy: Proxy? = nil) -> Self {
         var tls = TLSConfiguration.makeClientConfiguration()
         if let file = environment["SSL_CERT_FILE"], !file.isEmpty { tls.trustRoots = .file(file) }

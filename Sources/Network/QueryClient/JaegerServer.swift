@@ -21,7 +21,7 @@ package struct JaegerServer: Sendable {
 
     /// Searches for traces, and returns the body of the response.
     ///
-    /// - Parameter charge: Gets the size of each part before it is kept.
+    /// - Parameter charge: Called with the size in bytes of each part of the body, before that part is buffered.
     package func search(
         _ parameters: [(String, String)],
         charge: @escaping @Sendable (Int) throws -> Void

@@ -21,8 +21,8 @@ package struct PageRequest: Sendable {
     }
 
     /// - Parameters:
-    ///   - path: Begins with a slash; the prefix of the server is not added.
-    ///   - environment: Names trusted authorities: `SSL_CERT_FILE`.
+    ///   - path: The path of the page, beginning with a slash; the server's path prefix is not added.
+    ///   - environment: The environment variables; `SSL_CERT_FILE` names the trusted certificate authorities.
     /// - Throws: If there is no response.
     package func get(
         _ path: String,

@@ -31,7 +31,7 @@ package struct Query: Sendable, Equatable {
     package var token: String?
     package var time = Time.instant(nil)
     package var layout = Layout.table
-    /// Whether the server also sends how it evaluates the query.
+    /// Whether to ask the server for the plan of the query as well.
     package var explains = false
     /// The time limit for a request and its whole response, in seconds.
     package var timeout = 150.0
@@ -44,9 +44,10 @@ package struct Query: Sendable, Equatable {
         self.server = server
     }
 
-    /// Sends the query and lays the response out.
+    /// Sends the query and formats the response.
     ///
-    /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
+    /// - Parameter environment: The environment variables that name proxies, such as `https_proxy`, and trusted
+    ///   certificate authorities (`SSL_CERT_FILE`).
     /// - Throws: ``QueryFailure`` if there is no response.
     package func run(environment: [String: String] = [:]) async throws -> QueryOutput {
         let answer = try await ServerResponse.fetch(
@@ -101,6 +102,6 @@ package struct QueryOutput: Sendable, Equatable {
     package var isSuccess = true
     /// Whether a result in the `pretty` layout has no series, in which case the caller has to tell the user.
     package var lacksSeries = false
-    /// Set if the server ignores the tenant of the query.
+    /// The server's warning that it ignores the tenant of the query; nil if there is none.
     package var tenantWarning: String?
 }

@@ -55,7 +55,7 @@ struct QueryAnswer: Decodable {
         let histograms: [HistogramPoint]?
     }
 
-    /// `[seconds, "text"]`.
+    /// A float sample, encoded as `[seconds, "text"]`.
     struct FloatPoint: Decodable {
         let time: Double
         let text: String
@@ -67,7 +67,7 @@ struct QueryAnswer: Decodable {
         }
     }
 
-    /// `[seconds, {…}]`.
+    /// A histogram sample, encoded as `[seconds, {…}]`.
     struct HistogramPoint: Decodable {
         let time: Double
         let count: String
@@ -80,7 +80,7 @@ struct QueryAnswer: Decodable {
             let buckets: [Bucket]?
         }
 
-        /// `[boundaries, "lower", "upper", "count"]`.
+        /// A histogram bucket, encoded as `[boundaries, "lower", "upper", "count"]`.
         struct Bucket: Decodable {
             let lower: String
             let upper: String

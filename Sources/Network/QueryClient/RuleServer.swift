@@ -26,7 +26,7 @@ package struct RuleServer: Sendable {
 
     /// Creates or replaces a group.
     ///
-    /// - Parameter group: As YAML.
+    /// - Parameter group: The rule group as YAML.
     package func write(
         _ group: String,
         to namespace: String,

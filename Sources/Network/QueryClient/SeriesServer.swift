@@ -6,14 +6,14 @@ internal import NIOCore
 internal import NIOHTTP1
 package import OutgoingHTTP
 
-/// Results of range queries, and writes of samples, over the HTTP API of a server.
+/// A client that runs range queries and writes samples over the HTTP API of a server.
 package struct SeriesServer: Sendable {
     /// One series in the result of a range query.
     package struct Series: Sendable {
         package var labels: Labels
-        /// Milliseconds since the Unix epoch, ascending.
+        /// The timestamps in milliseconds since the Unix epoch, ascending.
         package var timestamps: [Int64]
-        /// One for each timestamp.
+        /// The values, one for each timestamp.
         package var values: [Double]
         /// Whether some of its points are native histograms, which are left out.
         package var hasHistograms: Bool
@@ -61,9 +61,10 @@ package struct SeriesServer: Sendable {
     /// Runs the closure with a client for the given servers.
     ///
     /// - Parameters:
-    ///   - reading: Where queries go.
-    ///   - writing: Where samples go; it is reached with the proxy settings for `reading`.
-    ///   - environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
+    ///   - reading: The server that receives queries.
+    ///   - writing: The server that receives samples; it is reached with the proxy settings for `reading`.
+    ///   - environment: The environment variables that name proxies, such as `https_proxy`, and trusted certificate
+    ///     authorities (`SSL_CERT_FILE`).
     package static func connect(
         reading: ServerURL,
         writing: ServerURL,
@@ -95,7 +96,7 @@ package struct SeriesServer: Sendable {
         return try await get("rules?type=record", as: Content.self).groups
     }
 
-    /// The `data` of a route below `/api/v1/`.
+    /// Sends a GET request to a route below `/api/v1/`, and returns the `data` member of the response.
     package func get<Content: Decodable>(_ path: String, as _: Content.Type) async throws -> Content
     {
         var request = HTTPClientRequest(url: "\(reading)/api/v1/\(path)")
@@ -227,7 +228,7 @@ package struct SeriesServer: Sendable {
         QueryFailure(status: answer.status, body: answer.body, of: server)
     }
 
-    /// Seconds with three decimals.
+    /// Formats milliseconds as seconds with three decimals.
     private static func seconds(_ milliseconds: Int64) -> String {
         String(format: "%.3f", Double(milliseconds) / 1000)
     }

@@ -16,7 +16,8 @@ package struct ServerAPI: Sendable {
     /// The maximum size of a response in bytes.
     private static let maximumAnswerSize = 256 << 20
 
-    /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
+    /// - Parameter environment: The environment variables that name proxies, such as `https_proxy`, and trusted
+    ///   certificate authorities (`SSL_CERT_FILE`).
     package init(
         _ server: ServerURL,
         tenant: String?,

@@ -10,7 +10,8 @@ package final class ServerConnection: Sendable {
     package struct Answer {
         package let status: Int
         package let contentType: String
-        /// Whether the body has a length, or chunks; otherwise only closing the connection ends it.
+        /// Whether the body has a `Content-Length` or chunked encoding; otherwise only closing the connection marks its
+        /// end.
         package let hasMarkedEnd: Bool
         /// The header `Retry-After`, in seconds.
         package let retryAfter: Int?
@@ -28,7 +29,8 @@ package final class ServerConnection: Sendable {
     /// Servers time out their own work on a request after about two minutes.
     private static let silenceLimit: Int64 = 600
 
-    /// - Parameter environment: Names the proxies, as in `https_proxy`, and trusted authorities: `SSL_CERT_FILE`.
+    /// - Parameter environment: The environment variables that name proxies, such as `https_proxy`, and trusted
+    ///   certificate authorities (`SSL_CERT_FILE`).
     package init(
         _ server: ServerURL,
         tenant: String?,
@@ -48,12 +50,12 @@ package final class ServerConnection: Sendable {
 
     deinit { client.shutdown { [client] _ in withExtendedLifetime(client) {} } }
 
-    /// The path that the URL had, without a slash at its end.
+    /// The path of the server's URL as it was given, without a trailing slash.
     package var path: String { server.atRoot == nil ? server.prefix : "" }
 
     /// Sends a GET request, or a remote read POST if there is a body.
     ///
-    /// - Parameter path: From the root of the server.
+    /// - Parameter path: The request path, from the root of the server.
     /// - Throws: ``QueryFailure``.
     package func send(_ path: String, body: [UInt8]?) async throws -> Answer {
         var request = HTTPClientRequest(url: server.origin + path)

@@ -39,7 +39,7 @@ struct ServerResponse: Sendable {
         }
     }
 
-    /// Sends a request with a client of the caller, and throws that client's errors.
+    /// Sends a request with the given HTTP client, and rethrows that client's errors unchanged.
     static func fetch(
         _ request: HTTPClientRequest,
         with client: HTTPClient,

@@ -8,7 +8,7 @@ package final class HistoryReader {
     /// The samples of one series within the time range of one request.
     package struct Series {
         package var labels: Labels
-        /// Empty only if there are exemplars.
+        /// The samples; empty only if the series has exemplars but no samples in the range.
         package var samples: SampleColumns
         /// The sorted exemplars.
         package var exemplars: [Exemplar]
@@ -33,7 +33,7 @@ package final class HistoryReader {
 
     /// Reads a day of a ``ReadServer/Plan``.
     ///
-    /// - Parameter progress: Gets how much of the day is done, from 0 to 1.
+    /// - Parameter progress: Called with the fraction of the day that has been read, from 0 to 1.
     /// - Throws: ``ReadFailure``, `CancellationError`, or the error of `take`.
     package func read(
         _ day: TimeRange,
@@ -118,7 +118,7 @@ package final class HistoryReader {
         }
     }
 
-    /// - Throws: The failure if the selection cannot be divided.
+    /// - Throws: ``ReadFailure`` with the text of `failure` if the selection cannot be divided.
     private func halves(
         of selection: Selection,
         after failure: ReadFailure

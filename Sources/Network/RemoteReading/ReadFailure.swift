@@ -47,7 +47,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
             switch status {
             case 413, 504: .tooMuch
             case 400, 422: limit ?? .final
-            // A rate limit is transient, and smaller requests would only increase their number.
+            // A rate limit is transient, and splitting the request would only increase the number of requests.
             case 429: text.contains("memory") ? .tooMuch : .transient
             case 500, 503: limit ?? .transient
             case 408, 499, 502: .transient
@@ -72,7 +72,7 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
         self.init(kind, error.description)
     }
 
-    /// The kind of limit in the errors of Engram, Prometheus, Cortex and Mimir; nil for other errors.
+    /// The kind of limit that an error message of Engram, Prometheus, Cortex or Mimir names; nil for other errors.
     private static func limit(namedIn text: String) -> Kind? {
         let text = text.lowercased()
         let ofSeries = ["series_per_query", "series-per-query", "number of series", "series limit"]

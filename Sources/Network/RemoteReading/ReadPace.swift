@@ -20,7 +20,7 @@ struct ReadPace: Equatable {
         return TimeRange(start: range.start, end: min(range.end, range.start - passed + length))
     }
 
-    /// Notes that a range was too long for the server.
+    /// Shortens ``length`` after the server has refused `range` as too long.
     mutating func refused(_ range: TimeRange) {
         while length >= range.end - range.start, length > Self.minimumLength { length /= 2 }
         calmCount = 0

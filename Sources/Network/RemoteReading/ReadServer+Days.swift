@@ -4,7 +4,7 @@ internal import PromQL
 
 /// Finds the days that have to be read.
 extension ReadServer {
-    /// One UTC day, or the part of it that is wanted.
+    /// One UTC day, or the part of it that is within the requested range.
     package struct Day: Sendable, Equatable {
         package var range: TimeRange
         /// How much there is to read compared with other days; at least 1.
@@ -22,14 +22,14 @@ extension ReadServer {
     static let dayLength: Int64 = 86_400_000
     /// The years 1 to 9999, which all servers can read.
     private static let allTimes = TimeRange(start: -62_135_596_800_000, end: 253_402_300_800_000)
-    /// How far after the present other servers may have samples, in milliseconds.
+    /// How far into the future a server other than Engram is assumed to have samples, in milliseconds.
     private static let future: Int64 = 3_600_000
 
     /// The days of a range that may have samples.
     ///
     /// - Parameters:
-    ///   - range: If it starts at `Int64.min`, the oldest samples are looked for.
-    ///   - now: Milliseconds since the Unix epoch.
+    ///   - range: The time range to read. If it starts at `Int64.min`, the server is searched for its oldest samples.
+    ///   - now: The current time in milliseconds since the Unix epoch.
     /// - Throws: ``ReadFailure``.
     package func plan(_ range: TimeRange, now: Int64) async throws -> Plan {
         var wanted = range.clamped(to: Self.allTimes)
@@ -68,7 +68,8 @@ extension ReadServer {
             let whole = TimeRange(start: start, end: start + Self.dayLength)
             return Day(range: whole.clamped(to: range), work: min(max(samples, 0), 1 << 40))
         }.filter { !$0.range.isEmpty }
-        // The counts omit samples in ingesters, so a day with a count of 0 is assumed to have the mean.
+        // The counts omit samples in ingesters, so a day with a count of 0 is assumed to have the mean count of all
+        // days.
         let mean = days.reduce(0) { $0 + $1.work } / max(days.count, 1)
         for index in days.indices where days[index].work == 0 { days[index].work = max(mean, 1) }
         return Plan(days: days, warnings: answer["warnings"]?.strings ?? [])

@@ -8,15 +8,15 @@ extension ReadServer {
     /// The maximum size in bytes of a response with samples, which is in memory as a whole, before and after decompression.
     private static let maximumAnswerSize = 256 << 20
 
-    /// Reads the samples of a selection once, and gives each series to `take` when it is whole.
+    /// Reads the samples of a selection without retrying, and passes each series to `take` once it is complete.
     ///
-    /// - Throws: ``ReadFailure``, maybe after some series, or the error of `take`.
+    /// - Throws: ``ReadFailure``, possibly after some series were passed to `take`, or the error of `take`.
     func samples(
         of selection: Selection,
         _ take: (Labels, SampleColumns) throws -> Void
     ) async throws {
-        // Require a metric name on other servers: some reject a selector whose matchers all match the empty value. No
-        // data is missed, because those servers have no series without a name.
+        // On servers other than Engram, require a metric name, because some reject a selector whose matchers all match
+        // the empty value. No data is missed, because those servers have no series without a name.
         let matchers = isEngram ? selection.matchers : selection.namedMatchers
         let reply = try await send(
             isEngram ? "read?start_timestamps=1" : "read",

@@ -164,7 +164,7 @@ package struct ReadServer {
         }.joined()
     }
 
-    /// The parameters for a range that is not empty.
+    /// The request parameters `start` and `end` for a time range, which must not be empty.
     static func parameters(_ range: TimeRange) -> [(String, String)] {
         [("start", seconds(range.start)), ("end", seconds(range.end - 1))]
     }

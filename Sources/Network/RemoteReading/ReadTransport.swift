@@ -5,7 +5,7 @@ package protocol ReadTransport {
 
     /// Sends a GET, or a remote read POST if there is a body, and returns when the head of the response has arrived.
     ///
-    /// - Parameter path: Begins with a slash, and may end with parameters.
+    /// - Parameter path: The request path, which begins with a slash and may end with a query string.
     func send(_ path: String, body: [UInt8]?) async throws -> ServerReply
 }
 

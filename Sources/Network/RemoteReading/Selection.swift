@@ -85,7 +85,8 @@ struct Selection {
         var pattern = ""
         for scalar in value.unicodeScalars.prefix(common + 1).reversed() {
             let code = "\\x{\(String(scalar.value, radix: 16))}"
-            // The text ends here, continues with a lower character, or with the same character and a smaller remainder.
+            // At this position, a matching text either ends, or has a lower character, or has the same character
+            // followed by a remainder that sorts lower.
             pattern = "(?:|[^\(code)-\\x{10ffff}].*\(pattern.isEmpty ? "" : "|" + code + pattern))"
         }
         return "(?s)" + pattern

@@ -5,8 +5,8 @@ internal import NIOCore
 
 /// Protects against DNS rebinding, by which a foreign web page could read a server that only this machine can reach.
 ///
-/// The page's host name first resolves to its own server and then to Engram. The browser treats both as the same
-/// origin, so the page could read every response. But the browser still sends the foreign name in `Host`.
+/// The page's host name first resolves to the attacker's server and then to Engram. The browser treats both as the same
+/// origin, so the page could read every response. But the browser still sends the page's host name in `Host`.
 package struct HostPolicy: Sendable {
     private let names: [String]
     private let isLocal: Bool
@@ -26,14 +26,14 @@ package struct HostPolicy: Sendable {
         self.machine = machine.lowercased()
     }
 
-    /// Whether no name is refused.
+    /// Whether the server answers for every host name.
     var allowsAll: Bool { names.isEmpty ? !isLocal : names.contains("*") }
 
     /// Whether the server answers for a host.
     ///
-    /// Without a list of names, only names that a foreign page could have are refused. Such a `Host` contains a dot, as
-    /// every public DNS name does, and this server's port, because the browser connects directly. Requests through a
-    /// proxy carry the proxy's port, and are allowed.
+    /// Without a list of host names, the server refuses only a `Host` that could come from a DNS rebinding attack. Such
+    /// a `Host` contains a dot, as every public DNS name does. It also contains this server's port, because the browser
+    /// connects directly. Requests through a proxy carry the proxy's port, and are allowed.
     ///
     /// - Parameters:
     ///   - authority: The value of `Host`; nil if there is none.

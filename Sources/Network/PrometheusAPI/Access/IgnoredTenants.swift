@@ -7,9 +7,10 @@ internal import Querying
 internal import Synchronization
 internal import Telemetry
 
-/// Notes which tenants requests name while all data belong to one tenant (`auth.mode` is `none`).
+/// Records the tenant names that requests send but that are ignored, because `auth.mode` is `none`.
 ///
-/// Data that were stored together cannot be separated later, so operators have to be warned.
+/// In that mode all data belong to one tenant. Data that were stored together cannot be separated later, so operators
+/// have to be warned.
 package final class IgnoredTenants: Sendable {
     /// The maximum number of names that are remembered and logged.
     static let maximumCount = 100

@@ -2,9 +2,10 @@ internal import Glibc
 internal import MetricsModel
 internal import Querying
 
-/// A wildcard pattern for tenants, such as `~team-*|infra`; no tenant name can begin with the tilde.
+/// A wildcard pattern for tenants, such as `~team-*|infra`.
 ///
-/// It is not a regular expression, so that matching is cheap whatever a client sends.
+/// The leading tilde marks the text as a pattern; no tenant name can begin with a tilde. The pattern is not a regular
+/// expression, so that matching is cheap whatever a client sends.
 struct TenantPattern {
     private static let maximumSize = 256
     private static let matchesPerSlice = 256

@@ -32,7 +32,7 @@ package final class TokenAuthentication: Sendable {
     ///   - hasTLS: Whether the connection has TLS.
     ///   - allowsFederation: Whether a request may read the data of several tenants.
     ///   - hasPattern: Whether the request has a tenant pattern; it is resolved later, so no tenants are returned.
-    /// - Returns: nil if the route is for anyone.
+    /// - Returns: The caller and the tenants of the request; nil if the route needs no access token.
     func admit(
         _ request: Request,
         to route: Route,
@@ -107,7 +107,8 @@ package final class TokenAuthentication: Sendable {
         }
         let named = try Authentication.namedTenants(request, for: access)
         if named == nil, access == .optionalTenants {
-            // The route needs no tenant, so continue without one if the caller has all tenants or more than `limit`.
+            // The request names no tenant and the route needs none. So continue without tenants if the caller has
+            // access to all tenants, or to more than `limit`.
             guard case .only(let own) = caller.tenants, own.count <= limit else { return nil }
         }
         return try TenantSet(

@@ -9,7 +9,7 @@ package import Querying
 /// Lists tenants and counts the series of each metric by day, from the catalog alone.
 package struct CatalogAPI: Sendable {
     private let catalog: any BlockCatalog
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
     let spoolDirectories: [String]
     /// The querier that supplies warnings about lost data; nil if there is none.

@@ -22,7 +22,7 @@ package struct CompactorAPI: Sendable {
         ]
     }
 
-    /// Times are seconds since the Unix epoch, or null.
+    /// Writes the status as JSON, with times in seconds since the Unix epoch or null.
     static func json(_ status: CompactionStatus) -> JSONBuffer {
         let jobs = status.jobs.map { job -> JSON in
             [

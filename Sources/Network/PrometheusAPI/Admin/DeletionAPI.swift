@@ -18,7 +18,7 @@ package struct DeletionAPI: Sendable {
     private let querier: Querier
     private let store: any DeletionStore
     private let backlog: DeletionBacklog
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
 
     /// The maximum number of deletion requests in one response.

@@ -7,7 +7,7 @@ internal import MetricsModel
 /// Shows the clusters of HA replicas, and elects replicas by hand.
 package struct HATrackerAPI: Sendable {
     private let distributor: Distributor
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
 
     package init(distributor: Distributor, now: @escaping @Sendable () -> Int64) {
@@ -118,7 +118,7 @@ package struct HATrackerAPI: Sendable {
         return text
     }
 
-    /// Times are seconds since the Unix epoch, or null.
+    /// Writes the clusters as JSON, with times in seconds since the Unix epoch or null.
     static func json(_ clusters: [HAClusterStatus]) -> JSONBuffer {
         JSONBuffer(["clusters": clusters.map(json(of:))])
     }

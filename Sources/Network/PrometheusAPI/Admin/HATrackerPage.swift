@@ -1,9 +1,9 @@
 internal import Distribution
 internal import MetricsModel
 
-/// The clusters of HA replicas as a page.
+/// The HTML page that shows the clusters of HA replicas.
 enum HATrackerPage {
-    /// - Parameter now: Milliseconds since the Unix epoch; times are shown relative to it.
+    /// - Parameter now: The current time in milliseconds since the Unix epoch; other times are shown relative to it.
     static func html(_ clusters: [HAClusterStatus], now: Int64) -> String {
         let rows = clusters.map { row($0, now: now) }.joined(separator: "\n")
         return """

@@ -12,9 +12,9 @@ package struct IngesterAPI: Sendable {
         let leave: @Sendable () async -> Bool
 
         /// - Parameters:
-        ///   - isReadOnly: Whether an operator has stopped its writes.
-        ///   - setReadOnly: Stops or allows writes, also after restarts.
-        ///   - leave: Flushes everything and leaves the ring; false if the process ends first.
+        ///   - isReadOnly: Returns whether an operator has stopped writes to the ingester.
+        ///   - setReadOnly: Stops or allows writes; the choice persists across restarts.
+        ///   - leave: Flushes everything and leaves the ring; returns false if the process ends first.
         package init(
             isReadOnly: @escaping @Sendable () -> Bool,
             setReadOnly: @escaping @Sendable (Bool) throws -> Void,
@@ -29,7 +29,7 @@ package struct IngesterAPI: Sendable {
     private let ingester: Ingester
     private let control: Control?
 
-    /// - Parameter control: Nil without a ring.
+    /// - Parameter control: The operations that need a ring; nil if the ingester is not a member of one.
     package init(ingester: Ingester, control: Control?) {
         self.ingester = ingester
         self.control = control
@@ -105,7 +105,7 @@ package struct IngesterAPI: Sendable {
         ]
     }
 
-    /// Answers 204 if everything in memory is stored, otherwise 503 with the causes.
+    /// Flushes all samples in memory, and answers 204 if they were stored, or else 503 with the causes of the failures.
     private func flush() async -> Response {
         let report = await ingester.flushAll()
         guard !report.failures.isEmpty else { return Response(status: .noContent) }

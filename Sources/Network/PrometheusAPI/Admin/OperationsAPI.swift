@@ -4,7 +4,7 @@ internal import Hummingbird
 
 /// Readiness, metrics and configuration of a process.
 package struct OperationsAPI: Sendable {
-    /// The values that a request wants to see; the raw value is that of the parameter `mode`.
+    /// The configuration values that a request asks for; each raw value is a value of the parameter `mode`.
     package enum ShownValues: String, Sendable, CaseIterable {
         /// The values in force, which are shown if `mode` is absent.
         case inForce = ""
@@ -13,7 +13,7 @@ package struct OperationsAPI: Sendable {
         case defaults
     }
 
-    /// The sources of the responses, called for each request.
+    /// The closures that supply the content of the responses; they are called for each request.
     package struct Sources: Sendable {
         /// The metrics of the process in the text format of Prometheus.
         package var metrics: @Sendable () -> String

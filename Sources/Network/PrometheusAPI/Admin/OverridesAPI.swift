@@ -150,7 +150,8 @@ package struct OverridesAPI: Sendable {
 
     /// The author of a change, from `X-Engram-Author`.
     ///
-    /// A client can put any name into that header, so with a token the result is `TOKEN NAME (HEADER VALUE)`.
+    /// A client can put any name into that header. So if the request has an access token, the result is the token's
+    /// name followed by the header's value in parentheses.
     private static func author(of request: Request, _ context: APIContext) throws -> String {
         let named = try text(authorField.flatMap { request.headers[$0] }, "X-Engram-Author")
         guard let caller = context.caller else { return named }

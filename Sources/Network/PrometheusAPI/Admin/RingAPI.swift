@@ -14,12 +14,12 @@ package struct RingAPI: Sendable {
 
     private let members: @Sendable () async -> [ShownMember]
     private let forget: Forget?
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     private let now: @Sendable () -> Int64
 
     /// - Parameters:
     ///   - members: Returns the members as last read from the store.
-    ///   - forget: nil if the ring never changes.
+    ///   - forget: Removes an ingester from the ring; nil if the ring never changes.
     package init(
         members: @escaping @Sendable () async -> [ShownMember],
         forget: Forget?,

@@ -3,7 +3,7 @@ internal import Hummingbird
 internal import NIOCore
 
 extension FormParameters {
-    /// The parameters of a form in the body, then those of the URL.
+    /// Reads the parameters of a form in the body, and then those of the URL.
     ///
     /// - Throws: An ``APIError`` with status 415 if the body is not a form.
     init(of request: Request, _ context: APIContext) async throws {

@@ -4,7 +4,7 @@ internal import Hummingbird
 struct FormParameters {
     /// The parameters; they are few and each is read once, so a linear search costs less than a dictionary.
     private var pairs: [(name: String, value: String)] = []
-    /// The parameters that may be read; nil for any.
+    /// The parameters that the route declares, which are the only ones that may be read; nil if any may be read.
     private let declared: [Route.Parameter]?
 
     /// - Parameter declared: The parameters of the route. A debug build traps if the handler reads an undeclared one,
@@ -19,7 +19,7 @@ struct FormParameters {
 
     /// Parses `a=1&b=2` with percent and plus decoding.
     ///
-    /// A wrong escape is kept as text.
+    /// An invalid percent escape is kept as literal text.
     mutating func add(urlEncoded text: some StringProtocol) {
         // Split by bytes: a combining mark after a separator would hide it from a split by characters.
         for pair in text.utf8.split(separator: UInt8(ascii: "&")) {
@@ -31,7 +31,7 @@ struct FormParameters {
     /// Adds a parameter that is decoded already.
     mutating func add(_ name: String, _ value: String) { pairs.append((name, value)) }
 
-    /// The first value of a name; nil if it is missing or empty.
+    /// The first value of the parameter `name`; nil if the parameter is missing or that value is empty.
     func first(_ name: String) -> String? {
         assert(isDeclared(name), "the route does not declare the parameter \"\(name)\"")
         guard let value = pairs.first(where: { $0.name == name })?.value, !value.isEmpty else {

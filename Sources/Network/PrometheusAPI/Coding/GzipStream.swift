@@ -11,7 +11,7 @@ final class GzipStream {
     /// The zlib state, allocated on the heap because zlib keeps a pointer to it.
     private let stream: UnsafeMutablePointer<z_stream>
 
-    /// Compresses at the fastest level.
+    /// Starts a stream, which by default compresses at the fastest level.
     ///
     /// - Parameter isSmallest: Whether to take more time for a smaller result.
     init(isSmallest: Bool = false) throws(CompressionError) {
@@ -62,7 +62,7 @@ final class GzipStream {
 
     /// Compresses the next bytes, at most ``ContentCoding/partSize``.
     ///
-    /// - Parameter isLast: Whether the stream ends with them.
+    /// - Parameter isLast: Whether these are the last bytes of the stream.
     func write(
         _ bytes: UnsafeRawBufferPointer,
         isLast: Bool,

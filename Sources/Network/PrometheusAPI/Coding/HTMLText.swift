@@ -1,6 +1,6 @@
 /// Text within HTML.
 enum HTMLText {
-    /// Replaces the characters that HTML gives a meaning, also within attributes.
+    /// Escapes the characters that have a special meaning in HTML text or in attribute values.
     static func escaped(_ text: String) -> String {
         var result = ""
         for character in text.unicodeScalars {

@@ -4,7 +4,7 @@ internal import NIOCore
 
 /// Values in the forms of Prometheus' API, for responses that are small; ``JSONBuffer`` writes the large ones.
 extension JSON {
-    /// Milliseconds as seconds; null for nil.
+    /// Converts a time in milliseconds to a JSON number of seconds, or nil to null.
     static func timestamp(_ milliseconds: Int64?) -> JSON {
         guard let milliseconds else { return .null }
         return written { $0.timestamp(milliseconds) }

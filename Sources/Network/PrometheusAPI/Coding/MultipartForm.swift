@@ -1,6 +1,6 @@
 /// Reads forms of the type `multipart/form-data`, as `curl -F` sends them (RFC 7578).
 enum MultipartForm {
-    /// The fields in their order, files included; nil if the form is damaged or does not end.
+    /// Returns the fields in order, including files; nil if the form is malformed or lacks its closing delimiter.
     static func fields(
         of body: some Collection<UInt8>,
         boundary: String

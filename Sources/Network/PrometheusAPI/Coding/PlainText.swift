@@ -28,8 +28,8 @@ enum PlainText {
     /// - Returns: The number of bytes written; 0 if a name or value is not plain or the memory is too small.
     static func write(_ labels: Labels, to target: UnsafeMutableRawBufferPointer) -> Int {
         labels.key.withUnsafeBufferPointer { key in
-            // The key's size plus braces is enough: JSON adds six bytes per label, and the series key adds at least
-            // six.
+            // The size of the series key plus two braces is enough. Besides the name and the value, a label takes six
+            // bytes in JSON, and at least six in the series key.
             guard target.count >= key.count + 2 else { return 0 }
             var cursor = LabelCursor(key)
             var offset = 1

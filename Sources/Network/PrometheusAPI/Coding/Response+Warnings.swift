@@ -4,7 +4,7 @@ internal import Hummingbird
 extension Response {
     private static let warning = HTTPField.Name("X-Engram-Warning")
 
-    /// Adds a header for each warning, for formats that have no place for one.
+    /// Adds a header for each warning, for response formats whose body cannot hold warnings.
     mutating func addHeaders(forWarnings warnings: [String]) {
         guard let name = Self.warning else { return }
         // `HTTPField` replaces bytes that are not allowed in a header value.

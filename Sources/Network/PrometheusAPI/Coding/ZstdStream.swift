@@ -3,7 +3,7 @@ internal import NIOCore
 
 /// Writes one zstd frame (RFC 8878) with libzstd.
 enum ZstdStream {
-    /// Compresses at level 1; the header of the frame has the uncompressed size.
+    /// Compresses at level 1, and records the uncompressed size in the frame header.
     static func compress(_ bytes: ByteBuffer, check: () throws -> Void) throws -> ByteBuffer {
         guard let context = ZSTD_createCCtx() else {
             throw CompressionError(coding: .zstd, code: Int(ZSTD_error_memory_allocation.rawValue))
@@ -21,7 +21,7 @@ enum ZstdStream {
         return result
     }
 
-    /// - Returns: The number of bytes written; the target has room for the worst case.
+    /// - Returns: The number of bytes written to `target`, which must have room for the worst case.
     private static func run(
         _ context: OpaquePointer,
         from source: UnsafeRawBufferPointer,

@@ -21,7 +21,8 @@ protocol ExpositionWriter {
 final class ExpositionAnswer: Sendable {
     enum Result {
         case short(ByteBuffer)
-        /// A part of the response is in a file, compressed if that was wanted.
+        /// The response is too long for memory, so part of it is in a file; it is compressed if the client asked for
+        /// that.
         case long(AnswerSpool)
     }
 

@@ -3,7 +3,7 @@ internal import PromQL
 internal import Querying
 internal import TextFormats
 
-/// Names of metrics and labels that a client can read.
+/// Escapes the names of metrics and labels so that the scraping client can parse them.
 extension ExpositionFormat {
     /// The labels of a sample's series as they are exposed, with the name of the metric.
     ///

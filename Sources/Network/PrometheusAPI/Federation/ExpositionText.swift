@@ -12,7 +12,7 @@ struct ExpositionText: ExpositionWriter {
     var bytes = ByteBuffer()
     private(set) var omittedCount = 0
     private let format: ExpositionFormat
-    /// The metric of the last samples.
+    /// The name of the metric whose samples were written last.
     private var metric: ByteString?
     /// The names of written histograms whose `_bucket`, `_count` or `_sum` name may still follow as a separate metric.
     private var histograms: [String] = []
@@ -45,7 +45,9 @@ struct ExpositionText: ExpositionWriter {
         if isOpenMetrics { bytes.writeString("# EOF\n") }
     }
 
-    /// Writes the `# TYPE` line of a metric, unless an earlier one covers it; parsers reject a second declaration.
+    /// Writes the `# TYPE` line of a metric, unless an earlier `# TYPE` line already covers that metric.
+    ///
+    /// Parsers reject a second declaration.
     private mutating func begin(_ name: String, _ type: String) {
         guard ByteString(name) != metric else { return }
         metric = ByteString(name)

@@ -9,7 +9,7 @@ internal import Scheduling
 struct AnswerSpool: Sendable {
     /// The maximum number of response bytes kept in memory.
     static let memorySize = 1 << 20
-    /// Bytes that are read from the file for each write to the client.
+    /// The number of bytes that are read from the file for each write to the client.
     private static let partSize = 256 << 10
 
     private let directories: [String]
@@ -28,7 +28,7 @@ struct AnswerSpool: Sendable {
         claim = memory.ledger.claim(of: memory.tenant, for: .responses)
     }
 
-    /// The given directory, and then the one of the system for temporary files.
+    /// Returns the given directory, followed by the system's temporary directory.
     static func directories(_ preferred: String?) -> [String] {
         [preferred, FileManager.default.temporaryDirectory.path].compactMap(\.self)
     }
@@ -80,10 +80,10 @@ struct AnswerSpool: Sendable {
         last = ByteBuffer()
     }
 
-    /// A response body of these bytes, with other bytes inserted at some offsets.
+    /// Makes a response body of the spooled bytes, with other bytes inserted at some offsets.
     ///
     /// - Parameters:
-    ///   - insertions: By ascending offset.
+    ///   - insertions: The bytes to insert and their offsets in the spooled bytes, sorted by offset.
     ///   - connection: The channel to the client; nil in tests.
     func body(
         inserting insertions: [(offset: Int, bytes: [UInt8])] = [],

@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// An unlinked temporary file, which disappears with this object or the process.
 final class SpoolFile: Sendable {
-    /// No file can be written.
+    /// The error thrown if the temporary file cannot be created, written or read.
     struct Failure: Error, CustomStringConvertible {
         let code: Int32
 
@@ -17,7 +17,7 @@ final class SpoolFile: Sendable {
     private let size = Atomic(0)
 
     /// - Parameters:
-    ///   - directories: The first directory in which a file can be created is used.
+    ///   - directories: The candidate directories; the first in which a file can be created is used.
     ///   - claim: The claim that is charged for the bytes of the file.
     init(in directories: [String], claim: MemoryClaim) throws(Failure) {
         self.claim = claim

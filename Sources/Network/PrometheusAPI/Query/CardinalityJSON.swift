@@ -3,7 +3,7 @@ internal import Querying
 
 /// Writes counts of series and labels in the shapes of Prometheus and Mimir.
 enum CardinalityJSON {
-    /// Prometheus' `status/tsdb`, and the range that was counted; times in milliseconds.
+    /// Writes the response to Prometheus' `status/tsdb`, adding the range that was counted; times are in milliseconds.
     static func answer(
         _ answer: ReadAnswer<SeriesStatistics>,
         countedIn range: TimeRange

@@ -1,8 +1,8 @@
 /// Label names in URL paths, where `U__` starts a name with `_HEX_` escapes.
 enum EscapedLabelName {
-    /// The plain name; nil if an escape is wrong.
+    /// Returns the label name with its escapes decoded; nil if an escape is invalid.
     ///
-    /// A name without the prefix is returned unchanged.
+    /// A name without the prefix `U__` is returned unchanged.
     static func unescape(_ text: String) -> String? {
         guard text.hasPrefix("U__") else { return text }
         var name = String.UnicodeScalarView()

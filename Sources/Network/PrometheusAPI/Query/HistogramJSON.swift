@@ -3,7 +3,9 @@ internal import PromQL
 
 /// Writes native histograms as values of a response.
 enum HistogramJSON {
-    /// `{"count":"10","sum":"3.5","buckets":[[0,"0.5","1","8"]]}`, ascending, without empty buckets.
+    /// Writes a histogram such as `{"count":"10","sum":"3.5","buckets":[[0,"0.5","1","8"]]}`.
+    ///
+    /// The buckets are in ascending order, and empty buckets are omitted.
     static func write(_ histogram: Histogram, to json: inout JSONBuffer) {
         json.raw("{\"count\":")
         json.value(histogram.count)

@@ -9,7 +9,9 @@ extension QueryAPI {
     static let maximumListed = 1_000_000
     /// The length of the counted range if `start` is missing, in milliseconds: one day.
     static let countedSpan: Int64 = 86_400_000
-    /// The default range for `count_method=active`: a series is active for 20 minutes after a sample, as in Mimir.
+    /// The default length of the range for `count_method=active`, in milliseconds.
+    ///
+    /// As in Mimir, a series is active for 20 minutes after a sample.
     static let activeSpan: Int64 = 1_200_000
 
     var cardinalityRoutes: [Route] {
@@ -190,9 +192,10 @@ extension Route.Parameter {
 }
 
 extension QueryParameterReader {
-    /// The range from `start` to `end`, which are both included.
+    /// The range from the parameter `start` to the parameter `end`, which are both included.
     ///
-    /// Without `start` it begins `span` before `end` or now, whichever is earlier. Without `end` it has no end.
+    /// If `start` is missing, the range begins `span` milliseconds before the earlier of `end` and the current time. If
+    /// `end` is missing, the range has no end.
     fileprivate func countedRange(span: Int64) throws -> TimeRange {
         let end = try time("end") ?? .max
         let (last, overflows) = min(end, now).subtractingReportingOverflow(span)

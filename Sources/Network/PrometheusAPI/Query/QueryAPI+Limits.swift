@@ -41,7 +41,7 @@ extension QueryAPI {
         return grouped(number / 1000) + "," + String(repeating: "0", count: 3 - rest.count) + rest
     }
 
-    /// The range of a request for series or labels, shortened to its most recent `max_query_length`.
+    /// The time range of a request for series or labels, with its start moved forward if it exceeds `max_query_length`.
     func range(_ parameters: QueryParameterReader, _ context: APIContext) throws -> TimeRange {
         var range = try parameters.range()
         let tenants = try context.tenants

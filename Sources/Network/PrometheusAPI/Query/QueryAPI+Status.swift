@@ -58,9 +58,10 @@ extension QueryAPI {
         ]
     }
 
-    /// The `features` reported to Grafana; without any, Grafana treats the server as a Prometheus with read-only rules.
+    /// The `features` that are reported to Grafana.
     ///
-    /// `ruler_config_api` stands for rules that can be edited, `federated_rules` for rules about several tenants.
+    /// If the list is empty, Grafana treats the server as a Prometheus with read-only rules. `ruler_config_api` means
+    /// that rules can be edited, and `federated_rules` that rules can query several tenants.
     private var editingFeatures: [String] {
         guard canEditRules else { return [] }
         return ["ruler_config_api"]

@@ -2,7 +2,7 @@ internal import Hummingbird
 internal import PromQL
 internal import Querying
 
-/// Routes that read only the text of a query.
+/// Routes that parse or format a query without running it.
 extension QueryAPI {
     /// The formatted expression, on several lines if it is long.
     @Sendable func formatQuery(
@@ -17,7 +17,7 @@ extension QueryAPI {
         return json
     }
 
-    /// The syntax tree.
+    /// Responds with the syntax tree of the query.
     @Sendable func parseQuery(
         _ context: APIContext,
         _ parameters: QueryParameterReader

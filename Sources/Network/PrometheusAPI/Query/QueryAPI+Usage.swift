@@ -4,7 +4,7 @@ internal import JSONCoding
 internal import MetricsModel
 internal import Querying
 
-/// The bytes of blocks, by metric and by tenant.
+/// Routes that report how many bytes blocks take, by metric and by tenant.
 extension QueryAPI {
     var usageRoutes: [Route] {
         [

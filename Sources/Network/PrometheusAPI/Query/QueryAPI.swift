@@ -14,7 +14,7 @@ package struct QueryAPI: Sendable {
     /// The per-tenant limits, including which PromQL features are enabled.
     let limits: LimitsTable
     let version: String
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64
     /// When the API was made, in milliseconds since the Unix epoch.
     let startTime: Int64
@@ -23,7 +23,7 @@ package struct QueryAPI: Sendable {
 
     /// Whether the server has the configuration API of rules.
     package var canEditRules = false
-    /// See the key `ui.traceService`.
+    /// The template for the name of a service in traces; see the key `ui.traceService`.
     package var traceService = "{app}.{namespace}"
     package var traceServers = TraceServers()
     /// Lists the service level objectives of a tenant.
@@ -130,7 +130,7 @@ package struct QueryAPI: Sendable {
         return response
     }
 
-    /// The features of PromQL that are on for the tenants of a request; the defaults if it names none.
+    /// The PromQL features that are enabled for the tenants of a request; the defaults if the request names no tenant.
     func features(for tenants: TenantSet?) -> QueryFeatures {
         tenants.map { QueryFeatures(of: $0, by: limits) }
             ?? QueryFeatures(named: limits.defaults.promqlFeatures)

@@ -7,7 +7,7 @@ internal import Querying
 struct QueryParameterReader {
     private let form: FormParameters
     private let memory: RequestMemory
-    /// Milliseconds since the Unix epoch, read once for the request.
+    /// The current time in milliseconds since the Unix epoch, read once for the request.
     let now: Int64
 
     /// Reads the parameters of the URL and of a form in the body.
@@ -19,7 +19,7 @@ struct QueryParameterReader {
 
     /// Parses a selector, and charges the request for it.
     ///
-    /// - Parameter name: The parameter that has the text.
+    /// - Parameter name: The name of the request parameter that `text` came from.
     func selector(_ text: String, of name: String) throws -> VectorSelector {
         do {
             return try Parser.parseSelector(text, control: memory.parserControl)
@@ -30,7 +30,7 @@ struct QueryParameterReader {
 
     func text(_ name: String) -> String? { form.first(name) }
 
-    /// All values of a name, in order.
+    /// All values of the parameter `name`, in order.
     func all(_ name: String) -> [String] { form.all(name) }
 
     var firstUndeclared: String? { form.firstUndeclared }
@@ -96,7 +96,7 @@ struct QueryParameterReader {
         return limit
     }
 
-    /// A number that may be negative, as metadata requests allow; nil without the parameter.
+    /// Reads a limit that may be negative, as metadata requests allow; nil if the parameter is missing.
     func signedLimit(_ name: String) throws -> Int? {
         guard let text = form.first(name) else { return nil }
         guard let limit = Int(text) else {

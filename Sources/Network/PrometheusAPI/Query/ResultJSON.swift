@@ -128,7 +128,7 @@ enum ResultJSON {
     /// The maximum number of warnings, and of infos, in a response; further ones are only counted.
     private static let maximumNotes = 10
 
-    /// Appends a member with a list of texts, unless there are none.
+    /// Appends a JSON member whose value is the list `texts`; writes nothing if the list is empty.
     static func notes(_ name: StaticString, _ texts: [String], _ json: inout JSONBuffer) {
         guard !texts.isEmpty else { return }
         json.raw(",\"")

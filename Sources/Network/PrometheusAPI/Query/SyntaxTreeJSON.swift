@@ -173,7 +173,9 @@ struct SyntaxTreeJSON {
         json.raw("}}")
     }
 
-    /// Writes a duration and its expression; with an expression the duration is 0, as it is known only at evaluation.
+    /// Writes a duration and its duration expression.
+    ///
+    /// If there is an expression, the duration is written as 0, because its value is known only at evaluation.
     private mutating func duration(
         _ key: StaticString,
         _ expressionKey: StaticString,
@@ -208,7 +210,7 @@ struct SyntaxTreeJSON {
         }
     }
 
-    /// The number in plain decimals; durations in seconds.
+    /// Formats a number literal as a plain number; a duration literal becomes its number of seconds.
     private static func decimal(_ literal: NumberLiteral) -> String {
         var literal = literal
         literal.isDuration = false

@@ -23,7 +23,7 @@ enum TimeParameter {
         return Int64(milliseconds)
     }
 
-    /// `2015-07-01T20:10:51.781Z` or with an offset such as `+02:00`.
+    /// Parses a time such as `2015-07-01T20:10:51.781Z`, which may have an offset such as `+02:00` instead of the `Z`.
     private static func rfc3339(_ text: String) -> Int64? {
         var scanner = Scanner(text: text.utf8[...])
         guard let year = scanner.number(4), scanner.take("-"), let month = scanner.number(2),

@@ -1,11 +1,11 @@
 internal import MetricsModel
 
 extension HistogramColumns {
-    /// Adds an empty bucket if a histogram lacks the last populated bucket of the previous one.
+    /// Pads each histogram with an empty bucket if it ends before the last populated bucket of the previous histogram.
     ///
-    /// Prometheus finds a reset by comparing buckets. Among the old buckets beyond the end of the
-    /// new histogram it checks only the first, and misses the reset if that bucket was empty. Its
-    /// own storage pads histograms in the same way.
+    /// Prometheus detects a counter reset by comparing buckets. If the previous histogram has buckets beyond the end of
+    /// the new one, Prometheus checks only the first of them, and misses the reset if that bucket was empty.
+    /// Prometheus' own storage pads histograms in the same way.
     mutating func exposeResets() {
         for index in values.indices.dropFirst() {
             let (last, next) = (values[index - 1], values[index])

@@ -74,14 +74,14 @@ extension QueryAPI {
         }
     }
 
-    /// The range in which present-day millisecond timestamps fall if they are misread as seconds.
+    /// The times in milliseconds that result if a present-day timestamp in milliseconds is misread as seconds.
     private static let timesInMilliseconds: Range<Int64> =
         100_000_000_000_000..<10_000_000_000_000_000
     /// The maximum number of selectors; each selector is a read with its own time limit.
     private static let maximumExportSelectors = 32
 }
 
-/// Writes the lines of an export, each with few samples, so that its text takes little memory.
+/// Writes the JSON lines of an export, and limits the samples per line so that each line takes little memory.
 private final class ExportAnswer: Sendable {
     private static let floatsInLine = 10_000
 

@@ -17,7 +17,8 @@ final class RemoteReadAnswer: Sendable {
         /// Where the current query begins in the spool.
         var queryStart = 0
         var queryCount = 0
-        /// The bytes that precede the series of each query.
+        /// For each query, the compressed header that precedes its series, and the offset in the spool at which to
+        /// insert it.
         var beginnings: [(offset: Int, bytes: [UInt8])] = []
         /// The uncompressed size in bytes of all queries that have ended.
         var size = 0

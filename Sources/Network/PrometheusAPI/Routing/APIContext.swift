@@ -47,7 +47,7 @@ package struct APIContext: RequestContext {
 
     /// The tenants whose data the request reads.
     ///
-    /// Throws for every request if the route does not declare that it is for tenants.
+    /// Reading this property always throws if the route does not declare that it is for tenants.
     var tenants: TenantSet {
         get throws(TenantError) {
             guard let tenants = requestedTenants else { throw .empty }

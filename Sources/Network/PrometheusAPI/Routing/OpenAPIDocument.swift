@@ -109,7 +109,8 @@ enum OpenAPIDocument {
         return text
     }
 
-    /// Parameters whose names end with `[]` can be repeated.
+    /// Returns the schema of a parameter, which is an array if its name ends with `[]`, because it can then be
+    /// repeated.
     private static func schema(_ parameter: Route.Parameter) -> String {
         parameter.name.hasSuffix("[]") ? "{type: array, items: {type: string}}" : "{type: string}"
     }

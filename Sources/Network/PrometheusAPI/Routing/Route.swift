@@ -22,7 +22,7 @@ struct Route: Sendable {
         /// Like ``tenants``, but a request without a tenant is fine.
         case optionalTenants
 
-        /// Whether requests come from tenants, and not from operators or probes.
+        /// Whether the route's requests come from tenants, and not from operators or probes.
         var isForTenants: Bool {
             switch self {
             case .anyone, .operators: false
@@ -60,7 +60,7 @@ struct Route: Sendable {
     /// The path prefix that names the tenant, for clients that cannot send `X-Scope-OrgID`.
     private static let tenantPrefix = "/t/{tenant}"
 
-    /// All paths of the route, also those that name the tenant.
+    /// All paths of the route, including those with the tenant prefix `/t/{tenant}`.
     var servedPaths: [String] {
         access == .operators ? paths : paths + paths.map { Self.tenantPrefix + $0 }
     }
@@ -78,9 +78,9 @@ struct Route: Sendable {
     var otherScope: Scope?
     /// Whether the route is a gRPC method, whose responses all have the HTTP status 200 on the wire.
     var isGRPC = false
-    /// Whether the response has only series that the caller may see.
+    /// Whether the response contains only series that the caller may see.
     ///
-    /// Other routes refuse callers that may see only some of a tenant's series.
+    /// If false, the route refuses callers that may see only some of a tenant's series.
     let showsOnlyVisible: Bool
     /// A description of the route, in one sentence without markup.
     let summary: String
@@ -91,7 +91,8 @@ struct Route: Sendable {
     let failure: @Sendable (any Error, Request) -> Response
     let handler: Handler
 
-    /// - Parameter changesState: By default, a route that accepts GET changes nothing, and any other does.
+    /// - Parameter changesState: Whether requests can change data or the process. The default is false for a route that
+    ///   accepts GET, and true for any other route.
     init(
         _ methods: [HTTPRequest.Method],
         _ paths: [String],

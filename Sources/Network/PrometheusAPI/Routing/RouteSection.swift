@@ -9,7 +9,7 @@ struct RouteSection: Sendable {
 
     let title: String
     let executables: [Executable]
-    /// Advice for all routes, in sentences without markup.
+    /// Advice that applies to all routes of the section, in sentences without markup.
     let note: String
     let routes: [Route]
 

@@ -52,7 +52,7 @@ enum StartPage {
             """
     }
 
-    /// A link for GET, otherwise the method and the path.
+    /// Makes the table row of a route, which shows a link for a GET route, and otherwise the method and the path.
     private static func row(_ route: Route, root: String) -> String {
         let path = HTMLText.escaped(route.paths[0])
         let cell =

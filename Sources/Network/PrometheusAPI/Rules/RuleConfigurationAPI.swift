@@ -149,7 +149,7 @@ package struct RuleConfigurationAPI: Sendable {
         ]
     }
 
-    /// One request with the names in its path.
+    /// One request, with access to the namespace and group names in its path.
     private struct Call {
         let request: Request
         let context: APIContext
@@ -315,7 +315,8 @@ package struct RuleConfigurationAPI: Sendable {
         try memory.take(group.memorySize - (former?.group.memorySize ?? 0), for: .definitions)
     }
 
-    /// Refuses `source_tenants` unless the group's tenant may use rule federation and the caller may read them.
+    /// Refuses `source_tenants` unless the group's tenant may use rule federation and the caller may read those source
+    /// tenants.
     private static func checkSources(
         of group: RuleGroup,
         _ call: Call,

@@ -116,7 +116,7 @@ struct RuleFilter {
 
     // MARK: Parameters
 
-    /// The values of a parameter, whose name may end with brackets.
+    /// The values of a parameter, given either as `name` or as `name[]`.
     private static func names(_ name: String, _ form: FormParameters) -> Set<ByteString> {
         Set((form.all(name + "[]") + form.all(name)).map { ByteString($0) })
     }

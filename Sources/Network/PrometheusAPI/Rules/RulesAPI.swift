@@ -4,7 +4,7 @@ package import Ruling
 
 /// The rules of a tenant with their alerts, as in Prometheus.
 package struct RulesAPI: Sendable {
-    /// The groups of a tenant, by namespace and name.
+    /// Returns the rule groups of a tenant, sorted by namespace and name.
     package typealias Source = @Sendable (TenantID) async throws -> [EvaluatedGroup]
 
     private let source: Source

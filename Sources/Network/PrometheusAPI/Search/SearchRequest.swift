@@ -113,7 +113,7 @@ struct SearchRequest {
     /// Returns all texts that match, in the requested order; ``limit`` is not applied.
     ///
     /// - Parameters:
-    ///   - texts: Sorted.
+    ///   - texts: The names or values to search, sorted.
     ///   - check: Called often; an error that it throws ends the search.
     func results(in texts: [String], check: () throws -> Void) throws -> [Result] {
         var found: [Result] = []

@@ -62,7 +62,7 @@ final class ClientPresence: Sendable {
 
     private var isGone: Bool { state.withLock { $0.isGone } }
 
-    /// Calls the body once, when the client goes away or is gone already.
+    /// Calls the body once when the client goes away, or at once if the client is already gone.
     private func onDeparture(_ body: @escaping @Sendable () -> Void) -> Int {
         let (id, isGone) = state.withLock { state in
             state.nextID += 1

@@ -3,10 +3,10 @@ internal import NIOHTTP1
 
 /// Closes a connection only after its client has received every response that was written to it.
 ///
-/// Closing a channel drops what its socket has not taken yet, so a large response would end in the middle. This
-/// handler sits next to the HTTP encoder and holds back each close, whatever its source: the server that stops, the
-/// timer for idle connections, or the end of a request with `Connection: close`. It also ends connections as the
-/// client's version of HTTP expects, since the handlers behind it see no version.
+/// Closing a channel drops the bytes that have not reached its socket yet, so a large response would be cut off. This
+/// handler sits next to the HTTP encoder and delays every close, whether it comes from server shutdown, the idle timer,
+/// or the end of a request with `Connection: close`. It also ends connections in the way that the client's HTTP version
+/// expects, because the later handlers in the pipeline do not see the version.
 final class GracefulClose: ChannelDuplexHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias InboundOut = HTTPServerRequestPart

@@ -35,7 +35,7 @@ final class HTTP2Windows: ChannelInboundHandler {
     /// The number of bytes to skip before the next frame header.
     private var skipSize = HTTP2Windows.prefaceSize
     private var head = ByteBuffer()
-    /// The number of bytes that the client may still send within the added connection window.
+    /// The unused part, in bytes, of the connection window that this handler has granted to the client.
     private var credit = 0
     /// The streams whose latest frame was DATA without END_STREAM.
     private var sending: Set<UInt32> = []

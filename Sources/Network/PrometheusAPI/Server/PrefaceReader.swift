@@ -28,7 +28,7 @@ final class PrefaceReader: ChannelInboundHandler, RemovableChannelHandler {
         context.pipeline.syncOperations.removeHandler(context: context, promise: nil)
     }
 
-    /// Ends a connection without a request if the server stops, or the client will send nothing more.
+    /// Closes a connection that has no request yet, if the server stops or the client will send nothing more.
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if event is ChannelShouldQuiesceEvent || event as? ChannelEvent == .inputClosed {
             context.close(promise: nil)

@@ -5,7 +5,7 @@ internal import Ruling
 internal import Scheduling
 internal import Traffic
 
-/// The error budgets of a tenant; see `docs/guides/objectives.md`.
+/// Routes that report the error budgets of a tenant; see `docs/guides/objectives.md`.
 extension QueryAPI {
     private static let maximumPreviewSize = 16 << 10
 

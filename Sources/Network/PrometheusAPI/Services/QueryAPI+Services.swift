@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import Querying
 internal import Traffic
 
-/// The health of workloads; see `docs/guides/mesh.md`.
+/// Routes that report the health of workloads in a service mesh; see `docs/guides/mesh.md`.
 extension QueryAPI {
     var serviceRoutes: [Route] {
         [

@@ -5,7 +5,7 @@ internal import Scheduling
 internal import Traffic
 
 extension QueryAPI {
-    /// The approximate number of bytes that one byte of JSON takes after parsing.
+    /// The approximate number of bytes of memory that one byte of JSON takes after parsing.
     private static let parsedSize = 6
 
     /// The trace search route; it refuses tokens with a selector, because traces have no labels to match against.

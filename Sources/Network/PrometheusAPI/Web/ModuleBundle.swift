@@ -11,7 +11,7 @@ struct ModuleBundle {
     private var numbers: [String: Int] = [:]
     private var result = ""
 
-    /// The text of a module with all that it imports.
+    /// Returns the text of the module `entry`, bundled with all modules that it imports.
     static func joined(_ entry: String, of texts: [String: String]) -> String {
         var bundle = ModuleBundle(texts: texts)
         bundle.add(entry)
@@ -24,7 +24,7 @@ struct ModuleBundle {
     private mutating func add(_ path: String) {
         var body = ""
         var exports: [Substring] = []
-        /// An import that goes over several lines.
+        /// The text collected so far of an import statement, which may span several lines.
         var statement = ""
         for line in Self.code(of: texts[path] ?? "") {
             if !statement.isEmpty || line.hasPrefix("import {") {
@@ -91,7 +91,7 @@ struct ModuleBundle {
         return names.replacing(" as ", with: ": ") + "}"
     }
 
-    /// The name that a declaration begins with.
+    /// The name of the function, constant or class that a declaration introduces.
     private static func name(in declaration: Substring) -> Substring {
         let words = declaration.split(separator: " ")
         let name = words.first { !["async", "function", "const", "class"].contains($0) } ?? ""

@@ -15,7 +15,7 @@ package struct WebAPI: Sendable {
         package var authentication: String
         /// The URL template for links to traces, with `{trace_id}` as the placeholder; empty if there is none.
         package var traceLink: String
-        /// See the key `ui.traceSearch`.
+        /// The URL template for links to a trace search; see the key `ui.traceSearch`.
         package var traceSearch = ""
         /// A sentence at the top of every page; empty if there is none.
         package var notice: String
@@ -122,7 +122,7 @@ package struct WebAPI: Sendable {
             switch caller?.tenants {
             case .only(let tenants): tenants.map(\.name)
             case .all: nil
-            // A proxy may have named the tenants.
+            // The request has no authenticated caller, but a proxy may have named its tenants.
             case nil: context.requestedTenants.map { [$0.text] }
             }
         return JSONBuffer([

@@ -3,13 +3,15 @@ internal import Hummingbird
 
 /// Redirects browsers from the root, and from the paths of Prometheus' UI, to the corresponding Engram page.
 enum WebRedirect {
-    /// Our pages by the names that Prometheus has for them.
+    /// The pages of the web interface, keyed by the names of the corresponding pages of Prometheus.
     private static let pages = [
         "graph": "explore", "query": "explore", "alerts": "alerts", "rules": "alerts",
         "tsdb-status": "cardinality",
     ]
 
-    /// The paths that lead to a page; `/api/prom/rules` is an API, so that prefix has only `graph`.
+    /// The paths that redirect to a page of the web interface.
+    ///
+    /// Under the prefix `/api/prom`, only `graph` redirects, because `/api/prom/rules` is an API route.
     static let paths =
         ["/ui", "/api/prom/graph"]
         + pages.keys.sorted().flatMap { ["/\($0)", "/prometheus/\($0)"] }

@@ -2,9 +2,9 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import JSONCoding
 
-/// Answers what clients of InfluxDB ask before they write; the responses are constant, and need no tenant.
+/// Answers the requests that InfluxDB clients send before they write; the responses are constant, and need no tenant.
 ///
-/// The paths `/query` and `/health` belong to other routes, so a middleware picks these requests out.
+/// The paths `/query` and `/health` belong to other routes, so a middleware intercepts these requests.
 struct InfluxFirstCalls: RouterMiddleware {
     private static let maximumSize = 4096
 

@@ -2,14 +2,15 @@ package import ClusterInterface
 package import OTLP
 
 extension OTLPOptions {
-    /// The options that a tenant's limits ask for.
+    /// Creates the OTLP options from a tenant's limits.
     ///
-    /// - Parameter now: Milliseconds since the Unix epoch.
+    /// - Parameter now: The current time in milliseconds since the Unix epoch.
     package init(_ tenant: TenantLimits, now: Int64) {
         self.init()
         let (latest, isBeyond) = now.addingReportingOverflow(tenant.creationGracePeriodMilliseconds)
         if !isBeyond { latestTime = latest }
-        // Drop labels here only without relabeling rules, which run first and may need them to tell series apart.
+        // Drop labels here only if the tenant has no relabeling rules. Those rules have to run before labels are
+        // dropped, because they may need the labels to tell series apart.
         if tenant.metricRelabelConfigs.isEmpty { droppedLabels = tenant.dropLabels }
         let limits = tenant.otlp
         translationStrategy =

@@ -40,8 +40,8 @@ package struct PushAPI: Sendable {
             // A remote write 2.0 client checks the written counts, so refused exemplars have to come with an error. No
             // client checks counts of metadata, or of exemplars in 1.0.
             var response = WriteResponse.response(to: outcome, needsAllExemplars: version == .two)
-            // Successful 1.0 responses omit the counts, because Prometheus reads them in 1.0 too, and would report
-            // everything that they do not count as failed.
+            // Successful 1.0 responses omit the counts. Prometheus reads them in 1.0 too, and would report any data
+            // that is missing from the counts as failed.
             if version == .two || response.status.kind != .successful {
                 Self.setCounts(of: outcome, on: &response)
             }

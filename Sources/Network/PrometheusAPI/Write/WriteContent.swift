@@ -68,7 +68,7 @@ enum WriteContent {
         "application/x-protobuf with proto=prometheus.WriteRequest (remote write 1.0, as without "
         + "proto) or proto=io.prometheus.write.v2.Request (2.0)"
 
-    /// The types of text formats, and the default type of curl.
+    /// The content types of text formats, and the content type that curl sends by default.
     private static let textTypes = [
         "text/plain", "application/openmetrics-text", "application/x-www-form-urlencoded",
     ]

@@ -16,7 +16,7 @@ package struct WriteEndpoint: Sendable {
     let distributor: Distributor
     private let router: TenantRouter
     let limits: LimitsTable
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     let now: @Sendable () -> Int64
 
     /// The maximum number of bytes that are reserved for a body before they have arrived.

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Compares the responses of two servers to one query: labels, times and values, in any order.
+/// Compares the labels, times and values in two servers' responses to one query, ignoring the order of the series.
 struct AnswerComparison {
     /// Two values are equal if they differ by at most this fraction of the larger one.
     var tolerance = 1e-6

@@ -3,7 +3,7 @@ internal import Foundation
 /// A query to send to both servers in a comparison, and its evaluation time or range.
 package struct ComparedQuery: Sendable, Equatable {
     package var expression: String
-    /// nil if the query has no time of its own.
+    /// The evaluation time or range; nil to use ``ServerComparison/time``.
     package var time: Query.Time?
     /// For a selector with a range: samples up to this time, in milliseconds, are not compared.
     ///
@@ -17,10 +17,10 @@ package struct ComparedQuery: Sendable, Equatable {
         self.time = time
     }
 
-    /// Reads one query from each line: its text, or a JSON object.
+    /// Reads one query from each line, given either as PromQL text or as a JSON object.
     ///
-    /// An object has `query`, and may have `start`, `end` and `step`, or `time`. The query log of Prometheus has them in
-    /// `params`. Empty lines and comments are left out.
+    /// An object has `query`, and may have `start`, `end` and `step`, or `time`. In the query log of Prometheus, these
+    /// fields are inside `params`. Empty lines and comments are skipped.
     ///
     /// - Throws: ``QueryFailure`` that names the line.
     package static func read(lines text: String) throws(QueryFailure) -> [ComparedQuery] {

@@ -23,7 +23,7 @@ package struct ServerComparison: Sendable {
     /// The outcome of one query.
     package struct Outcome: Sendable {
         package var query: ComparedQuery
-        /// Empty if the responses agree.
+        /// Descriptions of the differences between the two responses; empty if they agree.
         package var differences: [String]
         /// How long each server took to answer; nil if it did not.
         package var durations: (first: Duration?, second: Duration?)
@@ -35,7 +35,7 @@ package struct ServerComparison: Sendable {
 
     package var first: Side
     package var second: Side
-    /// The evaluation time of queries that have none.
+    /// The evaluation time or range for queries that do not specify one.
     package var time: Query.Time
     /// Two values are equal if they differ by at most this fraction of the larger one.
     package var tolerance = 1e-6
@@ -72,9 +72,9 @@ package struct ServerComparison: Sendable {
         }
     }
 
-    /// Asks both servers each query.
+    /// Sends each query to both servers.
     ///
-    /// - Parameter take: Gets each outcome as soon as it is known.
+    /// - Parameter take: Called with each outcome as soon as it is known.
     /// - Throws: ``QueryFailure`` if a server cannot be reached at all.
     package func run(
         _ queries: [ComparedQuery],
@@ -84,7 +84,8 @@ package struct ServerComparison: Sendable {
         try await with(first, environment) { first in
             try await with(second, environment) { second in
                 for (index, query) in queries.enumerated() {
-                    // The order alternates, because the second server may find data in caches that both use.
+                    // Alternate which server is asked first, because the server that is asked second may benefit from a
+                    // cache that both use.
                     let isFirstFirst = index.isMultiple(of: 2)
                     let early = await ask(query, isFirstFirst ? first : second)
                     let late = await ask(query, isFirstFirst ? second : first)

@@ -1,7 +1,8 @@
 internal import Foundation
 internal import MetricsModel
 
-/// A result for people: shared labels once, values before labels, and a small graph for a range.
+/// Formats a result for people to read: shared labels appear once, values precede labels, and a range gets a small
+/// graph.
 enum PrettyAnswer {
     /// The maximum width of a graph, in characters.
     private static let graphWidth = 40
