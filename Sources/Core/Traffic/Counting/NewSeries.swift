@@ -5,11 +5,11 @@ internal import PromQL
 ///
 /// Their earlier samples are looked up afterwards, to find out whether the series had only paused and are not new.
 struct NewSeries: Sendable {
-    /// A series that may have earlier samples, and is not certain to have been reset since.
+    /// A series that seemed new but may have earlier samples, and is not known to have been reset since those samples.
     struct Return: Sendable {
-        /// The time in which it had no samples, cut off at the start of the longest lookback.
+        /// The time span in which the series had no samples, cut off at the start of ``CountingTimes/longestLookback``.
         let gap: ClosedRange<Int64>
-        /// The fraction of its first value that counts as new.
+        /// The fraction of the series' first value after the gap that counts as new events.
         var newShare: Double
         var warning: ByteString = HiddenResets.warning
         /// Whether the samples before ``gap`` cannot be read.
@@ -22,14 +22,16 @@ struct NewSeries: Sendable {
         time: Int64, value: Double, hasNewTarget: Bool, isBurst: Bool
     )]
 
-    /// The labels that a series shares with the series that can show a restart of its target.
+    /// The labels that select the siblings of a series: the series of the same metric, bucket and target.
+    ///
+    /// The siblings can show that the target has restarted.
     private static let siblingLabels = LabelNameSet(
         Instrument.targetNames + [Labels.metricName, "le"]
     )
 
     private var starts: Starts = [:]
 
-    /// Adds the series of one part of an instrument, so that their earlier samples are looked up.
+    /// Adds the series of one bucket or counter of an ``Instrument``, so that their earlier samples are looked up.
     ///
     /// Does nothing if the target's process has just started and all of its samples have been read.
     mutating func add(
@@ -56,8 +58,10 @@ struct NewSeries: Sendable {
 
     /// Finds the series that seemed new but have, or may have had, samples before `time`.
     ///
-    /// - Parameter withNewTargets: Whether targets that seem to be new may have samples in the longest lookback.
-    /// - Returns: `isComplete` is false if only the longest lookback could be searched.
+    /// - Parameter withNewTargets: Whether to search ``CountingTimes/longestLookback`` also for the series of targets
+    ///   that seem to be new.
+    /// - Returns: The series found, by their labels. `isComplete` is false if the search for older or removed samples
+    ///   failed.
     func returns(
         of sources: [[LabelMatcher]],
         before time: Int64,
@@ -170,7 +174,7 @@ struct NewSeries: Sendable {
         }
     }
 
-    /// Updates `returns` with the hidden resets that other series of the same targets reveal.
+    /// Returns `returns`, corrected for the counter resets that only other series of the same targets reveal.
     ///
     /// Each gap is judged as if it lay inside the counted range.
     private static func applyingHiddenResets(
@@ -237,7 +241,9 @@ struct NewSeries: Sendable {
 }
 
 extension [Labels: NewSeries.Return] {
-    /// The entry for one part of an instrument; if several replicas have one, the entry with the smallest `newShare`.
+    /// Returns the entry for one bucket or counter of an ``Instrument``.
+    ///
+    /// If several of its HA replicas have an entry, the entry with the smallest `newShare` is returned.
     func entry(forPart part: Int, of instrument: Instrument) -> NewSeries.Return? {
         guard !isEmpty else { return nil }
         return instrument.parts[part].replicas.compactMap { self[instrument.source.labels(at: $0)] }

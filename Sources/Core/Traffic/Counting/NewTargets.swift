@@ -1,13 +1,17 @@
 internal import MetricsModel
 
-/// The targets that first appear in a range with values above zero; the index shows whether they had only paused.
+/// The scrape targets that first appear in a range, with counters that are already above zero.
+///
+/// They are looked up in the index afterwards, to find out whether they had only paused and are not new.
 struct NewTargets: Sendable {
     /// The time of each target's first sample.
     private var starts: [Labels: Int64] = [:]
     /// The targets whose first values are higher than a process that has just started would have.
     private var doubtful: Set<Labels> = []
 
-    /// With more targets than this, most are first ruled out by listing the values of `pod` and `instance`.
+    /// The number of targets above which a lookup first lists the stored values of `pod` and `instance`.
+    ///
+    /// These lists rule out most targets, so that few have to be looked up one by one.
     private static let fewTargets = 4
     /// The maximum number of targets that are looked up one by one; with more, all are assumed to have paused.
     private static let maximumLookups = 100
@@ -19,7 +23,7 @@ struct NewTargets: Sendable {
         if !births.hasJustStarted(target) { doubtful.insert(target) }
     }
 
-    /// Whether any target has samples in the day before a time.
+    /// Whether any of the targets has samples in the 24 hours before `time`.
     func hasRecentSamples(
         of sources: [[LabelMatcher]],
         before time: Int64,
@@ -50,7 +54,7 @@ struct NewTargets: Sendable {
         ).compactMap { starts[$0] }
     }
 
-    /// The targets that have samples in a span.
+    /// Returns the members of `targets` that have samples of `sources` in `span`.
     private static func known(
         _ targets: Set<Labels>,
         _ sources: [[LabelMatcher]],

@@ -1,10 +1,10 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Decides how many of each instrument's events are counted.
+/// Decides how many of the events of each ``Instrument`` are counted.
 ///
-/// That depends on whether its first value consists of new events, and on whether another reporter (such as the proxy
-/// at the other end) reports the same events.
+/// That depends on whether the instrument's first value consists of new events, and on whether another reporter (such
+/// as the proxy at the other end of a call) reports the same events.
 struct SeriesSurvey {
     struct Entry {
         let instrument: Instrument
@@ -16,7 +16,7 @@ struct SeriesSurvey {
 
         var form: StoredMetric.Form { instrument.isOfDeltas ? .delta : metric.form }
 
-        /// The number of events in a step or, with `isSum`, their total duration in seconds.
+        /// The number of events between two samples or, if `isSum` is true, their total duration in seconds.
         func amount(of step: Growth.Step, _ histograms: [Histogram], isSum: Bool) -> Double {
             func value(_ point: Growth.Point) -> Double {
                 isSum && point.histogram >= 0 ? histograms[Int(point.histogram)].sum : point.value
@@ -26,7 +26,7 @@ struct SeriesSurvey {
         }
     }
 
-    /// What all series of an edge have in common.
+    /// The state shared by all series of an edge, which is a pair of caller and callee.
     private struct Edge {
         var coverage: [Int: Coverage] = [:]
         var interval: Int64 = 0
@@ -36,7 +36,8 @@ struct SeriesSurvey {
 
     private(set) var entries: [Entry] = []
     private(set) var births = Births()
-    /// One flow for each edge on which a later reporter has more events than were counted.
+    /// One flow for each edge (pair of caller and callee) on which a less preferred reporter has more events than were
+    /// counted.
     private(set) var undercounted: [Flow] = []
     private let selection: TrafficSelection
     private let times: CountingTimes
@@ -136,16 +137,17 @@ struct SeriesSurvey {
         return growth
     }
 
-    /// Whether another reporter of the entry's edge was scraped at a time.
+    /// Whether another reporter of the same caller and callee as `entry` was being scraped at `time`.
     func hasOtherReporter(than entry: Entry, at time: Int64) -> Bool {
         edges[entry.report.edge]?.coverage.contains {
             $0.key != entry.rank && $0.value.contains(time)
         } == true
     }
 
-    /// Returns, for each cell, the fraction of a rank's events that the earlier ranks of the edge do not explain.
+    /// Returns the fraction of the events of `members` that the lower ranks of the same edge have not counted already.
     ///
-    /// Returns nil for the first rank. Also stores the rank's events for the comparison with later ranks.
+    /// There is one fraction for each interval of ``CountingTimes/cells``. The result is nil for the first rank. This
+    /// also stores the events of `members`, for the comparison with higher ranks.
     private mutating func shares(
         of members: [(entry: Entry, growth: Growth)],
         on edge: Labels,
@@ -164,7 +166,7 @@ struct SeriesSurvey {
         for (entry, growth) in members {
             try check()
             try read(entry.instrument)
-            // Client errors such as 429 are retried too.
+            // Client errors count as failures here, because responses such as 429 are retried too.
             let (histograms, isFailure) = (
                 reading.histograms, entry.report.flow.outcome != .success
             )

@@ -6,7 +6,7 @@ struct Slots: Sendable {
     static let hour = 60 * minute
     static let day = 24 * hour
 
-    /// Milliseconds since the Unix epoch; at least two, and ascending.
+    /// The boundaries of the slots, in milliseconds since the Unix epoch; there are at least two, in ascending order.
     let edges: [Int64]
 
     init(edges: [Int64]) { self.edges = edges }
@@ -29,7 +29,7 @@ struct Slots: Sendable {
 
     subscript(slot: Int) -> ClosedRange<Int64> { edges[slot]...edges[slot + 1] }
 
-    /// The slot of a time; −1 before the first one, and `count` after the last one.
+    /// The index of the slot that contains `time`; −1 before the first slot, and `count` after the last slot.
     func slot(of time: Int64) -> Int { edges.partitioningIndex(where: { $0 >= time }) - 1 }
 
     /// The slots that overlap a part of the range.
@@ -66,7 +66,7 @@ struct Slots: Sendable {
 }
 
 extension TimeRange {
-    /// The times after the start of a span, and up to its end.
+    /// Creates the range that excludes the start of `span` and includes its end.
     init(after span: ClosedRange<Int64>) {
         self.init(start: span.lowerBound + 1, end: span.upperBound + 1)
     }

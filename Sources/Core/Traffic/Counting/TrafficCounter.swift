@@ -5,11 +5,14 @@ internal import PromQL
 struct TrafficCounter: Sendable {
     let storage: any TrafficStorage
 
-    /// Ranges up to this length are counted from the raw series if possible, which are more exact than recordings.
-    static let shortRange = 6 * Slots.hour
-    /// If counting the window of an alert fails, it is counted again with this short lookback.
+    /// The longest range, in milliseconds, that is counted from the raw series in preference to recordings.
     ///
-    /// Ingesters have at least ten minutes of samples, so alerts keep working while the store is unavailable.
+    /// The raw series are more exact than recordings.
+    static let shortRange = 6 * Slots.hour
+    /// The length of an alert's window, and the short lookback that is used if counting such a window fails.
+    ///
+    /// Both are in milliseconds. Ingesters have at least ten minutes of samples, so with this lookback alerts keep
+    /// working while the store is unavailable.
     private static let alert = (window: 5 * Slots.minute, lookback: 3 * Slots.minute)
 
     /// Rejects ranges whose timestamps could overflow, or that have so many days that even an empty count is slow.
@@ -63,7 +66,7 @@ struct TrafficCounter: Sendable {
         }
     }
 
-    /// Counts without recordings.
+    /// Counts from the raw series that clients have sent, without using recordings.
     func countSent(_ selection: TrafficSelection, in slots: Slots) async throws -> TrafficCounts {
         var counts = TrafficCounts(slots, in: storage.memory)
         let sources = try selection.sources()
@@ -80,8 +83,9 @@ struct TrafficCounter: Sendable {
         _ memory: MemoryAccount
     ) async throws -> TrafficCounts {
         let matchers = try selection.storedMatchers()
-        // The evidence that a pod was scraped before may be in its calls to other workloads, or precede an outage. So a
-        // recount reads more series with a longer lookback, except for buckets, where that would be too slow.
+        // A pod that seems new may have been scraped before: it may have called other workloads, or have samples from
+        // before an outage. To find out, a second count reads all series with a longer lookback. This is skipped for
+        // histogram buckets, for which it would be too slow.
         let all = TrafficSelection(kind: selection.kind, measure: selection.measure)
         let check = BirthCheck(
             storage: storage,

@@ -7,7 +7,8 @@ extension TrafficCounts {
 
     /// Counts a span a few days at a time, so that the samples of only one part are in memory.
     ///
-    /// - Parameter sources: If given, times in which these selectors have had no samples for `lookback` are skipped.
+    /// - Parameter sources: The selectors of the counted series. If given, counting skips the times in which they have
+    ///   had no samples for `lookback` milliseconds.
     mutating func addInParts(
         _ span: ClosedRange<Int64>,
         from storage: any TrafficStorage,
@@ -25,7 +26,7 @@ extension TrafficCounts {
             let memory = storage.memory.part()
             let part = try await count(slots.cut(to: start...end), memory)
             try add(part)
-            // Do not grow after an empty part, because it says nothing about the size of the next one.
+            // Do not add days after an empty part, because it says nothing about the size of the next part.
             days =
                 memory.peak < Self.smallPartSize && !part.flows.isEmpty
                 ? min(2 * days, 16) : max(1, days / 2)

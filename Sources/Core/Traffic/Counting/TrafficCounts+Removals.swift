@@ -4,9 +4,10 @@ extension TrafficCounts {
     static let partlyExpired: ByteString =
         "Retention may have removed some of the series of this time. Their events count only if they had already been recorded."
 
-    /// Adds warnings for the times in which some series may be missing, so that the others give a wrong ratio.
+    /// Adds warnings for the times in which deletions or retention may have removed some series of `sources`.
     ///
-    /// The warnings depend on the selectors alone, because a series that was removed entirely leaves no trace.
+    /// The remaining series would give a wrong ratio for these times. The warnings depend on the selectors alone,
+    /// because a series that was removed entirely leaves no trace.
     ///
     /// - Parameter lookback: See ``Recording/lookback``.
     mutating func noteRemovals(
@@ -23,7 +24,8 @@ extension TrafficCounts {
                 let end = min(range.end, read.upperBound) - 1 + effect
                 addDoubt(DeletedSamples.warning, in: (start...end).clamped(to: span))
             }
-            // If all series expire together, no samples precede the cutoff, and the coverage shows what is missing.
+            // Warn only if some samples precede the retention cutoff. If none do, all series have expired together, and
+            // the coverage of the counts already shows which times are missing.
             let cutoff = removals.cutoffs.reduce(removals.formerlyKeptFrom, max)
             guard cutoff > read.lowerBound + 1 else { return }
             let expired = read.lowerBound...min(cutoff - 1, read.upperBound)

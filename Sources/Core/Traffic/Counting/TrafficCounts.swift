@@ -6,10 +6,10 @@ struct FlowCounts: Sendable {
     /// See ``Flow/labels``.
     let labels: Labels
     var coverage = Coverage()
-    /// Only buckets with events have a row.
+    /// The events in each slot, by histogram bucket; buckets without events have no entry.
     var rows: [Bucket: [Double]] = [:]
 
-    /// The events of a measure without buckets; empty if there are none.
+    /// The events in each slot, for a measure without buckets; empty if there are no events.
     var values: [Double] { rows[.whole] ?? [] }
 }
 
@@ -17,23 +17,27 @@ struct FlowCounts: Sendable {
 struct TrafficCounts: Sendable {
     let slots: Slots
     private(set) var flows: [FlowCounts] = []
-    /// The times from the first to the last sample of all series.
+    /// The times in which at least one of the counted series has samples.
     var sampled = Coverage()
     /// The longest scrape interval, in milliseconds.
     var interval: Int64 = 0
-    /// The hours that each of the ``doubts`` concerns.
+    /// For each warning in ``doubts``, the hours that it applies to.
     private var doubtedHours: [ByteString: Coverage] = [:]
-    /// Whether the first value of a series was left out, because it may be old.
+    /// Whether the first value of some series was not counted, because its events may be older than the range.
     var hasUnexplainedBirths = false
-    /// Whether an exact count needs all buckets and no summaries, as when the buckets of a histogram have changed.
-    var needsAllSamples = false
-    /// The times at which the counting of a series had to stop, but around which a block summary omits the samples.
+    /// Whether an exact count has to read all buckets, and raw samples instead of block summaries.
     ///
-    /// The count is then too low, so ``BirthCheck`` counts again with the samples around these times.
+    /// This is the case if the buckets of a histogram have changed, for example.
+    var needsAllSamples = false
+    /// The times at which the counting of a series had to stop, but for which only a block summary was read.
+    ///
+    /// A summary omits the samples around such a time, so the count is too low. ``BirthCheck`` then counts again with
+    /// those samples.
     var missedCutoffs: Set<Int64> = []
     var newTargets = NewTargets()
     var newSeries = NewSeries()
-    /// The targets whose series all stopped at once, so that only their series `up` shows whether they were scraped.
+    /// The targets whose series all stopped at once, so that only their `up` series shows whether they were still
+    /// scraped.
     var vanishedTargets: Set<Labels> = []
     private var indexes: [Labels: Int] = [:]
     private let memory: MemoryAccount
@@ -68,7 +72,7 @@ struct TrafficCounts: Sendable {
         return index
     }
 
-    /// - Parameter first: The slot of the first value.
+    /// - Parameter first: The index of the slot to which `values[0]` is added.
     mutating func add(
         _ values: [Double],
         to flow: Int,
@@ -111,12 +115,12 @@ struct TrafficCounts: Sendable {
     /// slots.
     mutating func addDoubt(_ text: ByteString) { addDoubt(text, in: slots.range) }
 
-    /// Adds a doubt about the events that count at one time.
+    /// Adds a warning that the count of the events at `time` may be wrong.
     mutating func addDoubt(_ text: ByteString, at time: Int64) {
         addDoubt(text, in: time - 1...time)
     }
 
-    /// Adds a doubt about the events after the start of a span and up to its end; an empty span adds nothing.
+    /// Adds a warning that the counts in `span`, which excludes its start, may be wrong; an empty span adds nothing.
     mutating func addDoubt(_ text: ByteString, in span: ClosedRange<Int64>) {
         guard span.length > 0 else { return }
         let end = (span.upperBound - 1).roundedDown(to: Slots.hour) + Slots.hour

@@ -37,7 +37,7 @@ extension TrafficStorage {
         for matchers in selectors {
             absent.formUnion(try await seriesLabels(matchers, in: TimeRange(after: span)))
         }
-        // The first steps are short, because most series continue at once.
+        // Search short time spans first, because most series continue without a gap.
         var (latest, step) = (later.lowerBound, later.lowerBound...later.lowerBound + Slots.hour)
         while !absent.isEmpty, step.lowerBound < later.upperBound {
             let found = try await existing(among: absent, in: TimeRange(after: step))
@@ -88,7 +88,7 @@ extension TrafficStorage {
         return Slots.day
     }
 
-    /// The ascending times at which Prometheus has scraped each target with success, according to its series `up`.
+    /// For each target, the times of its successful scrapes according to its `up` series, in ascending order.
     func scrapes(
         of targets: Set<Labels>,
         in range: TimeRange,

@@ -6,7 +6,9 @@ package protocol TrafficStorage: Sendable {
     var memory: MemoryAccount { get }
     /// The time up to which samples are expected to exist, in milliseconds since the Unix epoch.
     var now: Int64 { get }
-    /// Whether the request sees all series of exactly one tenant; only then may it use recordings, which sum them all.
+    /// Whether the request sees all series of exactly one tenant.
+    ///
+    /// Only such a request may use recordings, because they are sums over all series of the tenant.
     var isWholeTenant: Bool { get }
 
     /// Whether the request will have a warning that samples of a range are lost or were not read.
@@ -15,7 +17,7 @@ package protocol TrafficStorage: Sendable {
     /// The warning that samples of a range are or may be lost; nil if there is none.
     func lossWarning(in range: TimeRange) async -> String?
 
-    /// The times in a range from which deletions or the retention may have removed samples of some selectors.
+    /// Returns the deletions and retention cutoffs that may have removed samples of `selectors` in `range`.
     func removals(of selectors: [[LabelMatcher]], in range: TimeRange) async throws -> Removals
 
     /// For each selector, the blocks that contain its metric, with the block's number of samples of that metric.
@@ -30,7 +32,7 @@ package protocol TrafficStorage: Sendable {
         in range: TimeRange
     ) async throws -> Bool
 
-    /// - Parameter use: How block summaries may stand in for samples; nil if all samples are needed.
+    /// - Parameter use: How block summaries may replace raw samples; nil if all samples are needed.
     func series(
         _ matchers: [LabelMatcher],
         in range: TimeRange,
@@ -44,9 +46,10 @@ package protocol TrafficStorage: Sendable {
         in range: TimeRange
     ) async throws -> [String]
 
-    /// The matching series that have samples in a range, from the index alone.
+    /// Returns the labels of the matching series that have samples in `range`, reading only the index.
     ///
-    /// The request gets no warnings about losses in that range, which may be far from the range of the answer.
+    /// This adds no warnings about lost samples to the request, because `range` may be far from the range that the
+    /// response is about.
     func seriesLabels(_ matchers: [LabelMatcher], in range: TimeRange) async throws -> [Labels]
 
     /// The exemplars of matching series; only the newest ones if the range has too many.
@@ -66,7 +69,7 @@ package protocol TrafficStorage: Sendable {
     ) async throws -> Value
 }
 
-/// A request for traffic is invalid, or too large.
+/// The error for a traffic request that is invalid or too large.
 package struct TrafficError: Error, CustomStringConvertible {
     package let description: String
 

@@ -8,7 +8,7 @@ struct UnreadHistory {
     let storage: any TrafficStorage
     /// The selectors of the series that are counted.
     let sources: [[LabelMatcher]]
-    /// The start of the longest lookback.
+    /// The earliest time from which a count reads samples; see ``CountingTimes/longestLookback``.
     let lookbackStart: Int64
 
     static let warning: ByteString =
@@ -36,7 +36,7 @@ struct UnreadHistory {
         return ends
     }
 
-    /// Groups the series by the end of the last removal that may have taken samples of them.
+    /// Groups the series by the end time of the last deletion, expiry or loss that may have removed their samples.
     private func seriesByLastRemoval(
         _ starts: NewSeries.Starts,
         lookups: [Labels: Labels]
@@ -61,9 +61,9 @@ struct UnreadHistory {
                 let ((labels, start), deletedTimes) = entry
                 let deleted = deletedTimes.spans.filter { $0.lowerBound < start.time }
                     .map { min($0.upperBound, last) }
-                // Ignore a cutoff if the series appears long after it with a low value, as new failures usually do.
-                // Allow an extra minute, because a cutoff moves with the clock and may have passed the first sample
-                // since that sample was read.
+                // Ignore a retention cutoff if the series appears long after it with a low value, as a new counter of
+                // failures usually does. Allow an extra minute, because the cutoff moves with the clock, and may have
+                // passed the series' first sample since that sample was read.
                 let expired = cutoffs.filter {
                     lookups[labels] != nil && !start.hasNewTarget && $0 <= start.time + Slots.minute
                         && (start.isBurst || start.time - $0 <= CounterReading.longestPause)
@@ -75,7 +75,7 @@ struct UnreadHistory {
         }
     }
 
-    /// The targets of `series` that have samples of any source in a range.
+    /// Returns the targets of `series` for which any selector of ``sources`` has samples in `range`.
     private func targets(of series: [Labels], in range: TimeRange) async throws -> Set<Labels> {
         let wanted = Set(series.map { $0.keeping(Instrument.targetLabels) })
         var found: Set<Labels> = []

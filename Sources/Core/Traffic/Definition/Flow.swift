@@ -24,13 +24,13 @@ struct Flow: Sendable {
     var version = ""
     /// The host that the caller has addressed.
     var host = ""
-    /// The name of a span, or the direction of bytes.
+    /// The name of the tracing span or, for a count of bytes, their direction (`sent` or `received`).
     var operation = ""
     var response = ResponseCode("")
     var outcome = Outcome.success
     /// The kind of proxy that reported the counted requests, such as Istio's `source` or `destination`.
     var reporter = ""
-    /// Only ``Measure/attempts`` have a pod and a node.
+    /// The pod that answered; this and `node` are set only in flows of ``Measure/attempts``.
     var pod = ""
     var node = ""
 
@@ -63,7 +63,8 @@ struct Flow: Sendable {
 }
 
 extension Labels {
-    /// The value of the first named label that is set and is not `unknown`; otherwise an empty string.
+    /// Returns the value of the first label in `names` that is set and is not `unknown`; empty if there is no such
+    /// label.
     func first(of names: String...) -> String {
         for name in names {
             if let value = value(of: name), value != "unknown" { return value }

@@ -1,6 +1,6 @@
 /// What is counted; the raw value is the name of its metric after `engram:`.
 package enum Measure: String, CaseIterable, Sendable {
-    /// Each request once, with the result that its caller got.
+    /// The requests as their callers saw them: a retried request counts once, with its final result.
     case requests
     /// The requests that each pod has answered, including those that were then retried.
     case attempts

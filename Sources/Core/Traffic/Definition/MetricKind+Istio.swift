@@ -4,9 +4,10 @@ extension MetricKind {
     /// Envoy's names for all hosts that the mesh does not know.
     static let unlistedHosts = ["PassthroughCluster", "BlackHoleCluster"]
 
-    /// The reporters in order of preference.
+    /// The values of Istio's `reporter` label, in order of preference.
     ///
-    /// The source comes first, because it sees requests that never arrive, and only the last result of a retried one.
+    /// The source proxy comes first for two reasons: it sees requests that never reach the destination, and it reports
+    /// only the last result of a retried request.
     private static let reporters = ["source", "waypoint", "destination"]
 
     func istioMetrics(of measure: Measure) -> [StoredMetric] {
@@ -41,7 +42,8 @@ extension MetricKind {
         let caller = [
             ("a", flow.caller.name), ("b", flow.caller.namespace), ("c", flow.caller.cluster),
         ]
-        // A destination proxy reports only the first of its hosts, so the edge to a workload omits the host.
+        // The edge (the pair of caller and callee) omits the host if the callee is a workload, because a destination
+        // proxy reports only the first of its hosts.
         var report = SeriesReport(
             flow: flow,
             edge: Labels(caller + [("d", flow.callee.name), ("e", flow.callee.namespace)]),
@@ -102,7 +104,8 @@ extension MetricKind {
     }
 
     private static func end(_ side: String, _ labels: Labels) -> Flow.End {
-        // Users drop the workload label to save series; the canonical service then serves as the name.
+        // Some users drop the workload label to reduce the number of series. The canonical service then serves as the
+        // name.
         let name =
             labels.value(of: side + "_workload") ?? labels.first(of: side + "_canonical_service")
         guard !name.isEmpty, name != "unknown" else { return Flow.End() }

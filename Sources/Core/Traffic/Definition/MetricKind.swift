@@ -5,11 +5,11 @@ internal import MetricsModel
 /// Kinds are never added up, because they may count the same requests.
 package enum MetricKind: Sendable, Equatable {
     case istio
-    /// The rates of `deploy/rules/istio.yml`.
+    /// The rates that the recording rules in `deploy/rules/istio.yml` produce.
     case recordedRates
     /// The sums of counters that Istio's recipe for federation records.
     case federatedSums
-    /// Span metrics, by the name of their counter.
+    /// Metrics derived from tracing spans; the value is the name of their counter metric.
     case spans(String)
     case httpServers
     case serviceGraph
@@ -52,7 +52,8 @@ package enum MetricKind: Sendable, Equatable {
         }
     }
 
-    /// The stored metrics of a measure; where several report the same requests, the first one counts.
+    /// The stored metrics from which a measure is counted; if several report the same requests, the first in the list
+    /// counts.
     func metrics(of measure: Measure) -> [StoredMetric] {
         isOfIstio ? istioMetrics(of: measure) : telemetryMetrics(of: measure)
     }
@@ -82,7 +83,8 @@ package enum MetricKind: Sendable, Equatable {
 
     /// Translates matchers on flow labels into selectors that together match each underlying stored series once.
     func storedMatchers(for matchers: [LabelMatcher]) throws -> [[LabelMatcher]] {
-        // Skip matchers that accept an empty value or an unlisted host, because the stored label may be `unknown`.
+        // Skip matchers that accept an empty value or one of `unlistedHosts`, because the stored label may then be
+        // `unknown`.
         let usable = matchers.filter {
             !$0.matchesEmpty && !Self.unlistedHosts.contains(where: $0.matches)
         }

@@ -6,7 +6,7 @@ struct ResponseCode: Sendable {
 
     init(_ text: String) { self.text = text }
 
-    /// - Parameter flags: Joined by commas; `-` if there are none.
+    /// - Parameter flags: Envoy's response flags, separated by commas; `-` if there are none.
     init(code: String, status: String = "", flags: String = "") {
         let isGRPC = !status.isEmpty && (code == "200" || code.isEmpty)
         text = [isGRPC ? "gRPC \(status)" : code, flags == "-" ? "" : flags].filter { !$0.isEmpty }

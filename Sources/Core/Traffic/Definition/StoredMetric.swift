@@ -34,9 +34,14 @@ struct StoredMetric: Sendable {
 /// What one stored series says about a flow.
 struct SeriesReport: Sendable {
     var flow: Flow
-    /// Identifies the caller and callee; series with the same edge and different ranks report the same requests.
+    /// The labels that identify the caller and callee.
+    ///
+    /// Series with the same edge but a different ``rank`` report the same requests.
     var edge: Labels
-    /// The lowest rank of an edge counts in full; higher ranks add only the events it lacks (see ``EdgeActivity``).
+    /// The position of this series' reporter in the order of preference, in which lower ranks come first.
+    ///
+    /// Among the series of an edge, those with the lowest rank count in full. Higher ranks add only the events that the
+    /// lower ranks lack; see ``EdgeActivity``.
     var rank = 0
     /// Other edges under which series of a higher rank may report the same requests.
     ///

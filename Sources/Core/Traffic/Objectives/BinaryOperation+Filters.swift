@@ -24,7 +24,7 @@ extension BinaryOperation {
         return filter.filters(by: ["== 1"])
     }
 
-    /// The operand whose series a filter or an exclusion keeps.
+    /// The operand whose series are in the result of a comparison without `bool`, an `and` or an `unless`.
     var filtered: Expression { isMirrored ? right : left }
 
     /// The operator and the operand that ``filtered`` is tested against, such as `> 0` for both `a > 0` and `0 < a`.

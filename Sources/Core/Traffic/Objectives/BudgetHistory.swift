@@ -6,7 +6,7 @@ struct BudgetHistory {
     let report: ObjectiveReport
     let objective: Objective
     let budget: Labels
-    /// The counts of the period so far, with the edges of ``slots(of:)``.
+    /// The counts of the period so far, in the slots that ``slots(of:)`` returns.
     let counts: EventCounts
 
     private static let earlierCount = 6

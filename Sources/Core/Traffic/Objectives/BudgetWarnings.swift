@@ -6,7 +6,9 @@ struct BudgetWarnings {
     private let counts: EventCounts
     /// The warnings that concern all budgets.
     private var common: [String]
-    /// The indicator if it consists of queries; times without a query result then count as not covered.
+    /// The indicator if it consists of queries, otherwise nil.
+    ///
+    /// For such an indicator, times without a query result count as not covered.
     private var queries: QueryIndicator?
 
     private static let maximumCheckedSelectors = 32
@@ -92,11 +94,13 @@ struct BudgetWarnings {
         return excess > 0 ? excess : nil
     }
 
-    /// Says in how many intervals a ratio has no result; nil if it has a result in all of them, or in none.
+    /// Returns a warning that says in how many five-minute intervals an error ratio has no result.
+    ///
+    /// Returns nil if the ratio has a result in all intervals, or in none.
     private func missingIntervals(beside events: Events) -> String? {
         guard let queries, queries.total == nil, events.all > 0 else { return nil }
         let intervals = Double(counts.slots.range.length) / Double(Recording.interval)
-        // Each interval with a result is one event.
+        // Each interval with a result counts as one event, so `events.all` is the number of such intervals.
         let missing = intervals - events.all
         guard missing > 0.99 else { return nil }
         return
@@ -121,9 +125,9 @@ struct BudgetWarnings {
         return text + " The name of a classic histogram ends in _bucket."
     }
 
-    /// Returns a warning if a selector of the queries has no samples, although others have.
+    /// Returns a warning if one selector of the queries has no samples, although other selectors have samples.
     ///
-    /// - Parameter kind: The kind of events that the period lacks.
+    /// - Parameter kind: `good` or `bad`, whichever kind of events does not occur in the period.
     private static func emptySelectors(
         of queries: QueryIndicator,
         lacking kind: String,

@@ -3,14 +3,16 @@ internal import PromQL
 
 /// Removes the guard against a division by zero from each share of good events in an error ratio.
 ///
-/// With the guard, an idle service has 0 % good events, which counts as an outage. A default for missing series stays in
-/// force, because it says that a missing target is down.
+/// With the guard, an idle service has 0 % good events, which counts as an outage. A default value for missing series
+/// is not removed, because it expresses that a missing target is down.
 struct DivisionGuardRemoval {
     /// Whether a higher value of the current subexpression lowers the error ratio.
     private var isGood = false
-    /// Whether the current subexpression must drop idle series, because NaN would spoil an aggregation or comparison.
+    /// Whether the current subexpression must drop idle series, because their NaN would spoil an aggregation or
+    /// comparison.
     ///
-    /// Otherwise an idle series gives NaN. NaN is not counted either, and it keeps an enclosing default from applying.
+    /// If false, an idle series gives NaN. Like a dropped series, NaN is not counted, but it also prevents an enclosing
+    /// default value from being used.
     private var dropsIdleSeries = false
 
     func apply(to expression: Expression) throws -> Expression {

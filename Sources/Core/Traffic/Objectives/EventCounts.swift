@@ -10,9 +10,9 @@ enum EventKind: String {
     /// The two kinds are counted separately because they may be scraped at different times.
     case tested
     case good
-    /// These events are not counted as bad, but may be.
+    /// Events that may be good or bad; they are not counted as bad.
     case uncertain
-    /// All events of the intervals without samples that count as outages; see ``SampleGaps``.
+    /// The total events in the intervals that have no samples and count as outages; see ``SampleGaps``.
     case allInGap = "all_in_gap"
     /// The bad part of ``allInGap``.
     case badInGap = "bad_in_gap"
@@ -75,7 +75,7 @@ struct EventCounts: Sendable {
     private(set) var budgets: [Labels: Budget] = [:]
     /// The memory size of the counts in bytes.
     private(set) var size = 0
-    /// The account that is charged for the counts; nil if they are cached beyond their request.
+    /// The memory account that is charged for the counts; nil if they are cached and outlive their request.
     var memory: MemoryAccount?
 
     init(_ counts: TrafficCounts, in memory: MemoryAccount) throws {
@@ -162,7 +162,8 @@ extension TrafficCounts {
         try change(flow, .whole) { slots.spread(intervals, length: length, into: &$0) }
     }
 
-    /// Notes that a bound lies inside a bucket with events.
+    /// Adds the warning that the indicator's bound lies inside `bucket`, so that the bucket's events may be good or
+    /// bad.
     mutating func noteBound(_ bound: Double, in bucket: Bucket) {
         guard doubts.count < 10 else { return }
         let texts = [bound, bucket.lower, bucket.upper].map {

@@ -1,7 +1,8 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Ensures that an error ratio has a result in good and bad times alike, because intervals without one do not count.
+/// Ensures that an error ratio has a result both with and without failures, because intervals without a result do not
+/// count.
 extension Expression {
     /// Rewrites a ratio that is empty while nothing fails so that it returns 0, which makes good times count too.
     ///
@@ -57,9 +58,11 @@ extension Expression {
         return try Parser.parse("((\(self))\(defaults))", features: .all)
     }
 
-    /// Returns an expression that always has the labels that this one returns while its series are absent.
+    /// Returns an expression that always has a result, with the labels that this expression has during an outage.
     ///
-    /// - Returns: nil unless this expression has a result only while series are absent.
+    /// An outage is a time in which the series that `absent` tests are missing.
+    ///
+    /// - Returns: nil if this expression can also have a result outside an outage.
     private func duringOutage() throws -> Expression? {
         switch self {
         case .parenthesized(var node):

@@ -3,7 +3,7 @@ internal import PromQL
 
 /// Finds out whether a result has labels, because `vector(0)` works as a default only for results without any.
 extension Expression {
-    /// False if the syntax shows that no series of the result has labels.
+    /// Whether a series of the result may have labels; false if the syntax alone rules that out.
     var mayHaveLabels: Bool {
         switch self {
         case .number, .string: false

@@ -3,7 +3,7 @@ internal import PromQL
 
 /// Decides what arithmetic means when only one of its two vectors has a series.
 extension Expression {
-    /// Whether the expression contains arithmetic that drops the series which only one of its two vectors has.
+    /// Whether the expression contains arithmetic between two vectors that drops a series if only one vector has it.
     var dropsUnmatchedSeries: Bool {
         contains {
             guard case .binary(let node) = $0, node.isVectorArithmetic else { return false }
@@ -64,7 +64,8 @@ extension Expression {
 
     /// Whether this term of a sum or difference counts as 0 when it has no result.
     private func isZeroIfMissing(in operation: BinaryOperator) -> Bool {
-        // A sum such as `value + -threshold` or `value - threshold + margin` is a difference too.
+        // Look for negated terms, because a sum such as `value + -threshold` or `value - threshold + margin` is really
+        // a difference.
         let isNegated = contains {
             switch $0 {
             case .unary, .number: $0.description.hasPrefix("-")

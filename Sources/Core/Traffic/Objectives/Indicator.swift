@@ -10,8 +10,10 @@ package struct Indicator: Sendable {
     }
 
     let source: Source
-    /// The recording of the events; its ID depends only on what is counted, so it survives other
-    /// edits of the objective.
+    /// The recording of the events.
+    ///
+    /// Its ID depends only on what is counted, so the recording stays in use when other parts of the objective are
+    /// edited.
     package let recording: Recording
     /// The size in bytes of the names, selectors or queries that define the indicator.
     let textSize: Int
@@ -20,7 +22,9 @@ package struct Indicator: Sendable {
     package static let window = "{{.window}}"
     /// How far back a new indicator is recorded, in milliseconds; older events are counted from the raw series.
     static let reach = 400 * Slots.day
-    /// The maximum size of a query in bytes; it bounds the checks, which may format operands at every nesting level.
+    /// The maximum size of a query in bytes.
+    ///
+    /// It limits the cost of checking a query, because the checks may format the operands at every nesting level.
     private static let maximumQuerySize = 16 << 10
     private static let metric = Recording.prefix + "events"
 
@@ -85,12 +89,15 @@ package struct Indicator: Sendable {
         )
     }
 
-    /// Counts with a query for all events and one for the good or bad ones, both from ``query(_:by:over:features:)``.
+    /// Counts with one query for all events and one for the good or bad events.
     ///
-    /// - Parameter total: nil if `part` is the share of bad events.
+    /// Both queries are results of ``query(_:by:over:features:)``.
+    ///
+    /// - Parameter total: The query for all events; nil if `part` gives the share of bad events.
     package init(total: Expression?, part: Expression, isGood: Bool) throws {
         var (total, part) = (total, total == nil ? try part.asErrorRatio() : part)
-        // If the bad events have a default too, the defaults are not guards: they say that missing samples are bad.
+        // Remove the guards against a division by zero. But if the query for bad events has a default value too, the
+        // defaults are not guards: they say that missing samples count as bad.
         if total?.calls(QueryIndicator.counterFunctions) == true, isGood || !part.hasNonzeroDefault
         {
             (total, part) = (total?.withoutDivisionGuard, isGood ? part.withoutDivisionGuard : part)
@@ -134,9 +141,10 @@ package struct Indicator: Sendable {
         )
     }
 
-    /// Parses a selector of counters, or a query with ``window``, as a query over five minutes.
+    /// Parses a selector of counters, or a query that contains the placeholder ``window``, into a query over five
+    /// minutes.
     ///
-    /// - Parameter length: The milliseconds that replace ``window`` instead of five minutes.
+    /// - Parameter length: The duration in milliseconds that replaces ``window``, if it is not five minutes.
     package static func query(
         _ text: String,
         by grouping: [String],
@@ -182,7 +190,9 @@ package struct Indicator: Sendable {
         }
     }
 
-    /// Whether a window is shorter than the intervals in which this indicator counts; see ``Objective/shortIndicators``.
+    /// Whether a window of `length` milliseconds is shorter than the intervals in which this indicator counts.
+    ///
+    /// See ``Objective/shortIndicators``.
     package func isTooCoarse(for length: Int64) -> Bool {
         if case .queries = source { length < Recording.interval } else { false }
     }

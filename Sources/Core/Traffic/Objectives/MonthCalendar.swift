@@ -3,7 +3,7 @@ internal import MetricsModel
 /// The months of a time zone, numbered as `12 * year + month` with January as month 0.
 package struct MonthCalendar: Sendable {
     package let zone: String
-    /// The first millisecond of a month, since the Unix epoch.
+    /// Returns the start of a month, in milliseconds since the Unix epoch.
     private let start: @Sendable (_ month: Int64) -> Int64
 
     package static let utc = MonthCalendar(zone: "UTC") {
@@ -14,7 +14,7 @@ package struct MonthCalendar: Sendable {
         (self.zone, self.start) = (zone, start)
     }
 
-    /// The number of a month such as `2026-03`.
+    /// Parses a month such as `2026-03` into its number; nil if the text is not a valid month.
     package static func month(named text: String) -> Int64? {
         let parts = text.split(separator: "-", omittingEmptySubsequences: false).map {
             Int64($0) ?? 0

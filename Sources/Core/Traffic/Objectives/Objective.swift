@@ -1,12 +1,12 @@
 package import MetricsModel
 
-/// The share of events that has to be good within a period.
+/// A service level objective: the share of events that has to be good within a period.
 package struct Objective: Sendable {
     package let name: String
     package var description = ""
-    /// Percent; above 0 and below 100.
+    /// The percentage of events that has to be good; above 0 and below 100.
     package let target: Double
-    /// The milliseconds of a rolling period; nil for calendar months.
+    /// The length of the rolling period in milliseconds; nil if the periods are calendar months.
     package var period: Int64? = 30 * Slots.day
     package var calendar = MonthCalendar.utc
     package let indicator: Indicator
@@ -14,7 +14,9 @@ package struct Objective: Sendable {
     package var labels = Labels.empty
     /// The window lengths in milliseconds; each gets a burn rate series.
     package var windows: Set<Int64> = [Slots.hour]
-    /// For each window that ``indicator`` is too coarse for, the same queries with that window as their range.
+    /// Indicators for the windows that are too short for ``indicator``, keyed by the window length in milliseconds.
+    ///
+    /// Each has the same queries as ``indicator``, with that window as their range.
     package var shortIndicators: [Int64: Indicator] = [:]
 
     package static let burnRateName = "engram:objective:burn_rate"
@@ -42,7 +44,7 @@ package struct Objective: Sendable {
     /// The share of events that may be bad.
     package var allowedRatio: Double { (100 - target) / 100 }
 
-    /// The rolling period that ends at a time, or the whole month around it.
+    /// The rolling period that ends at `time` or, for calendar months, the whole month that contains `time`.
     func span(at time: Int64) -> ClosedRange<Int64> {
         period.map { time - $0...time } ?? calendar.span(of: calendar.month(at: time))
     }

@@ -5,7 +5,7 @@ internal import MetricsModel
 /// Counts are kept in fine slots only around the times at which a window can start during that hour. So the size of the
 /// cache does not depend on the period.
 package final class ObjectivePast: Sendable, Equatable {
-    /// Everything that decides which counts are needed.
+    /// The parameters that determine which counts are cached.
     struct Plan: Equatable {
         let indicator: String
         let windows: Set<Int64>

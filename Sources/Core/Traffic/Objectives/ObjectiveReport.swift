@@ -2,21 +2,24 @@ package import JSONCoding
 internal import MetricsModel
 internal import PromQL
 
-/// The error budgets of objectives, the least remaining first; `docs/guides/objectives.md` describes the JSON.
+/// Reports the error budgets of objectives, sorted so that the budget with the least left comes first.
+///
+/// `docs/guides/objectives.md` describes the JSON.
 package struct ObjectiveReport: Sendable {
-    /// Later events are not counted; milliseconds since the Unix epoch.
+    /// The time up to which events are counted, in milliseconds since the Unix epoch.
     package let time: Int64
-    /// A month of ``MonthCalendar`` that takes the place of each objective's period.
+    /// If set, the month to report instead of each objective's period, numbered as in ``MonthCalendar``.
     package var month: Int64?
     /// The selector of the budget whose history is included; empty for the worst budget, nil for no history.
     package var detailed: String?
 
-    /// The number of objectives that are counted at once; each waits for many small reads.
+    /// The number of objectives that are counted concurrently, which helps because each count waits for many small
+    /// reads.
     private static let concurrency = 4
 
     package init(at time: Int64) { self.time = time }
 
-    /// An objective that cannot be counted gets a row with the error.
+    /// Returns the rows of the report; an objective that cannot be counted gets a row with the error.
     package func rows(
         of objectives: [(namespace: String, objective: Objective)],
         from storage: any TrafficStorage
@@ -139,7 +142,7 @@ package struct ObjectiveReport: Sendable {
 }
 
 extension EventCounts {
-    /// The numbers of a budget for a span.
+    /// Returns the event counts of a budget in `span`, and the share of the budget that is left, as JSON.
     func json(of budget: Labels, in span: ClosedRange<Int64>, _ objective: Objective) -> JSON {
         let events = events(of: budget, in: span)
         return [

@@ -3,9 +3,10 @@ package import PromQL
 
 /// The burn rates and the budgets of an objective at one time.
 package struct ObjectiveSample: Sendable {
-    /// Each series has one sample; a window without events has no series.
+    /// The objective's series, with one sample each; a window without events has no series.
     package private(set) var series: [SeriesSamples] = []
-    /// For each budget, its labels without ``Objective/ownLabels``, and the burn rate for each length of a window.
+    /// For each budget, its labels without ``Objective/ownLabels``, and its burn rates by window length in
+    /// milliseconds.
     package private(set) var burnRates: [(labels: Labels, byWindow: [Int64: Double])] = []
     /// Whether any series of total events is still being scraped at the evaluation time.
     package let isScraped: Bool
@@ -52,7 +53,7 @@ package struct ObjectiveSample: Sendable {
             )
         }
         let doubts = recent.doubts.union(past.counts.doubts).sorted().map(\.string)
-        // Keep only five doubts, because a workload can have one per caller, and the rule holds them in memory.
+        // Keep only five warnings, because a workload can have one per caller, and the rule holds them in memory.
         let warnings =
             [short.warning].compactMap(\.self) + doubts.prefix(5)
             + (doubts.count > 5 ? ["The report has more warnings."] : [])

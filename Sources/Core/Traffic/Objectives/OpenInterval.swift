@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// The elapsed part of the five-minute interval in which a count of a ``QueryIndicator`` ends.
+/// The elapsed part of the five-minute interval that is still incomplete at the end of a ``QueryIndicator`` count.
 struct OpenInterval {
     /// The times after the start of the interval, and up to the end of the count.
     let span: ClosedRange<Int64>
@@ -9,10 +9,12 @@ struct OpenInterval {
     static let warning: ByteString =
         "The last five-minute interval is incomplete, so its events are estimated. They may count twice, or only in part."
 
-    /// The results of queries for the elapsed time alone; nil if they can only be estimated from the last five minutes.
+    /// Evaluates the queries over ``span`` alone; returns nil if their results must be estimated from the last five
+    /// minutes.
     ///
-    /// A shorter range is valid only for queries that add up events. A query does so if its results for the two parts of
-    /// the last five minutes add up to its result for the whole, which is not true of a mean or a maximum.
+    /// A range shorter than five minutes is valid only for queries that add up events. To test this, the last five
+    /// minutes are split at the start of ``span``. The results for the two parts must add up to the result for the
+    /// whole, which is not true of a mean or a maximum.
     func results(
         of queries: [Expression],
         from storage: any TrafficStorage,

@@ -2,9 +2,10 @@ internal import MetricsModel
 internal import PromQL
 
 extension QueryIndicator {
-    /// The counted times in which a series of the queries has stopped without a staleness marker while its target runs.
+    /// Returns the times in `slots` in which a series that the queries read has stalled.
     ///
-    /// Every sample may be an event for a query, so each series is treated as a counter of its own samples.
+    /// A series has stalled if it stops without a staleness marker while its target is still running. A query may count
+    /// every sample as an event, so each series is treated as a counter that grows by one with each sample.
     func timesOfStalledSeries(
         in slots: Slots,
         _ storage: any TrafficStorage,
@@ -46,7 +47,9 @@ extension QueryIndicator {
         return times.scrapes.isEmpty ? first.spans : try await search().spans
     }
 
-    /// Leaves out series of deltas, because they pause while they have no events.
+    /// Returns the target and the ``Lifetime`` of each series in `source`.
+    ///
+    /// Series of deltas are omitted, because they pause while they have no events.
     private static func series(
         in source: any SeriesSource,
         _ times: CountingTimes,

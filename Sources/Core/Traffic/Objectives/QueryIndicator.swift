@@ -5,7 +5,7 @@ internal import PromQL
 struct QueryIndicator: Sendable {
     typealias Results = (series: [QueryResult.ResultSeries], warnings: [String])
 
-    /// nil if ``part`` is the share of bad events.
+    /// The query for all events; nil if ``part`` gives the share of bad events.
     let total: Expression?
     let part: Expression
     let partKind: EventKind
@@ -14,9 +14,9 @@ struct QueryIndicator: Sendable {
     /// Results such as those of `absent` or `min_over_time` depend on where the intervals end.
     var origin: Int64 = 0
     let inputs: [QueryInput]
-    /// Whether ``part`` or a filter reads series that the total does not read.
+    /// Whether ``part``, or a selector on the right of `and` or `unless`, reads series that the total does not read.
     ///
-    /// If such a series arrives late, bad events are invented or hidden.
+    /// If such a series arrives late, the number of bad events is too high or too low.
     let readsSeparateSeries: Bool
 
     static let counterFunctions: [Function] = [.rate, .irate, .increase]
@@ -25,7 +25,8 @@ struct QueryIndicator: Sendable {
         (self.total, self.part, self.partKind) = (total, part, partKind)
         let ofTotal = try total.map(QueryInput.all(of:))
         inputs = try (ofTotal ?? []) + QueryInput.all(of: part)
-        // A ratio does not name its total, so the selector with the fewest matchers stands for it.
+        // An error ratio has no separate query for its total, so treat the selector with the fewest matchers as the
+        // total.
         let widest = inputs.filter { !$0.isFilter }.min { $0.matcherCount < $1.matcherCount }
         let totals = Set(ofTotal?.filter { !$0.isFilter } ?? [widest].compactMap(\.self))
         readsSeparateSeries = !Set(inputs).subtracting(totals).allSatisfy { own in
@@ -46,7 +47,8 @@ struct QueryIndicator: Sendable {
 
     var queries: [Expression] { [total, part].compactMap(\.self) }
 
-    /// - Parameter recorded: Selects the recorded counts, which prove that samples existed even after they expire.
+    /// - Parameter recorded: The selector of the recorded counts, which prove that raw samples existed even after those
+    ///   samples have expired.
     func count(
         in slots: Slots,
         from storage: any TrafficStorage,
@@ -159,14 +161,18 @@ struct QueryIndicator: Sendable {
             for span in stalled ?? [] { counts.addDoubt(StalledSeries.warning, in: span) }
             if stalled == nil { counts.addDoubt(TrafficCounts.unreadPast) }
         }
-        // The total of a ratio is the elapsed time, which is exact.
+        // Warn if the counts of the incomplete last interval are estimates. For an error ratio only the bad events
+        // matter, because its total is the elapsed time, which is exact.
         if abs(estimated.bad) > 1e-9 * max(1, estimated.all) || total != nil && estimated.all > 0 {
             counts.addDoubt(OpenInterval.warning)
         }
         return counts
     }
 
-    /// See ``OpenInterval/results(of:from:_:)``; also nil if the last interval of the slots is complete.
+    /// Returns the results of the queries for the elapsed part of the last interval of `slots`.
+    ///
+    /// Returns nil if that interval is complete, or if the results can only be estimated; see
+    /// ``OpenInterval/results(of:from:_:)``.
     private func exactResults(
         ofOpenIntervalIn slots: Slots,
         _ storage: any TrafficStorage,

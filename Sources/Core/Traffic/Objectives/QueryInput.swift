@@ -4,13 +4,13 @@ internal import PromQL
 /// The stored samples that one selector of an indicator's query reads.
 struct QueryInput: Sendable, Hashable {
     let sources: [[LabelMatcher]]
-    /// Whether it is a ``TrafficMetric``, whose counting has warnings of its own.
+    /// Whether the selector names a ``TrafficMetric``, which is counted by code that adds its own warnings.
     let isCounted: Bool
     /// How many milliseconds before the evaluation time the selector's range ends.
     private(set) var offset: Int64 = 0
     /// How many milliseconds before the evaluation time the selector's range begins.
     private(set) var reach: Int64 = 0
-    /// Whether it is on the right of `and` or `unless`, and so only decides when the other selectors count.
+    /// Whether the selector is on the right of `and` or `unless`, and so only decides when the other selectors count.
     private(set) var isFilter = false
 
     private static let maximumReach = 32 * Slots.day
@@ -22,7 +22,7 @@ struct QueryInput: Sendable, Hashable {
         return try all(in: try QueryPlan(expression: query, parameters: steps).expression)
     }
 
-    /// A query that has a result for each interval in which one of the ``sources`` has samples.
+    /// Returns a query that has a result for each interval in which `source`, one of the ``sources``, has samples.
     func presence(of source: [LabelMatcher]) throws -> Expression {
         let shift = offset == 0 ? "" : " offset \(offset)ms"
         return try Parser.parse(

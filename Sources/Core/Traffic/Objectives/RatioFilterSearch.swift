@@ -11,7 +11,7 @@ struct RatioFilterSearch {
     private var isSummed = false
     /// Whether an enclosing aggregation removes the labels of the current subexpression before vector matching.
     private var ignoresLabels = false
-    /// The ``BinaryOperation/condition`` of each filter that the enclosing divisors apply too.
+    /// The ``BinaryOperation/condition`` of each filter that also applies to the divisor of an enclosing division.
     private var commonConditions: Set<ByteString> = []
 
     private static let shareAggregations: [AggregationOperator] = [
@@ -91,7 +91,8 @@ struct RatioFilterSearch {
     /// Returns the filters on one side of an `or` for which the other side provides no default.
     ///
     /// A default is a constant with matching labels, a product with 0, or the series that the filter reads. For
-    /// `absent`, any other side is enough, because `absent` only adds results during an outage.
+    /// `absent`, any expression on the other side counts as a default, because `absent` only adds results during an
+    /// outage.
     private func uncovered(
         _ filters: [Expression],
         of side: Expression,
@@ -116,7 +117,7 @@ struct RatioFilterSearch {
         }
     }
 
-    /// The conditions that all events of a divisor meet; none if it adds up several kinds of events.
+    /// Returns the filter conditions that all events of a divisor meet; empty if it adds up several kinds of events.
     private static func conditions(of divisor: Expression) -> [ByteString] {
         switch divisor {
         case .parenthesized(let node): conditions(of: node.expression)

@@ -1,14 +1,14 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Collects the results that queries have in intervals without samples, which come from `absent` or a default value.
+/// Collects the results that queries have in intervals without samples; such results come from `absent` or a default.
 ///
-/// Such an interval counts only if it has bad events, so that outages count but silence does not dilute a budget. The
-/// time before the first sample is not an outage.
+/// Such an interval counts only if it has bad events. Outages therefore count, but other times without samples do not
+/// lower the error ratio. The time before the first sample is not an outage.
 struct SampleGaps {
     /// The ends of the intervals in which any selector has samples.
     private let sampled: Set<Int64>
-    /// Only gaps after this time count.
+    /// The time after which intervals without samples count, in milliseconds since the Unix epoch.
     private let start: Int64
     private let memory: MemoryAccount
     /// The events by budget and by the end of their interval.
@@ -23,7 +23,7 @@ struct SampleGaps {
         start = hasBegun ? .min : sampled.min() ?? .max
     }
 
-    /// Keeps the results that lie in gaps, and returns the others.
+    /// Stores the results of the intervals without samples, and returns the results of the other intervals.
     mutating func take(
         from results: SampleColumns,
         as kind: EventKind,

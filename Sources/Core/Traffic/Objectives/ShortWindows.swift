@@ -3,9 +3,10 @@ internal import PromQL
 
 /// Counts the windows of ``Objective/shortIndicators``, except those that are too short for the scrape interval.
 struct ShortWindows {
-    /// The events by the length of the window.
+    /// The event counts, keyed by the window length in milliseconds.
     private(set) var counts: [Int64: EventCounts] = [:]
-    /// Names the longest window that was left out.
+    /// A warning that names the longest window that is too short for the scrape interval; nil if there is no such
+    /// window.
     private(set) var warning: String?
 
     /// The fewest scrapes that a window must span: `rate` needs two samples, and the newest may not have arrived yet.

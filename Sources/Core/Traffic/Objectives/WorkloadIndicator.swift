@@ -1,9 +1,9 @@
 internal import MetricsModel
 
-/// Counts the requests to or from a workload as the report of services does.
+/// Counts the requests to or from a workload in the same way as the *Services* report.
 struct WorkloadIndicator: Sendable {
     let party: Party
-    /// Whether the requests that it sends are counted, as for a gateway.
+    /// Whether the workload's outgoing requests are counted instead of its incoming ones, as for a gateway.
     let isCaller: Bool
     let kind: MetricKind
     /// Requests that take longer than this many seconds are bad; nil if failed requests are bad instead.

@@ -1,21 +1,22 @@
 internal import MetricsModel
 
-/// The recorded hours that a round has to count again because earlier samples have changed.
+/// The recorded hours that a ``RecordingRound`` has to count again because earlier samples have changed.
 ///
 /// The events of a gap in a series are recorded in the hour of the first sample after the gap, so new samples within
 /// the gap affect that later hour. A round handles the affected hours before the hours whose samples have changed. The
 /// changed hours thus stay marked as unchecked until all work is done, and a restart in between loses nothing.
 struct AffectedHours: Sendable {
-    /// Hours that follow added samples; their counts are corrected.
+    /// The hours whose recorded counts must be corrected, because samples were added before them.
     var toCorrect: ClosedRange<Int64> = 0...0
-    /// Hours that follow a time in which samples may have been both added and removed.
+    /// The hours to compare with a new count, because samples may have been both added and removed before them.
     ///
-    /// A new count may be worse than the recorded one, so a difference only adds a warning.
+    /// The new count may be less accurate than the recorded one, so a difference only adds a warning.
     var toCompare: ClosedRange<Int64> = 0...0
 
     /// Sets ``toCorrect`` to the next hours that new samples in `span` can affect; returns false if none are left.
     ///
-    /// Beyond ``CountingTimes/longestEffect``, a change can only add a warning to an hour in which a series returns.
+    /// More than ``CountingTimes/longestEffect`` after `span`, the new samples can no longer change counts. They can
+    /// only add a warning to an hour in which a series reappears.
     mutating func findCorrections(
         after span: ClosedRange<Int64>,
         within bounds: ClosedRange<Int64>,
@@ -64,7 +65,8 @@ struct AffectedHours: Sendable {
         return end > hours.lowerBound ? hours.clamped(to: .min...end) : nil
     }
 
-    /// The part of `open` from its first recorded hour to `end`; nil if it has no such hour.
+    /// Returns the part of `open` from its first recorded hour to `end`; nil if `open` has no recorded hour before
+    /// `end`.
     private static func recorded(
         in open: ClosedRange<Int64>,
         until end: Int64,

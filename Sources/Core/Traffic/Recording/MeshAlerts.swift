@@ -1,6 +1,7 @@
-/// The rule group of each tenant with `limits.recordServices`.
+/// The built-in rule group of each tenant for which `limits.recordServices` is enabled.
 ///
-/// Its alerts have the names and labels of those in `deploy/rules/istio.yml`, so routes of Alertmanager fit both.
+/// Its alerts have the same names and labels as the alerts in `deploy/rules/istio.yml`, so the same Alertmanager routes
+/// work for both.
 package enum MeshAlerts {
     package static let namespace = "engram"
 

@@ -4,21 +4,21 @@ package import MetricsModel
 ///
 /// `docs/design/services.md` describes the format.
 package struct Recording: Sendable {
-    /// Unique within a tenant.
+    /// The ID of the recording, which is unique within a tenant.
     package let id: String
     /// The name of the series with the counts.
     let metric: String
     /// The selectors of the series that are counted.
     let sources: [[LabelMatcher]]
     var hasBuckets = false
-    /// How far back the first round goes, in milliseconds.
+    /// How far back the first ``RecordingRound`` records, in milliseconds.
     var reach = Int64.max
-    /// How far before an hour the counting of that hour reads samples, as it does for a query with `offset`.
+    /// How long before the start of an hour the count of that hour reads samples, as a query with `offset` does.
     ///
     /// The value is in milliseconds, and is a whole number of hours. These earlier samples count as samples of the
     /// hour, so the hour is recorded even if it has no samples of its own.
     var lookback: Int64 = 0
-    /// Counts from the sources, without any recording.
+    /// Counts the events from the raw series of ``sources``, without using any recording.
     let countSent: @Sendable (Slots, any TrafficStorage) async throws -> TrafficCounts
 
     /// The time between recorded samples in milliseconds; each sample holds the events of the preceding interval.
@@ -28,22 +28,23 @@ package struct Recording: Sendable {
     static let hoursName = prefix + "hours"
     /// At the end of each recorded hour, this metric has the ``SeriesSummary`` of the series that were counted.
     static let seriesName = prefix + "series"
-    /// This metric has a sample at the start of each round that was completed.
+    /// The metric that has a sample for each completed ``RecordingRound``, at the time when the round began.
     static let roundsName = prefix + "rounds"
     /// The values of this metric are the versions of the days that the recorder has checked; see ``UncheckedDays``.
     static let daysName = prefix + "days"
     /// This metric has a sample at the end of each hour whose counts may be wrong, and the reason in a label.
     static let doubts = (name: prefix + "doubts", label: "text")
     static let idLabel = "engram_recording"
-    /// The label that numbers the passes over an hour.
+    /// The label that numbers the passes; a pass is one time that the counts of an hour are written.
     ///
-    /// A sample cannot be overwritten, so a correction is written as a difference in a new pass.
-    /// Readers sum all passes.
+    /// A sample cannot be overwritten, so a correction is written as a difference in a new pass. Readers sum all
+    /// passes.
     static let passLabel = "engram_pass"
-    /// The labels for the bounds of a ``Bucket``; `le` would say that buckets are cumulative.
+    /// The labels for the bounds of a ``Bucket``; `le` is not used, because it would imply that the buckets are
+    /// cumulative.
     static let boundLabels = (lower: "above", upper: "up_to")
 
-    /// The recordings of `limits.recordServices`.
+    /// The recordings that are written for a tenant for which `limits.recordServices` is enabled.
     package static let ofMesh: [Recording] = [
         Measure.requests, .connections, .failedConnections, .tcpBytes, .durations, .durationSum,
     ].map { measure in

@@ -7,7 +7,8 @@ internal import MetricsModel
 struct RecordingChange {
     let known: TrafficCounts
     let counts: TrafficCounts
-    /// The times at which each subject is recorded.
+    /// For each subject (a workload in a cluster, a host, or a budget), the times at which the recording has counts of
+    /// it.
     private var subjects: [Labels: Coverage] = [:]
 
     private static let workloadNames = LabelNameSet(["workload", "namespace", "cluster"])
@@ -25,7 +26,7 @@ struct RecordingChange {
             + known.flows.filter { counts[$0.labels] == nil }.map { FlowCounts(labels: $0.labels) }
     }
 
-    /// Whether an hour has events of a subject that is not recorded in it.
+    /// Whether the new count has events in `hour` for a workload, host or budget that the recording lacks in that hour.
     func addsSubject(in hour: SourceHour) -> Bool {
         let slots = counts.slots.indices(in: hour.span)
         return counts.flows.contains {
@@ -33,7 +34,9 @@ struct RecordingChange {
         }
     }
 
-    /// Whether a flow that still has samples in an hour has other counts than those recorded, in any bucket.
+    /// Whether the new count of a flow differs from its recorded count in `hour`, in any bucket.
+    ///
+    /// Flows that no longer have samples in that hour are ignored.
     func differs(in hour: SourceHour) -> Bool {
         let slots = counts.slots.indices(in: hour.span)
         func distance(_ flow: FlowCounts) -> Double {
@@ -44,7 +47,7 @@ struct RecordingChange {
             }
         }
         return counts.flows.contains {
-            // Flows of good and bad events have no coverage of their own.
+            // Flows of good and bad events do not track when they have samples, so they are always compared.
             ($0.coverage.length(within: hour.span) > 0
                 || [.good, .bad].contains(EventKind(of: $0)))
                 && distance($0) > 0.5

@@ -6,14 +6,15 @@ struct RecordingCheck {
 
     /// The maximum number of unchecked days whose sample counts are compared; with more, the check assumes a change.
     private static let maximumDays = 10
-    /// The number of samples after which the check stops comparing days and assumes a change.
+    /// The number of compared samples after which the check skips the remaining days and assumes that they have
+    /// changed.
     ///
     /// The first two days are always compared.
     private static let maximumSamples = 5e7
 
-    /// Whether the sources may have changed in or between some recorded spans, or in the month before them.
+    /// Whether the source samples may have changed in or between the `recorded` spans, or in the month before them.
     ///
-    /// Unrecorded times matter because the hour after a gap has recorded the events of the gap.
+    /// Times outside the spans matter because the events of a gap in a series are recorded in the hour after the gap.
     func mayBeOutdated(_ recorded: [ClosedRange<Int64>]) async throws -> Bool {
         guard let first = recorded.first?.lowerBound, let last = recorded.last?.upperBound,
             first < last

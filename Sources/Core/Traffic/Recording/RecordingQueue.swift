@@ -1,16 +1,18 @@
 internal import MetricsModel
 
-/// Decides which recording of one tenant makes the next step; times are milliseconds since the Unix epoch.
+/// Decides which recording of one tenant runs the next step of its ``RecordingRound``.
+///
+/// Times are milliseconds since the Unix epoch.
 package struct RecordingQueue: Sendable {
-    /// A recording begins a round whenever one of these changes.
+    /// The values that trigger rounds: a recording begins a new round whenever one of them changes.
     private struct Cause: Equatable {
         var dueHour: Int64 = 0
-        /// When the last block with old samples was stored.
+        /// When the last block that starts before ``RecordingQueue/oldTime(at:)`` was stored.
         var oldBlockAt: Int64 = 0
     }
 
     private var cause = Cause()
-    /// The cause of the last round of each recording.
+    /// For each recording ID, the value that ``cause`` had when the recording's last round began.
     private var causes: [ByteString: Cause] = [:]
     private var rounds: [(round: RecordingRound, notBefore: Int64)] = []
     private var updatedAt: Int64 = 0
@@ -23,7 +25,9 @@ package struct RecordingQueue: Sendable {
 
     package init() {}
 
-    /// The time before which a new block triggers a round; readers count later samples from the raw series anyway.
+    /// The time before which the samples of a new block must start for the block to trigger a round.
+    ///
+    /// Later samples need no round, because readers count them from the raw series anyway.
     package static func oldTime(at now: Int64) -> Int64 { now - Slots.day }
 
     package func needsUpdate(for wanted: [Recording], at now: Int64) -> Bool {

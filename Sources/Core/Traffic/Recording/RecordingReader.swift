@@ -6,9 +6,9 @@ struct RecordingReader: Sendable {
     let recording: Recording
     let storage: any TrafficStorage
 
-    /// The milliseconds before the newest recorded hour in which the raw series are preferred to the recording.
+    /// The length in milliseconds of the newest part of a recording, for which the raw series are read in preference.
     ///
-    /// Late samples are common in this span, and are recorded only after their flush.
+    /// Late samples are common in this part, and are recorded only after their flush.
     private static let provisionalTime = 26 * Slots.hour
     /// The maximum number of recorded warnings that one read returns.
     private static let maximumDoubts = 20
@@ -64,7 +64,7 @@ struct RecordingReader: Sendable {
         return recorded.spans
     }
 
-    /// The times around a span from which samples of the sources may have been removed.
+    /// Returns the deletions and retention cutoffs that may have removed source samples in `span` or shortly before it.
     func removals(around span: ClosedRange<Int64>) async throws -> Removals {
         var removals = try await storage.removals(
             of: recording.sources,
@@ -76,16 +76,16 @@ struct RecordingReader: Sendable {
         return removals
     }
 
-    /// The earliest time from which the recording can be written and has not expired, rounded up to a step.
+    /// The earliest time at which the recording can be written and has not expired, rounded up to a multiple of `step`.
     ///
-    /// If it is before `span`, any earlier time may be returned.
+    /// If that time is before `span`, any earlier time may be returned.
     func earliestTime(inStepsOf step: Int64, near span: ClosedRange<Int64>) async throws -> Int64 {
         let keptFrom = try await ownRemovals(in: span).keptFrom
         // Distributors refuse samples before the year 2000, although an import can bring some.
         return (max(CalendarDate.year2000, keptFrom) + step - 1).roundedDown(to: step)
     }
 
-    /// The times in a span from which recorded counts were deleted without their sources.
+    /// Returns the ranges in `span` in which a deletion removed the recorded counts but not their source samples.
     func deletedCounts(
         in span: ClosedRange<Int64>,
         besides ofSources: Removals
@@ -106,7 +106,8 @@ struct RecordingReader: Sendable {
     private func firstSentHour(among ends: [Int64]) async throws -> Int64? {
         guard let first = ends.first, let last = ends.last else { return nil }
         let removals = try await removals(around: first - Slots.hour...last)
-        // If rounds ran long after these hours, the sources have ended and the recording is no longer provisional.
+        // If a round ran long after the last recorded hour, the source series have ended. No late samples are expected
+        // then, so the recording is used for all hours.
         guard
             try await !storage.hasSamples(
                 [recording.selector(Recording.roundsName)],
@@ -166,7 +167,9 @@ struct RecordingReader: Sendable {
         }
     }
 
-    /// Adds up all passes, whether their hours are complete or not.
+    /// Returns the recorded counts, summed over all passes, including the hours that a pass has not completed.
+    ///
+    /// See ``Recording/passLabel``.
     func count(
         _ slots: Slots,
         matching matchers: [LabelMatcher] = [],

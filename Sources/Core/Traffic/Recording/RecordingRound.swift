@@ -2,9 +2,9 @@ internal import MetricsModel
 
 /// Brings a ``Recording`` up to date, a few hours at a time.
 ///
-/// A round looks at the hours that have ended since the last round, and at the ``UncheckedDays``. It
-/// records each hour whose sources have more samples than when it was last recorded. So late and imported samples correct a
-/// recording, and retention does not.
+/// A round looks at the hours that have ended since the last round, and at the ``UncheckedDays``. It records each hour
+/// whose sources have more samples than when it was last recorded. Late and imported samples therefore correct a
+/// recording, while samples that expire do not change it.
 package struct RecordingRound: Sendable {
     package let recording: Recording
     package private(set) var isDone = false
@@ -25,12 +25,14 @@ package struct RecordingRound: Sendable {
 
     /// `stepLength` grows while a step covers fewer source samples than this.
     private static let smallStep = 1e6
-    /// The allowed delay in milliseconds between a block's storage timestamp and the moment it becomes visible.
+    /// The maximum expected delay, in milliseconds, from the time at which a block counts as stored until it is
+    /// visible.
     private static let commitTime = 5 * Slots.minute
     /// Every round checks for changed days at least this many milliseconds back.
     private static let recentTime = 2 * Slots.day
-    /// The usual age limit of samples in ingesters, in milliseconds; newer samples are rechecked
-    /// only after their flush.
+    /// The usual maximum age of samples in ingesters, in milliseconds.
+    ///
+    /// Newer samples cause their day to be checked again only after they have been flushed.
     private static let unflushedTime = 6 * Slots.hour
 
     /// - Parameter oldBlockAt: When the tenant's last block with samples of more than a day ago was stored.
@@ -110,7 +112,9 @@ package struct RecordingRound: Sendable {
             )
     }
 
-    /// Returns whether later hours have to be counted before the changed hours of a span.
+    /// Looks for later hours that the changes in `span` affect, and returns whether there are any.
+    ///
+    /// They are stored in `affected`, and have to be counted before the changed hours of `span`.
     private mutating func findAffectedHours(
         after hours: [SourceHour],
         of span: ClosedRange<Int64>,
@@ -123,14 +127,17 @@ package struct RecordingRound: Sendable {
             return true
         }
         guard hours.contains(where: \.mayHideImport) else { return false }
-        // Pending hours with deleted samples are protected, and so are compared when their turn comes.
+        // Skip the pending hours with deleted samples. They are protected (see `SourceHour.isProtected`), so the round
+        // compares them anyway when it reaches them.
         let removals = try await reader.removals(around: span)
         let removedUntil = removals.deleted.map(\.end).max() ?? .min
         let start = max(span.upperBound, min(end, removedUntil)).roundedDown(to: Slots.hour)
         return try await affected.findComparisons(after: span, from: start, within: bounds, reader)
     }
 
-    /// Returns whether recorded hours have to be counted because of a changed day before `bounds`.
+    /// Looks for recorded hours that a changed day before `bounds` affects, and returns whether there are any.
+    ///
+    /// They are stored in `affected`, and have to be counted again.
     private mutating func findAffectedHours(
         afterEarlier day: ClosedRange<Int64>,
         _ reader: RecordingReader
@@ -139,7 +146,8 @@ package struct RecordingRound: Sendable {
         guard removals.concern(day) else {
             return try await affected.findCorrections(after: day, within: bounds, reader)
         }
-        // If the recording expires together with its sources, less than an hour of samples precedes it.
+        // Skip the day if retention has left less than an hour of its samples. That is the case if the recording
+        // expires together with its sources.
         guard removals.keptFrom <= day.upperBound - Slots.hour else { return false }
         return try await affected.findComparisons(
             after: day,
@@ -164,7 +172,8 @@ package struct RecordingRound: Sendable {
                 in: 0...start
             )
         {
-            // Recorded hours are corrected even if they have moved beyond the reach of a first round.
+            // Extend the bounds to the oldest recorded hour, so that hours older than `recording.reach` are still
+            // corrected.
             (start, bounds) = (oldest, oldest...bounds.upperBound)
         }
         if start == bounds.lowerBound { start = min(0, start) }
@@ -204,7 +213,8 @@ package struct RecordingRound: Sendable {
         if oldBlockAt > last - Self.commitTime || last / Slots.day != now / Slots.day {
             return true
         }
-        // The samples that mark old days as checked have recent timestamps.
+        // A deletion of recent samples can remove the samples that mark old days as checked, because these have recent
+        // timestamps.
         return try await !reader.storage.removals(
             of: [recording.selector(Recording.daysName)],
             in: TimeRange(after: last - Self.recentTime...now)
@@ -221,7 +231,7 @@ package struct RecordingRound: Sendable {
         [Labels.metricName: metric, Recording.idLabel: recording.id]
     }
 
-    /// The hours that have to be counted.
+    /// Returns the hours of `span` that have to be counted, and adjusts the length of the next step.
     private mutating func changedHours(
         in span: ClosedRange<Int64>,
         followsChange: Bool = false,

@@ -2,7 +2,7 @@ package import MetricsModel
 
 /// Decides which tenant a free recorder task serves next; no tenant is served by two tasks at a time.
 package struct RecordingSchedule: Sendable {
-    /// The tenants that no task serves; the one that is due first comes last.
+    /// The tenants that no task is serving, sorted so that the tenant that is due first is at the end.
     private var waiting: [(tenant: TenantID, queue: RecordingQueue, dueAt: Int64)] = []
     private var running: Set<TenantID> = []
 

@@ -1,6 +1,8 @@
 internal import MetricsModel
 
-/// The times at which a recording may have events that the stored series no longer have.
+/// The deletions and retention cutoffs that may have removed samples of some selectors.
+///
+/// At these times, a recording may have events that the stored series no longer have.
 package struct Removals: Sendable {
     /// The times before which a current or former retention removes samples, in milliseconds since the Unix epoch.
     package var cutoffs: [Int64] = []
@@ -11,22 +13,24 @@ package struct Removals: Sendable {
     /// Unlike ``cutoffs``, it only causes a warning and does not protect recorded hours from correction. So recordings
     /// are still corrected step by step while samples of that time are imported.
     package var formerlyKeptFrom = Int64.min
-    /// Changes whenever the retention policy does.
+    /// A hash of the retention policy, which changes whenever the policy does.
     package var retentionDigest: Int64 = 0
     package var deletions: [DeletedSamples] = []
-    /// A removed sample also affects the counts of this many milliseconds after it; see ``Recording/lookback``.
+    /// For how many milliseconds after its timestamp a removed sample affects the counts; see ``Recording/lookback``.
     var lookback: Int64 = 0
 
     package init() {}
 
     var deleted: [TimeRange] { deletions.map(\.range) }
 
-    /// Counts of earlier times may need samples that have expired.
+    /// The time before which a count may need samples that have expired.
     var expiredUntil: Int64 { (cutoffs.max() ?? .min) + lookback }
 
-    /// Whether a span may lack samples, or its first samples may repeat the events of removed ones.
+    /// Whether the removals affect `span`: it may lack samples, or its first samples may include the events of removed
+    /// samples.
     ///
-    /// - Parameter hasAllSeries: Whether no series is missing; a retention then matters only near its cutoff.
+    /// - Parameter hasAllSeries: Whether all series of the span are known to be present. If so, retention affects the
+    ///   span only if a cutoff is near it.
     func concern(_ span: ClosedRange<Int64>, hasAllSeries: Bool = false) -> Bool {
         let range = TimeRange(
             after: span.lowerBound - lookback - CounterReading.longestPause...span.upperBound
@@ -36,7 +40,9 @@ package struct Removals: Sendable {
         return mayBeExpired || deleted.contains(where: range.overlaps)
     }
 
-    /// Whether a retention cutoff lies near an hour, where old series look new because their earlier samples have expired.
+    /// Whether a retention cutoff lies near `hour`.
+    ///
+    /// Near a cutoff, old series look new because their earlier samples have expired.
     func hasCutoff(near hour: ClosedRange<Int64>) -> Bool {
         cutoffs.contains {
             hour.lowerBound - lookback - Slots.hour...hour.upperBound + Recording.interval ~= $0

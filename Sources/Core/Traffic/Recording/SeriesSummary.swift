@@ -18,13 +18,14 @@ struct SeriesSummary: Sendable, Equatable {
         checksum = (value - highest) * Self.scale
     }
 
-    /// The stored form, which has the checksum as its fraction.
+    /// The number that is stored: ``highest`` is its integer part, and the checksum is its fractional part.
     var value: Double { highest + checksum / Self.scale }
 
-    /// This summary with its checksum set to ``unknown``, so that it equals the summary of no actual set of series.
+    /// This summary with its checksum set to ``unknown``, so that it differs from the summary of any real set of
+    /// series.
     var withoutChecksum: SeriesSummary { SeriesSummary(value: highest + Self.unknown / Self.scale) }
 
-    /// - Parameter hash: An integer of 32 bits.
+    /// - Parameter hash: The hash of a series, which is a 32-bit integer.
     mutating func add(_ hash: Double) {
         highest = max(highest, hash)
         checksum = (checksum + hash).truncatingRemainder(dividingBy: Self.unknown)

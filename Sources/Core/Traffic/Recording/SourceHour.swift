@@ -6,10 +6,10 @@ struct SourceHour: Sendable {
     let end: Int64
     /// The recorded number of source samples (``Recording/hoursName``); 0 if the hour is not recorded.
     let mark: Double
-    /// The series that were counted when the hour was first recorded.
+    /// The summary of the series that were counted when the hour was first recorded.
     let recordedSeries: SeriesSummary?
     private(set) var sampleCount = 0.0
-    /// The series that have samples now.
+    /// The summary of the series that currently have samples in this hour.
     private(set) var series = SeriesSummary()
     private(set) var hasRecordedSeries = false
     /// Whether the recording may be the only copy of some events, so that its counts must not be reduced.
@@ -28,8 +28,8 @@ struct SourceHour: Sendable {
 
     /// The value to write as the hour's new ``mark``.
     ///
-    /// Unless the hour is protected, the value is higher than the old mark, which invalidates the warnings of earlier
-    /// counts.
+    /// Unless the hour is protected, the value is higher than the old mark. A higher mark invalidates the warnings of
+    /// earlier counts of the hour.
     var nextMark: Double { isProtected ? mark : max(sampleCount, mark.nextUp) }
 
     /// Whether samples that were counted are certainly gone.

@@ -23,13 +23,15 @@ package struct TrafficRecorder: Sendable {
         guard let start = candidates.first?.span.lowerBound, let end = candidates.last?.end else {
             return nil
         }
-        // The pass is chosen before anything is counted, so two processes that find the same difference write the same series.
+        // Choose the pass number before counting. Two processes that find the same difference then write the same
+        // series, and the difference does not count twice.
         let pass = try await freePass(after: start)
         let slots = Slots(start...end, length: Recording.interval)
         let counts = try await recording.countSent(slots, reader.storage)
         let known = try await reader.count(slots, reader.storage.memory.part())
         let change = RecordingChange(from: known, to: counts)
-        // If more samples have expired than an import has added, only the counts reveal the import.
+        // If more samples have expired than an import has added, the number of samples does not reveal the import. So
+        // compare the event counts.
         let candidates = candidates.map { hour in
             var hour = hour
             if hour.mayHideImport,
@@ -129,7 +131,9 @@ package struct TrafficRecorder: Sendable {
         return isWhole
     }
 
-    /// The lowest pass that has no hour marks after `start`, so that its series can be appended in order.
+    /// Returns the lowest pass number that has no sample of ``Recording/hoursName`` after `start`.
+    ///
+    /// Samples can be appended to the series of that pass in time order.
     private func freePass(after start: Int64) async throws -> Int {
         let used = try await reader.storage.values(
             of: Recording.passLabel,

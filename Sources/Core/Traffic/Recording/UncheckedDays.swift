@@ -2,24 +2,27 @@ internal import MetricsModel
 
 /// The days whose source samples may have changed since the recorder last compared them with a recording.
 ///
-/// The version of a day is a hash of the number of samples that its blocks have of the source metrics. Block directories
-/// have that number, so no samples are read. The recorder appends each version that it has checked to a series.
+/// Changes are detected by the version of a day, which is a hash of the number of source samples in each of its blocks.
+/// The directory of a block has that number, so no samples are read. The recorder appends each version that it has
+/// checked to the series ``Recording/daysName``.
 struct UncheckedDays: Sendable {
-    /// The start of each day, and its version; nil if only ingesters have its unchecked samples.
+    /// The start time and the version of each unchecked day.
+    ///
+    /// The version is nil if the day's unchecked samples are only in ingesters.
     private(set) var days: [(start: Int64, version: Double?)] = []
     /// The time of the last sample of ``Recording/daysName``.
     private var lastTime = Int64.min
 
     init() {}
 
-    /// - Parameter memoryEnd: Samples in ingesters make a day unchecked only if they are not later than this time.
+    /// - Parameter memoryEnd: The latest timestamp at which a sample in the ingesters makes its day unchecked.
     init(
         in span: ClosedRange<Int64>,
         inMemoryUntil memoryEnd: Int64,
         _ reader: RecordingReader
     ) async throws {
         let start = span.lowerBound.roundedDown(to: Slots.day)
-        // Ingesters come first, so that a sample that is flushed meanwhile is found at least once.
+        // Read from the ingesters before the blocks, so that a sample that is flushed meanwhile is found at least once.
         let inMemory = try await Self.daysInMemory(
             TimeRange(start: span.lowerBound + 1, end: max(span.lowerBound, memoryEnd) + 1),
             reader
@@ -40,10 +43,12 @@ struct UncheckedDays: Sendable {
         days = Set(inMemory).union(versions.keys).sorted().map { ($0, versions[$0]?.last) }
     }
 
-    /// The whole hours with the samples of each day; a sample at midnight belongs to the hour before.
+    /// For each day, the whole hours that contain its samples.
+    ///
+    /// A span begins an hour before its day, because a sample at midnight belongs to the hour that ends then.
     var spans: [ClosedRange<Int64>] { days.map { $0.start - Slots.hour...$0.start + Slots.day } }
 
-    /// Removes the days that end by a time, and returns the samples that mark them as checked.
+    /// Removes the days that end at or before `end`, and returns the samples that mark them as checked.
     mutating func markChecked(until end: Int64, at now: Int64) -> SampleColumns {
         let checked = days.prefix { $0.start + Slots.day <= end }
         var samples = SampleColumns()
@@ -69,12 +74,13 @@ struct UncheckedDays: Sendable {
         return earlier + (try await daysInMemory(TimeRange(start: middle, end: range.end), reader))
     }
 
-    /// For each day that has blocks with source samples, returns the versions that are accepted as proof of a check.
+    /// For each day that has blocks with source samples, returns the versions that prove that the day has been checked.
     ///
     /// The last version in each list is the day's current version.
     ///
-    /// While a retention may hide samples of a day, its version includes the policy, so that the day is checked again
-    /// after a change. A check from before the samples were hidden stays valid.
+    /// If retention may hide samples of a day, its current version includes the retention policy, so that the day is
+    /// checked again when the policy changes. The version without the policy is listed too, so that a check from before
+    /// the samples were hidden stays valid.
     private static func versions(
         in range: TimeRange,
         _ reader: RecordingReader

@@ -5,7 +5,7 @@ extension Incident {
         timeline.slots.range.upperBound - time.upperBound <= timeline.recent
     }
 
-    /// The time of the incident, as the end of a sentence.
+    /// Describes when the incident happened, as the end of a sentence, such as " since 10:30".
     func period(_ timeline: Timeline) -> Sentence {
         let beganBefore =
             time.lowerBound - timeline.observed.lowerBound < max(Slots.minute, timeline.interval)
@@ -41,7 +41,7 @@ extension Incident {
         ]
     }
 
-    /// The main response, as the end of a sentence.
+    /// Describes the most frequent response, as the end of a sentence, such as ", most often with 503"; empty for nil.
     static func manner(_ response: (code: ResponseCode, isOnly: Bool)?) -> Sentence {
         guard let (code, isOnly) = response else { return "" }
         return

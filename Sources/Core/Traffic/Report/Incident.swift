@@ -15,7 +15,9 @@ struct Incident: Sendable {
     private static let quickSeconds = 0.25
     /// The share of client errors at which an incident begins; it suggests a wrong policy or a missing route.
     private static let refusedShare = 0.5
-    /// The minimum number of bad requests in an incident, unless their share is too high over the whole range.
+    /// The minimum number of bad requests in an incident.
+    ///
+    /// It does not apply if the share of bad requests over the whole range is too high.
     private static let fewestEvents = 5.0
 
     let kind: Kind
@@ -24,7 +26,9 @@ struct Incident: Sendable {
     let count: Double
     let share: Double
     var response: (code: ResponseCode, isOnly: Bool)?
-    /// For slow requests: ``Tally/duration(in:)`` during the incident, and the usual duration unless it is slow too.
+    /// For slow requests, the ``Tally/duration(in:)`` during the incident and the usual duration.
+    ///
+    /// `usual` is nil if the usual duration is slow too.
     var seconds: (during: Double, usual: Double?)?
 
     /// Whether the p99 lies above the last finite bucket, so that `seconds.during` is only a lower bound.
@@ -34,7 +38,8 @@ struct Incident: Sendable {
     var harm: Double {
         switch kind {
         case .failures: count
-        // These weigh less: constant slowness may be intended, as in streams, and clients may cause their own errors.
+        // Slowness and client errors weigh less than failures. Constant slowness may be intended, as in streams, and
+        // clients may cause their own errors.
         case .slow: count * (seconds?.usual == nil ? 1e-6 : 0.2)
         case .clientErrors: count * 0.01
         }
@@ -113,7 +118,8 @@ struct Incident: Sendable {
             }
         }
         runs.removeAll { $0.bad < fewestEvents }
-        // With little traffic, bad requests can be too many but too scattered for runs. Then report the whole range.
+        // With little traffic, the share of bad requests can be too high although they are too scattered to form runs
+        // of slots. Then report the whole range as one incident.
         if case let total = bad.sum, total >= share * all.sum, 2 * runs.map(\.bad).sum < total {
             runs = [(bad.indices, total, all.sum)]
         }

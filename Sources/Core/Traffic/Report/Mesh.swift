@@ -5,10 +5,10 @@ final class CountedFlow: Sendable {
     let flow: Flow
     let measure: Measure
     let counts: FlowCounts
-    /// nil if the metrics do not say who calls.
+    /// The caller; nil if the metrics do not identify callers.
     let from: Party?
     let to: Party
-    /// The events in the whole range; 0 for buckets.
+    /// The number of events in the whole range; 0 for a measure with buckets.
     let total: Double
 
     fileprivate init(
@@ -74,7 +74,7 @@ struct Mesh: Sendable {
     private(set) var nodes: [Party: Node] = [:]
     /// The known clusters of each party; the key is the party with an empty cluster.
     private var clusters: [Party: Set<ByteString>] = [:]
-    /// The flows to workloads by their host.
+    /// The flows whose callee is a workload, keyed by the host that the caller addressed.
     private var served: [ByteString: [CountedFlow]] = [:]
 
     /// - Parameter counts: The counts of the measures in ``volumes``.
@@ -98,7 +98,8 @@ struct Mesh: Sendable {
         for counts in flows {
             try check()
             let one = counted(counts, as: measure)
-            // An idle workload still exists and gets a node; the counters of a host without traffic are only leftovers.
+            // An idle workload gets a node, because it still exists. A host without traffic gets none, because its
+            // counters are only left over from earlier requests.
             if one.isVolume, one.total > 0 || one.to.kind == .workload {
                 for case (let party?, let app) in [
                     (one.to, one.flow.callee.app), (one.from, one.flow.caller.app),
@@ -121,9 +122,9 @@ struct Mesh: Sendable {
         return CountedFlow(flow, measure, counts, from: from, to: resolved(Party(calleeOf: flow)))
     }
 
-    /// For a host, or a workload in an unknown cluster, returns its flows whose workload and cluster are known.
+    /// For a host, or a workload in an unknown cluster, returns the flows to it that do name a workload and cluster.
     ///
-    /// Only failed requests lack their workload or cluster, so without these peers the party would show as 100 %
+    /// Only failed requests lack their workload or cluster, so without these flows the party would show as 100 %
     /// failed.
     func peers(of party: Party) -> [CountedFlow] {
         if party.kind == .service { return served[ByteString(party.name)] ?? [] }
@@ -133,7 +134,9 @@ struct Mesh: Sendable {
         }
     }
 
-    /// The hosts of a workload under which some requests reached no workload, as when it has no healthy pod.
+    /// Returns the nodes of the workload's hosts that got requests which reached no workload.
+    ///
+    /// This happens when the workload has no healthy pod, for example.
     func hosts(of node: Node) -> [Node] {
         guard node.party.kind == .workload else { return [] }
         let own = Set(node.incoming.map { ByteString($0.flow.host) })
@@ -146,7 +149,7 @@ struct Mesh: Sendable {
         }.sorted { $0.party < $1.party }
     }
 
-    /// The workload and all others of its app.
+    /// Returns `node` and all other workloads of the same app in its namespace.
     func siblings(of node: Node) -> [Node] {
         guard !node.app.isEmpty else { return [node] }
         return nodes.values.filter {
@@ -154,7 +157,9 @@ struct Mesh: Sendable {
         }.sorted { $0.party < $1.party }
     }
 
-    /// Whether a node only passes on connections whose requests a waypoint reports, and none of them fails.
+    /// Whether a node is a waypoint proxy without failures.
+    ///
+    /// Such a node only passes on connections, and a waypoint reports the requests of these connections.
     func isWaypoint(_ node: Node) -> Bool {
         let all = node.incoming + node.outgoing
         guard all.total(of: .requests) + all.failures == 0 else { return false }

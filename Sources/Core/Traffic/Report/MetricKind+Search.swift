@@ -7,7 +7,7 @@ extension MetricKind: JSONConvertible {
 
     package var json: JSON { ["id": id, "title": title] }
 
-    /// The kinds that have samples in a range, the best first.
+    /// Returns the kinds of metrics that have samples in `range`, in order of preference.
     package static func all(
         in range: TimeRange,
         of storage: any TrafficStorage

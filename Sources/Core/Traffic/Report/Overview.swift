@@ -5,7 +5,9 @@ internal import PromQL
 struct Overview {
     private let maker: RowMaker
     private let rows: [TrafficRow]
-    /// The rows that count for the verdict; unknown callers appear only on the map.
+    /// The rows that count for the verdict, which are all rows except those of unknown callers.
+    ///
+    /// Unknown callers appear only on the map.
     private let judged: [TrafficRow]
     private let hasDoubts: Bool
 

@@ -9,7 +9,7 @@ internal import PromQL
 struct BucketPairing {
     typealias Entry = EventCounting.Entry
 
-    /// The reasons why events are left out, each with the times that it concerns.
+    /// The warnings about events that are not counted, each with the times that it applies to.
     private(set) var doubts: [ByteString: Coverage] = [:]
     /// Whether a bucket and its total have samples at different times.
     private(set) var hasChanges = false
@@ -27,7 +27,7 @@ struct BucketPairing {
     static let missingTotal: ByteString =
         "At times a histogram has no total, and its events of these times are left out. If its bucket +Inf is dropped, use its _count as total, and one of its buckets as good or bad."
 
-    /// - Parameter life: Reads one bucket of a histogram.
+    /// - Parameter life: Reads the bucket with index `part` of a histogram, and returns its ``Lifetime``.
     init(
         _ indicator: CounterIndicator,
         _ times: CountingTimes,
@@ -37,7 +37,9 @@ struct BucketPairing {
         (self.indicator, self.times, self.memory, self.life) = (indicator, times, memory, life)
     }
 
-    /// Returns the entries with their ``EventCounting/Entry/measured`` times; a histogram may have several buckets.
+    /// Returns the entries to count, each with the times in which it counts (``EventCounting/Entry/measured``).
+    ///
+    /// A histogram may get entries for several of its buckets, which count at different times.
     mutating func pair(
         totals: [Entry],
         buckets: [Entry],
@@ -46,7 +48,7 @@ struct BucketPairing {
         try memory.charge(256 * (totals.count + buckets.count))
         var unpaired = Dictionary(buckets.map { ($0.instrument.labels, $0) }) { first, _ in first }
         let ofAnyBucket = Coverage(buckets.flatMap(\.life.sampled.spans))
-        // `Instrument.labels` omits `le` and the replica labels, so their matchers cannot be tested.
+        // `Instrument.labels` omits `le` and the HA replica labels, so matchers on these labels cannot be tested.
         let selector = indicator.part.matchers.filter {
             $0.name != "le" && !Instrument.replicaLabels.contains($0.name)
         }
@@ -85,10 +87,11 @@ struct BucketPairing {
         return entries
     }
 
-    /// Limits the times of the totals that the bucket selector excludes, such as the totals of failed requests.
+    /// Restricts the counted times of the totals that the bucket selector excludes, such as the totals of failed
+    /// requests.
     ///
-    /// These totals need no bucket. But they are left out at times when the other totals are left out and no bucket has
-    /// samples, because their events would then be the only ones counted.
+    /// These totals need no bucket. But at times when the other totals are not counted and no bucket has samples, they
+    /// are not counted either, because their events would then be the only ones.
     ///
     /// - Parameters:
     ///   - leftOut: The times in which other totals do not count.
@@ -118,7 +121,7 @@ struct BucketPairing {
         return entries
     }
 
-    /// Whether the selector of the total would match the total of the bucket's own histogram.
+    /// Whether the indicator's selector for totals would match the total of the histogram that `bucket` belongs to.
     private func needsTotal(_ bucket: Entry) -> Bool {
         let labels = bucket.instrument.labels
         return [labels, labels.replacingSuffix("_bucket", with: "_count")].contains {
@@ -138,7 +141,9 @@ struct BucketPairing {
         return total
     }
 
-    /// Returns the nearest bucket at or above the bound, and higher ones for the times in which it has no samples.
+    /// Returns entries for the buckets of one histogram that are used for the indicator's bound.
+    ///
+    /// These are the nearest bucket at or above the bound, and higher buckets for the times in which it has no samples.
     private mutating func layouts(
         of nearest: Entry,
         beside total: Entry,
@@ -171,9 +176,9 @@ struct BucketPairing {
         }
     }
 
-    /// Chooses a bucket for each time of a total: the first one in `parts` that has samples at that time.
+    /// Chooses a bucket for each time at which `total` has samples: the first bucket in `parts` that has samples then.
     ///
-    /// - Parameter covered: The times that need no bucket; the times of the chosen buckets are added.
+    /// - Parameter covered: The times that need no bucket. This function adds the times of the chosen buckets to it.
     private mutating func choose(
         among parts: [Int],
         of nearest: Entry,
@@ -198,7 +203,7 @@ struct BucketPairing {
         return chosen
     }
 
-    /// Adds a doubt about the samples of an entry that `covered` does not include.
+    /// Adds the warning `text` for the times at which `entry` has samples outside `covered`.
     private mutating func addDoubt(
         _ text: ByteString,
         about entry: Entry,
@@ -227,7 +232,7 @@ struct BucketPairing {
 }
 
 extension Labels {
-    /// The labels with another suffix of the metric name, if the name has the given one.
+    /// Returns the labels with `suffix` of the metric name replaced by `other`; unchanged if the name lacks `suffix`.
     fileprivate func replacingSuffix(_ suffix: String, with other: String) -> Labels {
         name.hasSuffix(suffix)
             ? setting(Labels.metricName, to: name.dropLast(suffix.count) + other) : self

@@ -5,12 +5,14 @@ internal import PromQL
 struct CounterIndicator: Sendable {
     let total: CounterSelector
     let part: CounterSelector
-    /// Either ``EventKind/good`` or ``EventKind/bad``.
+    /// The kind of events that ``part`` selects, either ``EventKind/good`` or ``EventKind/bad``.
     let partKind: EventKind
-    /// The labels whose values get budgets of their own, sorted.
+    /// The sorted names of the labels to group by; each combination of their values gets its own error budget.
     let grouping: [String]
 
-    /// The extra matchers with which ``part`` filters the series of ``total``; nil if it must be read separately.
+    /// The matchers that ``part`` has in addition to those of ``total``, which pick its series from the totals.
+    ///
+    /// This is nil if the series of ``part`` cannot be picked in this way, and must be read separately.
     var partFilter: [LabelMatcher]? {
         func has(_ list: [LabelMatcher], _ one: LabelMatcher) -> Bool {
             list.contains {
@@ -27,7 +29,9 @@ struct CounterIndicator: Sendable {
             ? nil : further
     }
 
-    /// Whether ``part`` is a bucket of a histogram; a regular expression for `le` gives no bound.
+    /// Whether ``part`` selects a bucket of a histogram.
+    ///
+    /// This includes a selector with a regular expression for `le`, although it has no ``CounterSelector/bound``.
     var hasBucket: Bool { part.bound != nil || part.matchers.contains { $0.name == "le" } }
 
     func count(in slots: Slots, from storage: any TrafficStorage) async throws -> TrafficCounts {
@@ -55,7 +59,8 @@ struct CounterIndicator: Sendable {
             {
                 return quick
             }
-            // Reading all samples needs more memory than reading summaries, so split these days into smaller parts.
+            // Reading all samples needs more memory than reading block summaries, so split these days into smaller
+            // parts.
             var counts = TrafficCounts(slots, in: memory)
             try await counts.addInParts(slots.range, from: storage) {
                 try await count($0, readsAll: true, $1)
@@ -65,7 +70,7 @@ struct CounterIndicator: Sendable {
         return counts
     }
 
-    /// - Parameter readsAll: Whether to read all buckets and no summaries, which is slower.
+    /// - Parameter readsAll: Whether to read all buckets, and raw samples instead of block summaries, which is slower.
     private func count(
         _ times: CountingTimes,
         readsAll: Bool,

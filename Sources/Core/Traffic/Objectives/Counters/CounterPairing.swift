@@ -4,13 +4,14 @@ internal import PromQL
 /// Finds the times in which counters of one side of an indicator are missing while the other side has samples.
 ///
 /// One side has the totals, and the other side has the good or bad events. A missing counter may be late, or dropped by
-/// relabelling. It may also have expired for lack of events, so the other side counts anyway, and the report warns.
+/// relabelling. But its sender may also have expired it because it had no events. So the events of the other side are
+/// still counted, and the report adds a warning.
 struct CounterPairing {
     typealias Entry = EventCounting.Entry
 
     /// The labels by which series are paired; see ``sharedNames(_:_:check:)``.
     private let names: LabelNameSet
-    /// The matchers that a series of the other side must match in order to need a counter.
+    /// The matchers that decide whether a series of the indicator's other side needs a partner in ``counters``.
     ///
     /// For example, a total of failed requests needs no counter of good events.
     private let filter: [LabelMatcher]
@@ -42,7 +43,8 @@ struct CounterPairing {
                 births.interval(of: counter.target), counter.life.span.upperBound
             )
             var own = counter.life.coverage(interval: interval)
-            // A counter's first value includes the earlier events, and a series of deltas pauses while it has none.
+            // A counter is not missing before its first sample, because its first value includes the earlier events. A
+            // series of deltas is never missing, because it pauses whenever it has no events.
             let end = counter.instrument.isOfDeltas ? times.samples.end : counter.life.start
             own.add(min(times.samples.start - 1, end)...end)
             if times.mayBeInTransit(last), !counter.life.endsWithMarker {
@@ -64,7 +66,7 @@ struct CounterPairing {
         Set(try pairs(of: one, check).intersection(pairs(of: other, check)).map { $0[0] })
     }
 
-    /// The times in which a series of the other side has samples but none of its counters has.
+    /// Returns the times in which `other` has samples, but none of the ``counters`` that are paired with it has any.
     func timesWithoutCounter(of other: Entry) -> Coverage {
         guard !other.instrument.isOfDeltas, filter.allMatch(other.instrument.labels) else {
             return Coverage()
@@ -73,9 +75,9 @@ struct CounterPairing {
         return Coverage(sampled[key(of: other)]?.gaps(within: span) ?? [span])
     }
 
-    /// The times from the end of a counter to the last event of the other side, if nothing explains that end.
+    /// For each counter that ends without an explanation, returns the span from its end to the last event of `others`.
     ///
-    /// The expiry of an idle series, a restart, and the removal of the counter's target each explain it.
+    /// An end is explained by the expiry of an idle series, by a restart, or by the removal of the counter's target.
     func spansAfterEnds(
         beside others: [Entry],
         _ memory: MemoryAccount,
@@ -101,7 +103,8 @@ struct CounterPairing {
             guard end < counted.upperBound, lastTimes[key] ?? .min > end + delay else { continue }
             let own = try group([key, counter.target], of: ofTargets[key]?[counter.target])
             guard !isEndExplained(of: counter, beside: own) else { continue }
-            // A target that is removed ends with markers too, so only its own series show that it still exists.
+            // The removal of a target causes staleness markers too. So after a marker, compare only with the series of
+            // the counter's own target, which show whether that target still exists.
             let compared = counter.life.endsWithMarker ? own : try group([key], of: members[key])
             guard let last = compared.reach(beyond: end...end + delay)?.lastEvent,
                 last > max(end, counted.lowerBound)

@@ -5,9 +5,10 @@ internal import PromQL
 struct CounterSelector: Sendable {
     /// The matchers, without the `le` matcher that gave the bound.
     let matchers: [LabelMatcher]
-    /// nil for counters.
+    /// The upper bound of the selected histogram observations; nil if the selector is for counters.
     let bound: Double?
-    /// The matchers, restricted to the classic bucket with exactly the bound and to series without `le`.
+    /// The matchers with an added `le` matcher, which accepts the classic bucket at exactly ``bound`` and series
+    /// without `le`.
     let exactMatchers: [LabelMatcher]
 
     init(_ matchers: [LabelMatcher], bound: Double?) throws {

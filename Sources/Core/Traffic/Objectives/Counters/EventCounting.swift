@@ -7,18 +7,18 @@ struct EventCounting {
     struct Entry {
         let instrument: Instrument
         let target: Labels
-        /// The times from which samples of the instrument were deleted.
+        /// The times in which samples of the instrument were deleted.
         let deleted: Coverage
         var life: Lifetime
         var kind: EventKind
         let bound: Double
-        /// The first bucket that has all observations up to the bound.
+        /// The index in `instrument.parts` of the lowest bucket that has all observations up to ``bound``.
         var part: Int
-        /// The nearest buckets below the bound, each with the times in which it is used.
+        /// The nearest buckets below ``bound``, each with the times in which it is used.
         ///
-        /// It is unknown on which side of the bound the events between such a bucket and ``part`` lie.
+        /// The events between such a bucket and ``part`` may be above or below the bound.
         var lowerParts: [(part: Int, times: Coverage?)]
-        /// Later samples are ignored.
+        /// The time after which the samples of this entry are ignored.
         var end = Int64.max
         /// The times of the samples that count; nil if all do.
         var measured: Coverage?
@@ -44,7 +44,9 @@ struct EventCounting {
         "At times no series of good events exists, so all events count as bad."
     private static let severalBuckets: ByteString =
         "The selector of good or bad events matches several buckets of a histogram, and only the highest one counts. Choose one bucket with the label le."
-    /// The bytes for the copies of an entry in the tables that pair it with other entries, without its labels.
+    /// The bytes that the copies of one entry take in the tables that pair totals with good or bad events.
+    ///
+    /// The labels of the entry are not included.
     private static let pairingSize = 2 * MemoryLayout<Entry>.stride
     /// The HA replica labels without `replica`, which applications use for other purposes.
     private static let replicaLabels = Instrument.replicaLabels.filter { $0 != "replica" }
@@ -184,7 +186,8 @@ struct EventCounting {
         return entries
     }
 
-    /// Warns about the times in which one side of the indicator has events while the other side lacks a counter.
+    /// Warns about the times in which totals lack their counter of good or bad events, or such a counter lacks its
+    /// total.
     private mutating func noteMissingCounters(
         totals: [Entry],
         parts: [Entry],
@@ -287,13 +290,13 @@ struct EventCounting {
         guard row.sum > 0 else { return }
         try counts.add(row, as: .uncertain, of: budget)
         counts.noteBound(bound, in: between)
-        // Uncertain events do not count as bad, so that the budget is that of the best case.
+        // Subtract the uncertain events from the bad events, so that the budget shows the best case.
         if entry.kind == .bad { try counts.add(row.map(-), as: .bad, of: budget) }
     }
 
     /// Sets ``row`` to the events of a series in each slot.
     ///
-    /// - Parameter isCounted: Selects the buckets of native histograms.
+    /// - Parameter isCounted: Returns whether a bucket of a native histogram is counted.
     private mutating func fillRow(
         _ entry: Entry,
         _ part: Int,
@@ -340,7 +343,10 @@ struct EventCounting {
         }
     }
 
-    /// Notes the events that were not counted because they may be much older than the sample that includes them.
+    /// Adds warnings for events that were not counted because they may be much older than the sample that includes
+    /// them.
+    ///
+    /// Also records a series or target that seems to be new, so that its earlier samples are looked up.
     private mutating func noteBirth(of entry: Entry, _ growth: Growth, _ budget: Labels) throws {
         let (life, range) = (entry.life, TimeRange(after: times.slots.range))
         func isCounted(_ time: Int64) -> Bool {

@@ -1,9 +1,10 @@
 internal import MetricsModel
 
 extension Growth {
-    /// Like ``forEachStep(of:in:_:)``, but divides each step among the slots in proportion to time.
+    /// Like ``forEachStep(of:in:_:)``, but divides the events between two samples among the slots in proportion to
+    /// time.
     ///
-    /// A step that crosses ``end`` counts up to that time. See ``SeparateScrapes`` for the reason.
+    /// A step that crosses ``end`` counts up to that time. ``SeparateScrapes`` explains why events are spread.
     func forEachSpreadStep(
         of reading: CounterReading,
         in slots: Slots,
@@ -26,9 +27,10 @@ extension Growth {
         }
     }
 
-    /// The time over which the events of a step are spread.
+    /// The time span over which the events of a step are spread.
     ///
-    /// A first value or a long gap counts at its sample, because a count of earlier times may not read that sample.
+    /// The events of a first value, or of the sample after a long gap, are not spread but count at the time of their
+    /// sample. The reason is that a count of an earlier range may not read that sample.
     private func spreadTime(of step: Step) -> ClosedRange<Int64> {
         let time = step.point.time
         let length =

@@ -6,13 +6,13 @@ extension Lifetime {
         Coverage(runs.map { $0.lowerBound - margin...$0.upperBound + margin })
     }
 
-    /// The runs as spans that exclude their start, so that each span includes the first sample of its run.
+    /// The runs of samples as spans, which start 1 ms before the first sample because a span excludes its start.
     var scrapedSpans: [ClosedRange<Int64>] { runs.map { $0.lowerBound - 1...$0.upperBound } }
 
-    /// The times at which both series have samples.
+    /// Returns the times at which both series have samples.
     ///
-    /// If one series begins or returns while the other continues, that sample is excluded, because it may hold older
-    /// events.
+    /// If one series begins or returns while the other continues, its first sample is excluded, because that sample may
+    /// hold older events.
     func shared(with other: Lifetime) -> Coverage {
         let absent = Coverage(absences(beside: other) + other.absences(beside: self))
         var shared = Coverage()
@@ -38,9 +38,10 @@ extension Lifetime {
         return shared
     }
 
-    /// The short times in which this series was gone while the other one was scraped, as during a rolled-back release.
+    /// Returns the short gaps in which this series was gone while `other` was scraped, as during a rolled-back release.
     ///
-    /// Samples that are merely lost leave neither a staleness marker nor a reset, and the next sample has their events.
+    /// Only gaps with a staleness marker or a counter reset count. In other gaps the samples were merely lost, and the
+    /// next sample includes their events.
     private func absences(beside other: Lifetime) -> [ClosedRange<Int64>] {
         interruptions.filter { gap in
             !gap.isLong && (gap.hasMarker || gap.isReset) && pauses.contains(gap.middle)

@@ -5,11 +5,12 @@ internal import PromQL
 struct MissingCounters {
     typealias Entry = EventCounting.Entry
 
-    /// The times after the unexplained end of a counter.
+    /// The time spans that follow a counter that has ended without an explanation, such as a restart.
     private(set) var afterEnds: [ClosedRange<Int64>] = []
-    /// The series that lack a counter on the other side, each limited to the times in which the counter is missing.
+    /// The totals that lack a counter of good or bad events, and such counters that lack a total.
     ///
-    /// Each comes with the warning to give if it has events in those times.
+    /// Each entry is limited to the times in which its partner is missing. It comes with the warning to give if it has
+    /// events in those times.
     private(set) var unpaired: [(entry: Entry, warning: ByteString)] = []
 
     static let withoutGood: ByteString =

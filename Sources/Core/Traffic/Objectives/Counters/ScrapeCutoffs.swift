@@ -1,19 +1,22 @@
 internal import MetricsModel
 
-/// Finds the last scrape that has arrived in full, so that good events in transit do not count as bad.
+/// Finds the last scrape that has arrived in full, so that good events that have not arrived yet do not count as bad.
 ///
-/// The series of a scrape arrive in different write requests, and some shards of a sender may be minutes behind.
+/// The series of a scrape arrive in different write requests, and some shards of a sender may be minutes behind. So
+/// samples count only up to that scrape, whose time is called the cutoff.
 struct ScrapeCutoffs {
     typealias Entry = EventCounting.Entry
 
-    /// The times that a late series lacks, for each pair in which one series ends before the cutoff of its target.
+    /// The time spans for which a late series has no samples yet, although its partner has.
     ///
-    /// A pair is a total and its series of good or bad events.
+    /// Partners are a total and its series of good or bad events. A span is listed only if the late series ends before
+    /// the cutoff of its target.
     private(set) var lags: [ClosedRange<Int64>] = []
     /// Whether all targets share one cutoff, because the totals are scraped separately from the good events.
     private let joinsTargets: Bool
     private let ofTargets: [Labels: Int64]
-    /// The cutoffs of a total and its series of good or bad events, by their common labels.
+    /// The cutoff for each pair of a total and its series of good or bad events, keyed by the labels that the two
+    /// share.
     private var ofPairs: [Labels: Int64] = [:]
 
     static let warning: ByteString =
@@ -74,7 +77,8 @@ struct ScrapeCutoffs {
 
     /// Returns the span from the last sample of a pair's late series to the last sample of its other series.
     ///
-    /// Returns nil if neither series is late, or if a staleness marker or a restart explains why one has ended.
+    /// A pair is a total and its series of good or bad events. Returns nil if neither series is late, or if a staleness
+    /// marker or a restart explains why one has ended.
     private static func lag(in pair: [Entry]) -> ClosedRange<Int64>? {
         let lives = pair.map(\.life).sorted { $0.span.upperBound < $1.span.upperBound }
         let (late, other) = (lives[0], lives[lives.count - 1])

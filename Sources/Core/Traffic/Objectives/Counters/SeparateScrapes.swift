@@ -11,7 +11,7 @@ enum SeparateScrapes {
     static let warning: ByteString =
         "The good events are scraped apart from their total, so the bad events are an estimate. Good events that Engram has not received count as bad. If possible, use a counter of bad events instead."
 
-    /// Whether each side has a series that is not scraped together with a series of the other side.
+    /// Whether some totals and some series of good events are each scraped without a series of the other kind.
     static func exist(totals: [Entry], good: [Entry], _ births: Births) -> Bool {
         let spans = Dictionary(totals.lazy.map { ($0.target, $0.life.span) }) {
             min($0.lowerBound, $1.lowerBound)...max($0.upperBound, $1.upperBound)
@@ -21,7 +21,8 @@ enum SeparateScrapes {
         return ofTargets.contains { target, entries in
             guard let total = spans[target] else { return hasTotalAlone }
             let interval = max(1, births.interval(of: target))
-            // One series that matches is enough, because the timestamps of the others may merely be irregular.
+            // One series that is in step with the totals is enough, because the timestamps of the other series may
+            // merely be irregular.
             return !entries.contains { isTogether($0, with: total, interval: interval) }
         }
     }
