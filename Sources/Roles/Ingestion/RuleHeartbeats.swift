@@ -5,7 +5,7 @@ internal import Synchronization
 struct RuleHeartbeats {
     private var latest: [ByteString: (text: String, time: Int64)] = [:]
 
-    /// The lifetime of a heartbeat in milliseconds; one heartbeat may be lost.
+    /// The lifetime of a heartbeat in milliseconds, long enough to tolerate the loss of one heartbeat.
     private static let lifetime: Int64 = 12_000
     private static let maximumCount = 4096
     private static let maximumSize = 1024

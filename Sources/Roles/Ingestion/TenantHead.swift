@@ -9,11 +9,11 @@ internal import WriteAheadLog
 final class TenantHead: Sendable {
     let tenant: TenantID
     let seed: TenantSeed
-    /// Whether the head exists only until the log is read; see ``ReplayGate``.
+    /// Whether the head only holds the writes that arrive during a replay; see ``ReplayGate``.
     let isTemporary: Bool
     let state: ReadWriteLock<State>
     let memory: HeadMemory
-    /// Tells this head from earlier ones of the tenant.
+    /// A unique number that distinguishes this head from earlier heads of the same tenant.
     let number = TenantHead.count.add(1, ordering: .relaxed).newValue
 
     private static let count = Atomic(0)
@@ -24,9 +24,9 @@ final class TenantHead: Sendable {
         var exemplars: ExemplarRing
         var metadata: MetadataTable
         var schedule: FlushSchedule
-        /// Used for all batches, so that its buffers keep their size.
+        /// The encoder of log records, which is reused for all batches so that its buffers keep their capacity.
         var encoder = LogRecordEncoder()
-        /// Used while the old log is being read.
+        /// Maps the log's series references to the series of this head; used only during the replay.
         var replayed = ReplayedReferences()
         var restored = RestoredSeries()
         /// The ``RepeatedSamples/key(_:_:)`` of each sample that the replay found twice in the log.
@@ -42,7 +42,7 @@ final class TenantHead: Sendable {
         ///
         /// The ingester has no copy of them to restore after a database failover, so it stores their series again.
         var unconfirmedBlocks: Set<BlockID> = []
-        /// Pending cuts of an earlier run, whose unconfirmed blocks are not known.
+        /// The pending cuts that were restored from an earlier run, for which ``unconfirmedBlocks`` is not known.
         var replayedCuts: Set<UInt64> = []
         /// Whether the head was removed from the table and accepts nothing any more.
         var isForgotten = false
@@ -50,7 +50,7 @@ final class TenantHead: Sendable {
         var isRemovingSeries = false
         var backoff = FlushBackoff()
         var recent = RecentSamples()
-        /// The changes to the samples, except those during a replay, when nothing reads the head.
+        /// The changes to the samples; changes during a replay are not recorded, because nothing reads the head then.
         var changes = SampleChanges()
         /// All samples that were received before this time are in blocks; milliseconds since the Unix epoch.
         var storedThrough: Int64
@@ -119,8 +119,8 @@ final class TenantHead: Sendable {
         return size
     }
 
-    /// Makes the head accept nothing more.
+    /// Makes the head refuse all further writes.
     ///
-    /// A write that still has it gets another one from the table.
+    /// A write that still holds a reference to this head gets a new head from the table.
     func forget() { state.withLock { $0.isForgotten = true } }
 }

@@ -59,12 +59,12 @@ extension Querier {
         try await lists.exemplars(ListRequest(of: tenants, matching: selectors, in: range)).value
     }
 
-    /// Metadata of one metric, or of all, by name.
+    /// The metadata of one metric or of all metrics, keyed by metric name.
     ///
-    /// A metric has several entries if clients or tenants differ.
+    /// A metric has several entries if clients or tenants have sent different metadata for it.
     ///
     /// - Parameters:
-    ///   - metric: nil selects all.
+    ///   - metric: The name of the metric; nil selects all metrics.
     ///   - range: Metadata of blocks with samples in this range is included.
     /// - Throws: ``QueryError``.
     public func metadata(
@@ -78,7 +78,7 @@ extension Querier {
     /// Statistics of the series in a range.
     ///
     /// - Parameters:
-    ///   - matchers: A series has to match all of them; none selects every series.
+    ///   - matchers: A series has to match all of them; an empty list selects every series.
     ///   - limit: The maximum number of entries of each ranking.
     /// - Throws: ``QueryError``.
     public func seriesStatistics(

@@ -4,10 +4,11 @@ public import PromQL
 internal import Scheduling
 internal import Synchronization
 
-/// Answers queries, and all other reads of tenants.
+/// Answers PromQL queries and all other read requests of tenants.
 ///
-/// Each request passes the ``ReadGate``. A query then passes the stages in the folder `Stages`; each calls the next for
-/// all of the query or for parts of it: admission, results cache, split by day, shards, fetch, evaluation.
+/// Each request passes the ``ReadGate``. A query then passes the stages in the folder `Stages`: admission, results
+/// cache, split by day, shards, fetch and evaluation. Each stage calls the next one, either for the whole query or for
+/// parts of it.
 public final class Querier: Sendable {
     package let settings: QueryingSettings
     let gate: ReadGate
@@ -119,8 +120,9 @@ public final class Querier: Sendable {
     /// Runs one PromQL query and writes its response, whose memory is charged to the query.
     ///
     /// - Parameters:
-    ///   - size: About how many bytes the result and its response take.
-    ///   - write: Calls its second argument often; see ``compute(for:_:)``.
+    ///   - size: Returns the approximate number of bytes that the result and its response take.
+    ///   - write: Builds the response from the result. It must call its `check` argument often; see
+    ///     ``compute(for:_:)``.
     package func query<Response: Sendable>(
         _ request: QueryRequest,
         size: @escaping @Sendable (QueryResult) -> Int,
@@ -155,7 +157,7 @@ public final class Querier: Sendable {
         var result = try await stages.run(query)
         if request.isTraced {
             result.trace = read.trace.withLock { $0 }
-            // The estimate runs after the query, so that it does not warm the caches for it.
+            // Estimate after the query has run, so that the estimate does not warm the caches for the query.
             result.trace?.tree = try await self.estimatedTree(of: query.plan, read)
         }
         result.warnings += await read.takeWarnings()
@@ -234,7 +236,7 @@ public final class Querier: Sendable {
 
     /// Runs `respond`, and retries it if the tenant's other requests leave too little memory.
     ///
-    /// In a retry, its reads do not run at the same time as the tenant's other reads.
+    /// In a retry, the reads of `respond` do not run at the same time as the tenant's other reads.
     package func repeatingIfCrowded<Value>(
         _ respond: () async throws -> Value
     ) async throws -> Value {

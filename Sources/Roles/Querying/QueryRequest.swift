@@ -9,17 +9,17 @@ public struct QueryRequest: Sendable {
     public var end: Int64
     /// 0 for an instant query.
     public var step: Int64
-    /// A time limit in milliseconds, if it is shorter than the querier's own.
+    /// A time limit in milliseconds, which applies only if it is shorter than the querier's limit.
     public var timeout: Int64?
     public var lookbackDelta: Int64?
     public var features: QueryFeatures
     /// Whether samples are also counted per step.
     public var countsSteps: Bool
-    /// Whether the work of each node and fetch is recorded.
+    /// Whether the work of each node of the query plan and of each fetch is recorded in a trace.
     public var isTraced: Bool
     /// Whether the answer may lack samples of ingesters that do not answer; it then has a warning.
     public var allowsPartial: Bool
-    /// Whether a rule sent the query; rules and clients of a tenant share a querier equally.
+    /// Whether a rule sent the query; a tenant's rules and its clients get equal shares of a querier.
     public var isForRule = false
     /// Whether the results cache may be used; the answer is the same either way.
     public var usesKeptResults = true

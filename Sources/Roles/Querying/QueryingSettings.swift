@@ -20,9 +20,9 @@ public struct QueryingSettings: Sendable {
     public var maximumMemory = 8 << 30
     /// The maximum number of exemplars in one answer.
     public var maximumExemplars = 100_000
-    /// Bytes of pages that are kept for later queries.
+    /// The size in bytes of the cache of block pages.
     ///
-    /// Directories of blocks get a quarter of that in addition, and so do results of range queries.
+    /// In addition, the cache of block directories and the results cache each get a quarter of that size.
     public var cacheSize = 256 << 20
     /// The approximate number of bytes of samples that a streaming read, such as remote read, holds in memory at a
     /// time.
@@ -41,9 +41,10 @@ public struct QueryingSettings: Sendable {
     public var maximumParked = 0
     /// Where the queries of a tenant run, so that they do not hold up other tenants; nil for the default executor.
     public var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
-    /// The usage account of the process, which ``executors`` add to as well; nil gives the querier its own.
+    /// The process's record of how much each tenant uses, which ``executors`` also add to; if nil, the querier creates
+    /// one.
     package var use: TenantUse?
-    /// The memory ledger of the process; nil gives the querier its own.
+    /// The memory ledger of the process; if nil, the querier creates a separate ledger.
     package var ledger: MemoryLedger?
     /// The limits of tenants on their queries.
     public var limits = LimitsTable()
@@ -53,7 +54,7 @@ public struct QueryingSettings: Sendable {
     package var retentionStore: (any RetentionStore)?
     /// The losses of samples that answers warn of; nil if none are recorded.
     public var losses: LossCopy?
-    /// Returns when the ring may be used after a failover; see `StoreFollower.awaitCheck(sleep:)`.
+    /// Waits until the ring may be used after a database failover; see `StoreFollower.awaitCheck(sleep:)`.
     package var awaitStoreCheck: @Sendable () async throws -> Void = {}
 
     /// The zone whose ingesters are asked to send samples; empty for any.
@@ -64,14 +65,16 @@ public struct QueryingSettings: Sendable {
     package var peers: QuerierPeers?
     /// The number of samples above which a query is large; each series counts as a hundred additional samples.
     package var largeQuerySize = 20_000_000
-    /// The minimum number of candidate series in blocks for the counting fast path; fewer are read as usual.
+    /// The minimum number of candidate series in blocks for the fast path that counts series without decoding samples.
+    ///
+    /// With fewer series, the query reads samples as usual.
     package var fewestCounted = 10_000
     /// The age from which samples may be in a bucket, where each read takes tens of milliseconds; nil without a bucket.
     package var bucketAge: Int64?
     /// Returns a warning if the catalog may lack blocks or deletions, because it was not compared with the bucket yet.
     package var bucketDoubt: @Sendable () async -> String? = { nil }
 
-    /// Milliseconds since the Unix epoch, for rules about the age of samples.
+    /// Returns the current time in milliseconds since the Unix epoch, for decisions that depend on the age of samples.
     public var now: @Sendable () -> Int64 = { 0 }
     /// Called for each request that has ended.
     public var onFinished: @Sendable (FinishedQuery) -> Void = { _ in }

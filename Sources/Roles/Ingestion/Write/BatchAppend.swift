@@ -23,7 +23,8 @@ struct BatchAppend {
     /// Set if rows were skipped for lack of memory; the client has to send the batch again.
     private(set) var failure: IngesterError?
     var answer = WriteAnswer()
-    /// The samples of all slices that were stored, and those that were there already.
+    /// The number of samples that all slices have stored; `duplicates` counts the samples that were already in the
+    /// head.
     private(set) var storedCount = 0
     private(set) var duplicates = 0
     /// The ticket of each slice's last log record; the ingester waits for these before it acknowledges the batch.
@@ -32,7 +33,7 @@ struct BatchAppend {
     private(set) var stored: NewSamples
     /// The keys of the samples that the last slice found already stored.
     private(set) var repeated: [UInt64] = []
-    /// The next row, and how many of its floats and histograms are done.
+    /// The index of the next row to append, and how many of its floats and histograms were already processed.
     private var next = (row: 0, floats: 0, histograms: 0)
     /// How much more work the current slice may do, in floats.
     private var budget = 0
@@ -94,7 +95,7 @@ struct BatchAppend {
 
     /// Appends the rest of the next row, or as much of it as the budget allows.
     ///
-    /// - Parameter known: nil if its series has to be looked up or created.
+    /// - Parameter known: The series of the row; nil if it still has to be looked up or created.
     private mutating func appendRow(to known: SeriesReference?, of head: inout Head) {
         let row = next.row
         // Exemplars alone do not create a series.
@@ -283,7 +284,7 @@ struct BatchAppend {
 }
 
 extension WriteBatch {
-    /// Whether rows have nothing but floats without start timestamps.
+    /// Whether the batch has only float samples, without start timestamps, histograms or exemplars.
     var isPlain: Bool { startTimestamps.isEmpty && histogramEnds.isEmpty && exemplarEnds.isEmpty }
 
     /// Whether each row is one plain float, as Prometheus sends them.

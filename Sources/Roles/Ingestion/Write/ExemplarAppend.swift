@@ -7,7 +7,7 @@ internal import WriteAheadLog
 struct ExemplarAppend {
     let batch: WriteBatch
     let seed: TenantSeed
-    /// The log segment in which they are recorded.
+    /// The log segment in which the exemplars and metadata are recorded.
     let segment: UInt64
     let now: Int64
     /// Rows whose series could not be created.
@@ -35,7 +35,7 @@ struct ExemplarAppend {
     /// - Parameters:
     ///   - limits: The limits of the batch's tenant.
     ///   - settings: Limits that hold for all tenants.
-    ///   - answer: The answer for the samples; unknown rows and refusals are added.
+    ///   - answer: The response for the batch's samples, to which this call adds unknown rows and refusals.
     mutating func run(
         on state: inout TenantHead.State,
         limits: TenantLimits,
@@ -106,7 +106,10 @@ struct ExemplarAppend {
         for index in range { waiting.append((index, row, labels)) }
     }
 
-    /// Appends the exemplars by time: a native histogram has several in any order, and a series may have several rows.
+    /// Appends the collected exemplars in timestamp order.
+    ///
+    /// They have to be sorted because a native histogram has several exemplars in any order, and a series may have
+    /// several rows.
     private mutating func appendWaiting(
         to state: inout TenantHead.State,
         _ answer: inout WriteAnswer

@@ -11,7 +11,8 @@ extension Ingester {
 
     private struct Progress {
         var reading: RepeatedSamples.Reading
-        /// The number of times that each timestamp occurs in the row, for the timestamps that are not released yet.
+        /// The number of times that each timestamp occurs in the current row, for the timestamps that are not processed
+        /// yet.
         var counts: [Int64: Int] = [:]
         var ticket: LogTicket?
     }

@@ -8,7 +8,7 @@ internal import WriteAheadLog
 /// A sample is identified by its number in the batch; floats are numbered first, then histograms.
 struct NewSamples {
     private let batch: WriteBatch
-    /// The numbers of the samples; mostly all are in one run.
+    /// The numbers of the samples, as ranges of consecutive numbers; usually there is only one range.
     private var runs: [Range<Int>] = []
     /// The number of each sample's series.
     private var series: [UInt32] = []
@@ -50,7 +50,7 @@ struct NewSamples {
 
     mutating func noteCreated(_ series: SeriesReference, row: Int) { created.append((series, row)) }
 
-    /// Records the times of the samples.
+    /// Records in `changes` that the time slots of these samples have changed.
     func note(in changes: inout SampleChanges, number: UInt64) {
         let (floats, histograms) = (batch.timestamps, batch.histograms.timestamps)
         var slot = TimeRange(start: 0, end: 0)

@@ -1,10 +1,11 @@
-/// How many samples a tenant has stored lately, and the newest one.
+/// Tracks how many samples were recently stored for a tenant, and the timestamp of the newest sample.
 struct RecentSamples {
-    /// The length of a counting span, in milliseconds.
+    /// The length of the time spans in which samples are counted, in milliseconds.
     private static let span: Int64 = 60_000
 
-    /// The timestamp of the newest sample since the start of the process or in its log, in milliseconds since the Unix
-    /// epoch; `Int64.min` if there is none.
+    /// The timestamp of the newest sample that this process has stored or replayed from its log.
+    ///
+    /// It is in milliseconds since the Unix epoch, and is `Int64.min` if there is no such sample.
     private(set) var newest = Int64.min
     /// See ``Ingester/newestSent(by:)``.
     private(set) var newestSent: Int64?

@@ -1,12 +1,13 @@
 internal import MetricsModel
 
-/// Counts the writes that rely on an ingester's copy of a sample, so that it is removed only if all withdraw it.
+/// Counts the writes that rely on an ingester's copy of a sample, so that the copy is removed only if all of them
+/// withdraw it.
 ///
 /// The write that stored the copy relies on it, and so does each later write that found it as a duplicate, because all
-/// of them count it towards their quorums. If an entry is forgotten, the copy is not removed.
+/// of them count it towards their quorums. Memory for these counts is limited; if a count is lost, the copy is not
+/// removed.
 struct RepeatedSamples {
-    /// An index of the part of the ring buffer that one withdrawal has scanned, so that it scans each position only
-    /// once.
+    /// An index of the part of the ring buffer that one withdrawal has scanned, so that no position is scanned twice.
     struct Reading {
         fileprivate var range: Range<UInt64>
         /// The positions of each key.
@@ -21,7 +22,10 @@ struct RepeatedSamples {
     /// A counter that grows with each key and each receipt; it begins at random, so that no receipt of an earlier
     /// process is valid.
     private var position = UInt64.random(in: 0...UInt64.max / 2)
-    /// The releases of copies that other writes still rely on: by sample key, the number of releases for each receipt.
+    /// The withdrawals of samples that stay stored because other writes still rely on them.
+    ///
+    /// For each sample key and each receipt of a write, it holds how many occurrences of the sample that write has
+    /// withdrawn.
     private var releases: [UInt64: [UInt64: Int]] = [:]
     private var releaseCount = 0
 
@@ -47,10 +51,10 @@ struct RepeatedSamples {
         }
     }
 
-    /// Makes all earlier receipts invalid, because any sample may have been repeated.
+    /// Makes all earlier receipts invalid; call it if writes may have repeated samples without being recorded here.
     mutating func forget() { position += Self.capacity + 1 }
 
-    /// Notes that a write gives up a copy, and returns whether all writes that rely on it have done so.
+    /// Records that a write withdraws a sample, and returns whether all writes that rely on the sample have done so.
     ///
     /// - Parameter count: The number of times that the sample occurs in the write.
     mutating func release(_ key: UInt64, count: Int, _ reading: inout Reading) -> Bool {

@@ -24,7 +24,7 @@ struct SeriesLimits {
     /// No limits.
     static let none = Self(TenantLimits(), share: RingShare())
 
-    /// Why a head accepts no new series, whatever its labels; nil if it may accept some.
+    /// Why the head refuses every new series, whatever its labels; nil if it may accept some new series.
     func refusal(of head: borrowing Head) -> RefusalReason? {
         head.seriesCount >= ofTenant ? .perTenantSeriesLimit : nil
     }

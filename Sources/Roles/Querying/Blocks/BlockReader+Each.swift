@@ -24,7 +24,7 @@ extension BlockReader {
         }
     }
 
-    /// Opens pages of one block, from the cache or from the store.
+    /// Checks and decompresses pages of one block, which come from the cache or from the store.
     func open(
         _ needed: [NeededPage],
         of block: BlockRecord,

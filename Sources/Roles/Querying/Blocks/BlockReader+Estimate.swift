@@ -7,15 +7,15 @@ internal import PromQL
 struct StoredEstimate: Sendable {
     /// The series that match.
     var series: Set<Fingerprint> = []
-    /// The series count of metrics that may match, in blocks whose labels are too large to read.
+    /// The number of series in the metrics that may match, for blocks whose label pages are too large to read.
     ///
     /// A series counts once per block.
     var untriedSeriesCount = 0
     /// Samples in the pages that a query would decode.
     var sampleCount = 0
-    /// Stored bytes of these pages.
+    /// The stored size in bytes of the pages that a query would decode.
     var size = 0
-    /// One past the last sample of all blocks, in milliseconds.
+    /// The timestamp of the last sample of all blocks plus one, in milliseconds.
     var end = Int64.min
     /// Time that blocks cover, in milliseconds, added up over all series.
     fileprivate var covered = 0.0
@@ -25,7 +25,7 @@ struct StoredEstimate: Sendable {
 }
 
 extension BlockReader {
-    /// The bytes of a fingerprint in a set, including its free space.
+    /// The bytes that one fingerprint takes in a `Set`, including its share of the unused capacity.
     private static var setEntrySize: Int { 40 }
 
     /// Estimates what ``select(_:memory:check:)`` would read.

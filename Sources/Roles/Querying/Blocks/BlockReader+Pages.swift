@@ -9,7 +9,7 @@ struct LocatedBlock: Sendable {
     let record: BlockRecord
     let directory: BlockDirectory
 
-    /// Runs `body`, which reads the block's bytes.
+    /// Runs `body`, which reads the block's bytes, and adds the name of the block to its errors.
     ///
     /// - Throws: ``QueryError/damaged(_:)`` with the name of the block.
     func naming<Value>(_ body: () throws(BlockFormatError) -> Value) throws(QueryError) -> Value {
@@ -34,9 +34,9 @@ extension BlockReader {
     /// The maximum number of stored bytes of one fetch, unless a single block needs more.
     static var fetchSize: Int { 32 << 20 }
 
-    /// Groups of blocks that are fetched together.
+    /// Divides blocks into groups that are fetched together, and returns the index range of each group.
     ///
-    /// - Parameter sizes: Stored bytes that are needed of each block.
+    /// - Parameter sizes: For each block, the number of stored bytes to fetch.
     static func spans(of sizes: [Int]) -> [Range<Int>] {
         var spans: [Range<Int>] = []
         var start = 0
@@ -111,9 +111,9 @@ extension BlockReader {
         }
     }
 
-    /// Opens pages of several blocks.
+    /// Checks and decompresses pages of several blocks.
     ///
-    /// Pages that are not in the cache are fetched together and opened on all threads.
+    /// Pages that are not in the cache are fetched together, and are then processed on all threads.
     func open(_ demands: [PageDemand], _ memory: MemoryAccount) async throws -> [[OpenPage]] {
         var found = demands.map { demand in demand.pages.map { pages[key(demand.block, $0)] } }
         var missing: [(demand: Int, page: Int, bytes: [UInt8])] = []
@@ -173,10 +173,12 @@ extension BlockReader {
         return open
     }
 
-    /// Stored bytes that are not checked yet.
+    /// Bytes of blocks that were fetched, and have not been checked for damage yet.
     private struct Fetched {
         let bytes: [[[UInt8]]]
-        /// Puts bytes from the store into the local cache after they are checked, so that damaged bytes are never cached.
+        /// Puts the bytes that came from the store into the local cache.
+        ///
+        /// It is called only after the bytes were checked, so that damaged bytes are never cached.
         var keepChecked: () -> Void = {}
     }
 

@@ -3,9 +3,9 @@ internal import MetricsModel
 internal import PromQL
 
 extension BlockReader {
-    /// The same selections, ready to be decoded: from summaries if possible, and else from samples.
+    /// Loads the data of the selections so that they can be decoded: summaries if possible, and otherwise samples.
     ///
-    /// - Parameter allowed: For each series of each selection, whether a summary may stand for its samples.
+    /// - Parameter allowed: For each series of each selection, whether its summary may be read instead of its samples.
     func load(
         _ found: [StoredSelection],
         summarizing allowed: [[Bool]],

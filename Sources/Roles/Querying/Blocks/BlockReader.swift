@@ -20,8 +20,9 @@ struct BlockReader: Sendable {
     var stepSize: Int
 
     /// - Parameters:
-    ///   - cacheSize: Bytes of pages to keep in memory; directories get a quarter of that in addition, and labels an eighth.
-    ///   - workers: Threads that open pages.
+    ///   - cacheSize: The size of the page cache in bytes. In addition, the cache of directories gets a quarter of that
+    ///     size, and the cache of label names and values an eighth.
+    ///   - workers: The threads that check and decompress pages.
     init(
         store: any BlockStore,
         nearby: (any BlockBytesCache)? = nil,
@@ -42,7 +43,7 @@ struct BlockReader: Sendable {
     /// The matching series of each block, oldest block first, ready to be decoded.
     ///
     /// - Parameters:
-    ///   - use: If the query can use the summaries of a block, no samples are loaded; see
+    ///   - use: How the query can use summaries. If it can use those of any block, no samples are loaded yet; see
     ///     ``FetchedSeries/summarizing(_:from:memory:check:)``.
     ///   - memory: Accounts for the bytes of open pages.
     ///   - probe: Receives the size of the selection before samples are read.
@@ -109,7 +110,7 @@ struct BlockReader: Sendable {
         }
     }
 
-    /// The same selections with the samples of some of their series.
+    /// Loads the samples of some series of each selection, and returns the selections with these samples.
     ///
     /// - Parameters:
     ///   - wanted: The series to load, for each selection.

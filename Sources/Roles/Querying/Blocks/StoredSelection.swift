@@ -16,10 +16,11 @@ final class StoredSelection: Sendable {
     private let samples: BlockSamples?
     /// The position of the samples of each series that has only plain floats; nil for other series.
     private let floats: [FloatPosition?]
-    /// The longest slot length at which the query can use the block's summaries; nil if it needs all samples.
+    /// The longest time slot of the block's summaries that the query can use; nil if it needs all samples.
     let summarySlot: SummarySlot?
     private let summaries: BlockSummaries?
-    /// For each series the summary that is read instead of its samples; empty if there are none.
+    /// For each series, the position of the summary that is read instead of its samples; empty if no summaries are
+    /// read.
     private let summarized: [BlockSummaries.Position?]
 
     var block: BlockRecord { location.record }
@@ -33,7 +34,8 @@ final class StoredSelection: Sendable {
         let directory = block.directory
         if var use, directory.hasSummaries,
             use.needs.isEmpty || !selection.tables.hasLabels(in: .temporality),
-            // A summary has the sample before a window's last one (`.pairs`) only if the series has frequent samples.
+            // The query may need the last two samples of each window (`.pairs`). A summary has both only if its series
+            // has frequent samples.
             !use.needs.contains(.pairs)
                 || selection.series.contains(where: { $0.floatCount >= Self.fewestForPairs })
         {
@@ -47,7 +49,7 @@ final class StoredSelection: Sendable {
         (summaries, summarized) = (nil, [])
     }
 
-    /// Some series of a block without samples.
+    /// Creates a selection of some series of a block, whose samples are not loaded.
     ///
     /// - Parameter tables: The label tables of the series; empty if only their labels are needed.
     init(block: LocatedBlock, series: [BlockSeries], tables: BlockTables) {
@@ -59,7 +61,7 @@ final class StoredSelection: Sendable {
         (summarySlot, summaries, summarized) = (nil, nil, [])
     }
 
-    /// The same series with samples.
+    /// Creates a copy of `other` with loaded samples.
     init(_ other: StoredSelection, samples: BlockSamples) {
         location = other.location
         series = other.series
@@ -71,7 +73,7 @@ final class StoredSelection: Sendable {
         )
     }
 
-    /// The same series, some of which are read from summaries.
+    /// Creates a copy of a selection in which some series are read from summaries.
     init(
         _ other: StoredSelection,
         summaries: BlockSummaries,
@@ -191,11 +193,11 @@ final class StoredSelection: Sendable {
     /// Appends the samples of a series.
     ///
     /// - Parameters:
-    ///   - windows: If there are any, floats outside of them may be left out.
-    ///   - range: Samples outside of it may be left out; nil keeps all.
+    ///   - windows: The query's windows, outside of which floats may be left out; nil keeps all.
+    ///   - range: The time range outside of which samples may be left out; nil keeps all.
     ///   - mayGrow: Called with the number of bytes that the columns grow by; returns false to cancel.
-    ///   - kept: The times around which histograms are needed; nil for all.
-    /// - Returns: The histograms that were omitted between these times.
+    ///   - kept: The times around which histograms are needed; nil if all histograms are needed.
+    /// - Returns: The histograms that were omitted between the times in `kept`.
     /// - Throws: ``QueryError/damaged(_:)``, ``QueryError/cancelled``.
     @discardableResult
     func decode(
@@ -247,9 +249,9 @@ final class StoredSelection: Sendable {
 }
 
 extension SampleColumns {
-    /// Removes the floats outside of a range, starting at an index; they have no start timestamps yet.
+    /// Removes those floats from index `start` on that are outside of a range; they must not have start timestamps yet.
     ///
-    /// - Returns: How many of them are left.
+    /// - Returns: The number of floats that remain from index `start` on.
     fileprivate mutating func keepFloats(in range: TimeRange, from start: Int) -> Int {
         let end = start + timestamps[start...].prefix { $0 < range.end }.count
         let first = start + timestamps[start..<end].prefix { $0 < range.start }.count

@@ -7,7 +7,8 @@ final class CatalogCache: Sendable {
     private struct Key: Hashable {
         let tenant: TenantID
         let range: TimeRange
-        /// The ingesters that were asked before blocks were read; nil for deletions.
+        /// For a list of blocks, the ingesters that the query asked before reading the catalog; nil for a list of
+        /// deletions.
         let ingesters: [String]?
 
         func hash(into hasher: inout Hasher) {
@@ -28,7 +29,8 @@ final class CatalogCache: Sendable {
         }
     }
 
-    /// Ranges are widened to multiples of this, so that queries whose time moves share an entry; in milliseconds.
+    /// Time ranges are widened to multiples of this many milliseconds, so that queries with a moving range share an
+    /// entry.
     private static let grain: Int64 = 3_600_000
 
     private let lifetime: Duration
@@ -36,7 +38,7 @@ final class CatalogCache: Sendable {
     private let entries: ShardedCache<Key, Entry>
 
     /// - Parameters:
-    ///   - lifetime: Shorter than ``ReplicaRead/flushNoticeTime``.
+    ///   - lifetime: How long an entry stays valid; it must be shorter than ``ReplicaRead/flushNoticeTime``.
     ///   - size: The maximum number of bytes of all entries together.
     init(lifetime: Duration, size: Int, clock: any Clock<Duration>, in ledger: MemoryLedger) {
         precondition(

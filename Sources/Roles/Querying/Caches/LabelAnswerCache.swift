@@ -14,8 +14,8 @@ struct LabelAnswerCache: Sendable {
         fileprivate let matchers: [LabelMatcher]
 
         /// - Parameters:
-        ///   - expired: The digest of the series that are left out; 0 if none are.
-        ///   - range: Only series with samples in it count.
+        ///   - expired: A digest that identifies which expired series the answer leaves out; 0 if none are left out.
+        ///   - range: The time range in which a series must have samples to be included.
         init(
             _ kind: BlockLabelQuery.Question,
             _ request: SelectRequest,

@@ -14,7 +14,7 @@ public struct SeriesStatistics: Sendable, Equatable {
     public var seriesByMetric: CountRanking
     /// Distinct values per label name.
     public var valuesByLabel: CountRanking
-    /// Total bytes of values per label name, counted for each series.
+    /// For each label name, the total size in bytes of its values, counting a value once for each series that has it.
     public var bytesByLabel: CountRanking
     /// Series per `name=value`.
     public var seriesByLabelPair: CountRanking
@@ -41,7 +41,7 @@ public struct LabelValueCounts: Sendable, Equatable {
         public var values: CountRanking
     }
 
-    /// Matching series, with or without these labels.
+    /// The number of matching series, whether or not they have the requested labels.
     public var seriesCount: Int
     /// Sorted by number of series, the largest first, then by name.
     public var labels: [Label]

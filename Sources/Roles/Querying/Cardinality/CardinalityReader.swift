@@ -144,7 +144,7 @@ struct SeriesCount: Sendable {
     private(set) var tally: CardinalityTally
     private(set) var chunkCount = 0
     private(set) var range = TimeRange(start: 0, end: 0)
-    /// Label sets, if they are kept.
+    /// The label sets of the counted series; empty unless `keepingLabels` is set.
     private(set) var labels: [Labels] = []
     private let memory: MemoryAccount
     private let keepingLabels: Bool
@@ -155,7 +155,7 @@ struct SeriesCount: Sendable {
         self.keepingLabels = keepingLabels
     }
 
-    /// - Parameter tenant: The owner of the series, if the answer is for several tenants.
+    /// - Parameter tenant: The tenant that the series belong to if the answer is for several tenants; otherwise nil.
     mutating func add(_ piece: CountedSeries, of tenant: TenantID?) throws {
         chunkCount += piece.chunkCount
         range = range.union(piece.range)

@@ -14,9 +14,9 @@ struct CardinalityTally {
     /// Bytes in use that are not charged to the memory account yet.
     private var uncharged = 0
 
-    /// Average bytes per entry of the set, including its free space.
+    /// The average bytes that one series takes in the set of counted series, including unused capacity.
     private static let seriesSize = 40
-    /// Bytes of a label value besides its text: an array, an entry of a dictionary, its count.
+    /// The bytes that a label value takes in addition to its text, for an array, a dictionary entry and a count.
     private static let valueSize = 96
     private static let chargeSize = 1 << 20
 
@@ -133,7 +133,7 @@ struct CountedName: Sendable {
     /// Series that have the label.
     var seriesCount: Int { counts.reduce(0, +) }
 
-    /// Total bytes of the values, counted for each series.
+    /// The total size in bytes of the values, counting a value once for each series that has it.
     var size: Int { zip(values, counts).reduce(0) { $0 + $1.0.count * $1.1 } }
 
     /// The values with most series.

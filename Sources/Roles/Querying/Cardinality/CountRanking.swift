@@ -16,9 +16,9 @@ public struct CountRanking: Sendable, Equatable {
     public init(_ entries: [Entry]) { self.entries = entries }
 }
 
-/// Selects the first entries of a ranking from any number of them.
+/// Selects the top entries of a ranking from any number of candidates.
 ///
-/// Memory depends only on the entries to keep.
+/// Its memory use depends only on the number of entries to select.
 struct RankingSelection {
     private struct Candidate {
         let name: [UInt8]

@@ -22,7 +22,7 @@ public struct DayCounts: Sendable, Equatable {
             if isInside { atLeast = max(atLeast, count) }
         }
 
-        /// Adds series of another tenant, which are always different ones.
+        /// Adds the bounds of another tenant; different tenants never share a series.
         fileprivate mutating func add(_ other: Bounds) {
             atLeast += other.atLeast
             atMost += other.atMost

@@ -43,7 +43,8 @@ extension Fetcher {
         try await reader.countedSeries(request, hiding: rules, memory: memory, check: check, body)
     }
 
-    /// The series of ingesters that have undeleted samples in the range; nil if no deletion concerns them.
+    /// The series of ingesters that have undeleted samples in the range; nil if no deletion applies to samples in
+    /// ingesters.
     private func undeleted(
         _ pieces: some Sequence<CountedSeries>,
         _ request: SelectRequest,

@@ -7,7 +7,7 @@ package struct MetricUses: Sendable, Equatable {
     /// The start of tracking, in milliseconds since the Unix epoch; a metric that is not in `times` was not used since
     /// then.
     package let since: Int64
-    /// The time of the last use, by metric name.
+    /// The time of the last use in milliseconds since the Unix epoch, by metric name.
     package let times: [ByteString: Int64]
 }
 
@@ -18,14 +18,15 @@ package struct MetricUses: Sendable, Equatable {
 final class MetricUse: Sendable {
     private enum Use: Hashable {
         case name(ByteString)
-        /// The matchers on the name of a metric.
+        /// A selector's matchers on the metric name, if they do not simply list names.
         case pattern([MatcherText])
 
         /// The approximate number of bytes of an entry.
         var size: Int {
             switch self {
             case .name(let name): 128 + name.string.utf8.count
-            // Every report compiles all patterns again. The extra 8 KiB limit how many patterns fit into `maximumSize`.
+            // Every usage report compiles all patterns again. So a pattern is charged an extra 8 KiB, which limits how
+            // many patterns fit into `maximumSize`.
             case .pattern(let matchers): matchers.reduce(8 << 10) { $0 + $1.size }
             }
         }
@@ -39,7 +40,7 @@ final class MetricUse: Sendable {
     }
 
     private struct State {
-        /// ``Uses/since`` of tenants without an entry.
+        /// The value of ``Uses/since`` for tenants that have no entry.
         var since: Int64
         var tenants: [TenantID: Uses] = [:]
         var size = 0
@@ -105,7 +106,7 @@ final class MetricUse: Sendable {
         return MetricUses(since: all.map(\.since).max() ?? .min, times: times)
     }
 
-    /// A probe name that detects matchers which accept any metric.
+    /// A made-up metric name; matchers that accept it are assumed to accept any metric.
     private static let unknownMetric = "a metric that does not exist"
 
     private static func uses(in selector: [LabelMatcher]) -> [Use] {

@@ -72,7 +72,7 @@ final class CompleteIngesters: IngesterDirectory {
         return set
     }
 
-    /// The time from which each member has all samples, by index.
+    /// The time from which each member has all samples in memory, keyed by the member's index in `set`.
     ///
     /// Members that do not answer soon are left out.
     private func times(_ set: ReadSet) async -> [Int: Int64] {
@@ -105,7 +105,8 @@ final class CompleteIngesters: IngesterDirectory {
         }
     }
 
-    /// The maximum time to wait for the ingesters' times, which are needed only for an error message.
+    /// How long to wait for ingesters to say from when they have all samples, which is needed only for an error
+    /// message.
     private static let patience = Duration.milliseconds(500)
 }
 

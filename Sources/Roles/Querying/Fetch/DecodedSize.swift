@@ -1,8 +1,9 @@
 internal import PromQL
 
-/// Charges for the samples of one series while they are decoded; a few stored bytes can stand for megabytes.
+/// Charges the memory of one series' samples while they are decoded, because a few stored bytes can expand to
+/// megabytes.
 ///
-/// It holds no reference to the account, because all threads of a query would change its reference count.
+/// It holds no reference to the memory account, because all threads of a query would contend for its reference count.
 struct DecodedSize {
     /// The number of bytes that may stay uncharged; small series need no charge, because a thread decodes only one at a
     /// time.

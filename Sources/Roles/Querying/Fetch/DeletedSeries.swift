@@ -8,7 +8,8 @@ internal import PromQL
 /// A deletion's range ends at the time of its request, and most label queries extend beyond that time. So comparing the
 /// ranges is not enough: each series has to be checked for samples in the time ranges that are not deleted.
 extension Fetcher {
-    /// The rules for the series that a label query has to omit from some blocks.
+    /// The rules that say which series of the given blocks a label query has to omit, because they are deleted or
+    /// expired.
     func listRules(
         _ request: SelectRequest,
         _ known: [SeriesDeletion],
@@ -31,7 +32,7 @@ extension Fetcher {
 
     /// The series from ingesters that have visible samples; call it before the blocks are read.
     ///
-    /// - Parameter all: The sorted answer to the request.
+    /// - Parameter all: All series that the ingesters have returned for `request`, sorted.
     func undeleted(
         _ all: [Labels],
         _ request: SelectRequest,
@@ -47,7 +48,7 @@ extension Fetcher {
             for range in ranges { doubtful[range, default: []].append(labels) }
         }
         var kept = Set(doubtful.removeValue(forKey: request.range) ?? [])
-        // Most series are found in the newest range, and need no further request.
+        // Check the newest time range first: most series have a sample in it, and then need no further request.
         let newestFirst = doubtful.sorted {
             ($0.key.end, $0.key.start) > ($1.key.end, $1.key.start)
         }
@@ -78,7 +79,8 @@ extension Fetcher {
         var part = request
         while true {
             let (asked, limit) = (try await recentSeries(part), part.limit ?? .max)
-            // Beyond the limit, the union lacks series of some ingesters, so it is truncated.
+            // Truncate the union of the ingesters' answers to the limit, because beyond it the series of some ingesters
+            // are missing.
             let found = Array(asked.answer.prefix(limit))
             if let chosen = try await choose(found, part, found.count < limit) {
                 return asked.map { _ in chosen }

@@ -3,25 +3,25 @@ internal import Machine
 internal import MetricsModel
 internal import Synchronization
 
-/// The latest copy of all deletions that are not processed, for queries while the store does not answer.
+/// The latest copy of all unprocessed deletion requests, which queries use while the store does not answer.
 ///
-/// Nobody can request a deletion during the outage, so the copy lacks at most those that came after it was read and
-/// before the outage.
+/// Nobody can request a deletion during the outage. So the copy can lack only the deletions that were requested between
+/// the last refresh and the start of the outage.
 public final class DeletionCopy: Sendable {
     private struct State {
         var deletions: [TenantID: [SeriesDeletion]]
-        /// The uptime at which the read began.
+        /// The uptime in milliseconds at which the last successful read of the deletions began.
         var readAt: Int64
     }
 
     /// The form in which the copy is saved for the next run of the process.
     package struct Saved: Codable {
         fileprivate let deletions: [SeriesDeletion]
-        /// Milliseconds since the Unix epoch.
+        /// The time at which the deletions were read from the store, in milliseconds since the Unix epoch.
         fileprivate let readAt: Int64
     }
 
-    /// The selectors take more memory than the copy may use.
+    /// The error for deletion requests whose selectors take more memory than the copy may use.
     public struct TooLarge: Error, CustomStringConvertible {
         public let limit: Int
 
@@ -57,7 +57,7 @@ public final class DeletionCopy: Sendable {
             let found = try await store.deletionsInForce(of: tenant, overlapping: .all)
             size += found.reduce(0) { $0 + $1.size }
             guard size <= Self.maximumSize else {
-                // An incomplete copy would show deleted samples.
+                // Discard the copy, because with an incomplete copy queries would return deleted samples.
                 state.withLock { $0 = nil }
                 throw TooLarge(limit: Self.maximumSize)
             }

@@ -32,7 +32,8 @@ extension FetchedSeries {
         return accept(values, times)
     }
 
-    /// Whether no samples have to be left out because of their time.
+    /// Whether no samples have to be filtered out, either by deletion and retention rules or because they are before
+    /// `oldest`.
     private var keepsAllSamples: Bool {
         rules.isEmpty && (oldest.map { $0 < range.start } ?? true)
     }

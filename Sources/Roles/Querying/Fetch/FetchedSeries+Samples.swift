@@ -40,7 +40,7 @@ extension FetchedSeries {
     /// What a reader needs of a series.
     private struct Need {
         var values = NeededValues.all
-        /// If there are any, floats outside of them may be left out.
+        /// The query's windows, outside of which floats may be left out; nil if all floats are needed.
         var windows: SampleWindows?
         /// The information that the reader needs about the samples that summaries omit; nil if it needs none.
         var fact: SummaryFact?
@@ -151,12 +151,12 @@ extension FetchedSeries {
         // Check for cancellation first, because matching the rules' selectors can take milliseconds per series.
         if isCancelled() { throw QueryError.cancelled }
         let labels = storedLabels(at: index)
-        // Test all rules by asking for a block that has seen no deletion.
+        // Test against all rules, by treating the series as part of a block that no deletion has been applied to yet.
         return rules.hidden(of: labels, in: .block(seen: .min)).isEmpty ? nil : labels
     }
 
-    /// Reads a series while deletions are pending: each part loses the samples that are deleted in its block or
-    /// ingester.
+    /// Reads a series that deletions or retention affect, dropping from each part the samples that are hidden in its
+    /// block or ingester.
     private func readAllowed(
         _ index: Int,
         _ labels: Labels,

@@ -4,7 +4,8 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Decides for which series a summary stands for the samples in a block; see `docs/design/summaries.md`.
+/// Decides which series of a block are read from their summaries instead of their samples; see
+/// `docs/design/summaries.md`.
 extension FetchedSeries {
     /// Loads the samples or summaries that ``BlockReader/select(_:use:memory:probe:check:)`` has not loaded yet.
     func summarizing(
@@ -53,7 +54,7 @@ extension FetchedSeries {
         var allowsSummary: [Bool]
         /// The time range that covers the needed samples of all series.
         var time: TimeRange
-        /// Whether a series with only floats in the block has histograms elsewhere.
+        /// Whether some series has only floats in this block, but has histograms in another block or in an ingester.
         var hasMixedKinds = false
 
         mutating func add(_ range: TimeRange, of series: Int) {
@@ -88,8 +89,10 @@ extension FetchedSeries {
         return needed
     }
 
-    /// Disables a series' summaries in blocks that overlap another source of it, and in all blocks if it has
-    /// histograms.
+    /// Disables a series' summary in each block whose time range overlaps its samples from another block or an
+    /// ingester.
+    ///
+    /// If the series has histograms, its summaries are disabled in all blocks.
     private func forbidMixed(_ parts: ArraySlice<Part>, _ needed: inout [NeededSamples]) throws {
         let inBlocks = parts.prefix { Int($0.place) < stored.count }
         func forbid(overlapping range: TimeRange, except other: Int32 = -1) {

@@ -8,7 +8,7 @@ internal import PromQL
 ///
 /// Series are sorted by fingerprint, so their order does not depend on which block or ingester holds them.
 struct FetchedSeries: SizedSource {
-    /// A series in one block or ingester.
+    /// The portion of a series that comes from one block or ingester.
     struct Part {
         let fingerprint: Fingerprint
         /// The index of the source: blocks come first, oldest first, then the pages of ingesters.
@@ -30,8 +30,9 @@ struct FetchedSeries: SizedSource {
 
     /// In each block, the matching series.
     var stored: [StoredSelection]
-    /// For each block, the times around which samples are read, or nil to read all; empty if all samples of all blocks
-    /// are read.
+    /// For each block, the times around which samples are read, or nil if all its samples are read.
+    ///
+    /// The array is empty if all samples of all blocks are read.
     var kept: [KeptTimes?] = []
     /// Whether the query needs sums, so that samples may be omitted only from series whose sums are exact.
     var needsSums = false
@@ -109,7 +110,7 @@ struct FetchedSeries: SizedSource {
     /// The number of float samples that a native histogram counts as.
     private static let histogramSize = 32
 
-    /// The same series, with the samples in blocks loaded for only some of them.
+    /// Returns a copy in which the samples from blocks are loaded for only some of the series.
     func loading(
         _ indices: [Int],
         from blocks: BlockReader,
@@ -139,10 +140,10 @@ struct FetchedSeries: SizedSource {
         (index == 0 ? 0 : ends[index - 1])..<ends[index]
     }
 
-    /// Sorts parts by fingerprint, then by place and index.
+    /// Sorts parts by fingerprint, then by `place` and `index`.
     ///
-    /// Fingerprints are evenly distributed. So with about as many buckets as parts, chosen by the first bits, each
-    /// bucket gets few parts.
+    /// This is a bucket sort on the first bits of the fingerprints, with about as many buckets as parts. Fingerprints
+    /// are evenly distributed, so each bucket gets few parts.
     private static func sorted(_ parts: [Part]) -> [Part] {
         guard parts.count > 1 else { return parts }
         let shift = UInt64(parts.count.leadingZeroBitCount)
@@ -227,7 +228,7 @@ struct FetchedSeries: SizedSource {
     private struct FetchedKeys: SeriesKeys {
         let series: FetchedSeries
         let projection: LabelProjection
-        /// Writes the keys for each block; empty if labels are renamed.
+        /// For each block, the writer of the keys of its series; empty if labels are renamed.
         let stored: [BlockSeriesKeys?]
 
         func append(_ index: Int, to key: inout [UInt8]) {

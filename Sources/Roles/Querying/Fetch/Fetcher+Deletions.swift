@@ -4,7 +4,7 @@ internal import PromQL
 
 /// Reads the deletion requests of a tenant.
 extension Fetcher {
-    /// The number of requests that are read at once; a request has at most one MiB of selectors.
+    /// The number of deletion requests that are read at once; each has at most one MiB of selectors.
     private static let deletionsPerPage = 32
 
     /// The deletions that may affect the request, sorted by sequence number.
@@ -26,9 +26,9 @@ extension Fetcher {
 
     /// Decides which samples of blocks are deleted or expired.
     ///
-    /// Usually no block has samples of a processed deletion. The exception is a block of an ingester that was
-    /// unavailable. So if a block has not seen the newest processed deletion, the processed deletions are read; see
-    /// `docs/design/deletions.md`.
+    /// Usually no block has samples of a processed deletion. The exception is a block from an ingester that was
+    /// unavailable during the deletion. So if a block's `deletionsSeen` is below the number of the newest processed
+    /// deletion, the processed deletions are read too; see `docs/design/deletions.md`.
     ///
     /// - Parameters:
     ///   - known: The result of ``deletions(_:)``.

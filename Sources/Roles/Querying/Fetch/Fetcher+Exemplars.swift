@@ -11,7 +11,7 @@ extension Fetcher {
         let known = try await deletions(near)
         let recent = try await askIngesters(of: request.tenant) { try await $0.exemplars(request) }
         try lists.charge(recent.joined().reduce(0) { $0 + $1.sizeInList })
-        // Replicas have the same exemplars, so the largest answer counts.
+        // Replicas have the same exemplars, so compare only the largest answer with the limit.
         let count = recent.map { $0.reduce(0) { $0 + $1.exemplars.count } }.max() ?? 0
         guard count <= limit else { throw QueryError.tooManyExemplars(limit: limit) }
         let (reader, rules) = try await blocksAndRules(near, known)
@@ -30,7 +30,7 @@ extension Fetcher {
         }.sorted { $0.labels < $1.labels }
     }
 
-    /// Metadata of one metric, or of all, by name.
+    /// The metadata of one metric or of all metrics, keyed by metric name.
     ///
     /// Entries from ingesters are listed newest first. Blocks supply metadata only for metrics that no ingester has.
     func metadata(

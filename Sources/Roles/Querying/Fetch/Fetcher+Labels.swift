@@ -15,7 +15,7 @@ extension Fetcher {
         try await withIngesterFallback(request) { try await $0.labels(name, request) }
     }
 
-    /// - Parameter name: nil for the names of all labels.
+    /// - Parameter name: The label whose values are listed; nil to list the names of all labels.
     private func labels(_ name: String?, _ request: SelectRequest) async throws -> [String] {
         let known = try await deletions(request)
         let (recent, reader): ([[String]], BlockReader)
@@ -42,7 +42,7 @@ extension Fetcher {
         return try await reader.labelValues(name, request, memory: lists)
     }
 
-    /// The labels from ingesters, for each time range between two retention cutoffs.
+    /// The label names or values from ingesters, as one list for each time range between two retention cutoffs.
     private func visibleRecentLabels(
         _ name: String?,
         _ request: SelectRequest,
@@ -71,8 +71,9 @@ extension Fetcher {
         return found
     }
 
-    /// Adds the label lists of blocks to `recent`; only blocks with hidden series or at an end of the range need extra
-    /// work.
+    /// Returns the lists of label names or values in `recent`, together with those of the blocks.
+    ///
+    /// Only blocks that have hidden series or contain an end of the time range need extra work.
     private func storedLabels(
         _ name: String?,
         _ request: SelectRequest,
@@ -125,8 +126,8 @@ extension Fetcher {
             let known = SortedUnion.strings(found)
             return SortedUnion.strings([known, texts]).count > known.count
         }
-        // Timestamps are read only if they can change the answer. Query ranges move, so results are cached only for
-        // rounded ranges.
+        // Timestamps are read only if they can change the answer. The time range of a repeated query keeps moving, so
+        // results are cached only for rounded ranges.
         for (block, atMost) in cut where addsTo(found, atMost) {
             if !rules.concern(.block(seen: block.record.deletionsSeen), within: block.record.range)
             {

@@ -3,7 +3,8 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Notes to return with an answer, in order; one for each subject.
+/// Collects the notes that are returned with an answer, in the order in which they were added and at most one per
+/// topic.
 final class AnswerNotes: Sendable {
     private let notes = Mutex<[(matter: String, text: String)]>([])
     private let isIncomplete = Atomic(false)
@@ -23,9 +24,9 @@ final class AnswerNotes: Sendable {
 }
 
 extension Fetcher {
-    /// Asks ingesters and blocks.
+    /// Fetches an answer from ingesters and blocks, and falls back to the ingesters alone if the store does not answer.
     ///
-    /// If the store does not answer, only ingesters are asked, and only if they have all samples of the answer.
+    /// The fallback succeeds only if the ingesters have all samples that the answer needs.
     ///
     /// - Parameter ask: Fetches the answer through the given fetcher.
     func withIngesterFallback<Answer>(
@@ -101,7 +102,8 @@ extension Fetcher {
                 "\(cause); without it no samples can be answered yet, because ingesters or this querier "
                 + "have started, or ingesters have left, a short time ago"
         }
-        // Round up to whole seconds, as the message shows them; a query from an earlier time would be refused again.
+        // Round up to whole seconds, because the message shows only seconds. If the time were rounded down, a query
+        // that starts at the time shown would be refused again.
         let first = PartialAnswer.text(time + 999)
         return
             "\(cause); without it only samples from \(first) on can be answered, "

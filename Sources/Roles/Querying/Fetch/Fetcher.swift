@@ -25,24 +25,27 @@ struct Fetcher: Sendable {
     var deletions: (any DeletionStore)?
     /// The deletions to use if `deletions` is nil.
     var knownDeletions: [SeriesDeletion] = []
-    /// The selectors of deletions and former retentions that the read has compiled; nil outside a read.
+    /// The selectors of deletions and of earlier retention policies that the current read has compiled; nil outside a
+    /// read.
     var storedSelectors: CompiledSelectors?
     /// A copy of the deletions for answers without the store; nil if such answers are not allowed.
     var deletionCopy: DeletionCopy?
-    /// The retention whose rules hide samples; the caller omits the times before the longest period.
+    /// The retention policy whose rules hide samples.
+    ///
+    /// The caller itself must leave out the samples that are older than the longest retention period.
     var retention = Retention.forever
     /// The store that records which blocks are free of expired series; nil if there is none.
     var retentionStore: (any RetentionStore)?
     var removalHistories: RemovalHistoryCache?
     /// Collects notes on answers that were given without the store.
     var notes: AnswerNotes?
-    /// Collects what an answer lacks; nil if an incomplete answer is an error.
+    /// Collects warnings about what an answer lacks; nil if an incomplete answer is an error.
     var partial: PartialAnswer?
-    /// Accounts for lists of series and labels.
+    /// The memory account that is charged for lists of series and labels.
     var lists = MemoryAccount.unbounded()
     /// Measures how long slow ingesters are waited for.
     var clock: any Clock<Duration> = ContinuousClock()
-    /// Milliseconds since the Unix epoch; for error messages.
+    /// Returns the current time in milliseconds since the Unix epoch, for error messages.
     var now: @Sendable () -> Int64 = SystemClock.now
     /// See `StoreFollower.revision`.
     var storeRevision: @Sendable () -> Int = { 0 }

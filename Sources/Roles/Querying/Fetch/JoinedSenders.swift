@@ -8,7 +8,7 @@ struct JoinedSenders: SizedSource, SenderSource {
     private struct Group {
         let fingerprint: Fingerprint
         let labels: Labels
-        /// Indexes in the source.
+        /// The indexes in `source` of the series that are merged into this one.
         let members: [Int]
     }
 
@@ -25,7 +25,7 @@ struct JoinedSenders: SizedSource, SenderSource {
         source.hasLabels(in: label) && !matchers.contains { $0.name == Labels.sender }
     }
 
-    /// - Parameter source: Must have no summaries.
+    /// - Parameter source: The series to merge, which must be read from their samples and not from summaries.
     init(
         _ source: any SizedSource,
         of tenant: TenantID,

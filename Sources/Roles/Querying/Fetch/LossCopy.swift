@@ -3,11 +3,11 @@ public import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// The latest copy of the losses that no operator has acknowledged, for the warnings on queries.
+/// The latest copy of the data losses that no operator has acknowledged, from which queries get their warnings.
 public final class LossCopy: Sendable {
     private struct State {
         var losses: [DataLoss] = []
-        /// When the read began; nil before the first one.
+        /// The uptime in milliseconds at which the last successful read of the losses began; nil if there was none.
         var readAt: Int64?
         var revision = 0
     }
@@ -24,9 +24,10 @@ public final class LossCopy: Sendable {
     static let maximumWarnings = 10
 
     /// - Parameters:
-    ///   - maximumAge: A query reads the losses itself if the copy is older, in milliseconds.
-    ///   - revision: A query also reads them if this has changed; see `StoreFollower.revision`.
-    ///   - uptime: Milliseconds of a clock that does not go back.
+    ///   - maximumAge: The age of the copy in milliseconds beyond which a query reads the losses from the store again.
+    ///   - revision: Returns a number whose change also makes a query read the losses again; see
+    ///     `StoreFollower.revision`.
+    ///   - uptime: Returns the time of a monotonic clock, in milliseconds.
     public convenience init(
         store: any DataLossStore,
         maximumAge: Int64,
@@ -66,9 +67,10 @@ public final class LossCopy: Sendable {
         var losses = try await store.unacknowledgedLosses()
         let gone = Set(self.losses).subtracting(losses)
         if !gone.isEmpty {
-            // Record vanished losses again, because the database may have reverted to an earlier state; for an
-            // acknowledged loss this changes nothing. Skip the loss of unknown objects: a recovery removes it, and a
-            // sweep records it again if it still applies.
+            // Record the losses that have vanished from the store again, because the database may have reverted to an
+            // earlier state. If a loss vanished because it was acknowledged, this changes nothing. Skip
+            // `.objectsUnknown`: a recovery from the bucket removes that loss, and a sweep records it again if it still
+            // applies.
             for loss in self.losses where gone.contains(loss) && loss.cause != .objectsUnknown {
                 try await store.record(loss)
             }

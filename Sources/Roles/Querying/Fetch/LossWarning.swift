@@ -1,6 +1,6 @@
-/// The kinds of warnings that report a loss, or that a loss cannot be ruled out.
+/// The kinds of warnings that report a data loss, or that a loss cannot be ruled out.
 ///
-/// A raw value is the beginning of the warning, by which rules recognise it.
+/// Each raw value is the beginning of the warning's text, by which the rule evaluation recognises the warning.
 package enum LossWarning: String, CaseIterable {
     case recorded = "data loss"
     case possible = "data loss is possible"

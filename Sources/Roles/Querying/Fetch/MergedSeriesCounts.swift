@@ -11,7 +11,7 @@ internal import Synchronization
 struct MergedSeriesCounts: Sendable {
     /// Some series of one block or ingester.
     struct Part: Sendable {
-        /// Sorted by bucket.
+        /// The rows of the series, sorted by bucket; the first bits of a fingerprint select its bucket.
         fileprivate let rows: [CountedRow]
         /// The index of the first row of each bucket, followed by the total number of rows.
         fileprivate let starts: [Int]
@@ -29,7 +29,7 @@ struct MergedSeriesCounts: Sendable {
             (self.rows, self.starts, self.groups) = (rows, starts, groups)
         }
 
-        /// - Parameter range: Shorter than 2³¹ milliseconds.
+        /// - Parameter range: The time range in which samples count; it must be shorter than 2³¹ milliseconds.
         init(_ newest: NewestSamples, in range: TimeRange) {
             let rows = newest.groups.indices.filter { range.contains(newest.times[$0]) }.map {
                 index in

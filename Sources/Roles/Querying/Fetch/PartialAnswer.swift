@@ -11,7 +11,7 @@ public final class PartialAnswer: Sendable {
     /// Warnings in the order in which they occurred, without duplicates.
     public var warnings: [String] { notes.withLock { $0 } }
 
-    /// - Parameter missing: Names of instances, each with the reason.
+    /// - Parameter missing: For each ingester that did not answer, its name and the reason.
     func note(_ missing: [String], within range: TimeRange?) {
         let times = range.map { " from \(Self.text($0.start)) to \(Self.text($0.end))" } ?? ""
         let text =

@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// The series of one selector; records what is read of them.
+/// Wraps the series of one selector, and records how much of them is read for the query's trace.
 final class TracedSeries: SizedSource, SenderSource {
     private let base: any SizedSource
     private let readCount = Atomic(0)

@@ -47,7 +47,7 @@ extension DeletionPreview {
 }
 
 extension FetchedSeries {
-    /// Counts the samples in the range, except those of known series.
+    /// Counts the samples in the range, skipping the series in `known`, which were already counted.
     fileprivate func count(
         in range: TimeRange,
         besides known: Set<Fingerprint>,

@@ -10,11 +10,12 @@ struct LabelPages {
         let selection: BlockSelection
         /// Pages that were not read yet.
         var pages: ArraySlice<NeededPage>
-        /// Matching series of the last pages, in the order of the block.
+        /// The matching series from the most recently read pages that were not taken yet, in the order of the block.
         var series: ArraySlice<BlockSeries> = []
-        /// The size in bytes of each series as a label set; shared values take far less in a page.
+        /// The size in bytes of each series as a separate label set, which can be far more than in a page, where values
+        /// are shared.
         var sizes: [Int] = []
-        /// Accounts for these pages.
+        /// The memory account that is charged for the most recently read pages.
         var memory: MemoryAccount?
 
         mutating func nextPages(ofSize size: Int) -> PageDemand {
@@ -39,7 +40,7 @@ struct LabelPages {
             return series.prefix(max(1, fitting.count))
         }
 
-        /// - Parameter size: The bytes of labels to take if `end` is nil.
+        /// - Parameter size: The total size in bytes of the labels to take; used only if `end` is nil.
         mutating func take(through end: Labels?, size: Int) -> StoredSelection? {
             var range = series.indices
             if let end {
@@ -71,11 +72,11 @@ struct LabelPages {
     private let memory: MemoryAccount
     private var sources: [Source]
 
-    /// Labels of the blocks that may have matching series, oldest block first.
+    /// Prepares to read the labels of the blocks that may have matching series, oldest block first.
     ///
     /// - Parameters:
-    ///   - size: The approximate size in bytes of the labels that are taken together. The stored pages have a
-    ///     quarter of this size, unless one page of each block is larger.
+    ///   - size: The approximate size in bytes of the labels that are taken together. The pages that are read at a time
+    ///     have a quarter of this size as stored, but at least one page of each block is read.
     ///   - memory: Accounts for the pages in memory.
     init(
         _ request: SelectRequest,
@@ -114,7 +115,7 @@ struct LabelPages {
         }
     }
 
-    /// Reads pages until each block has a series, or is at its end.
+    /// Reads label pages until each block either has a matching series ready or has no pages left.
     mutating func fill(_ check: @Sendable () throws -> Void) async throws {
         while true {
             sources.removeAll { $0.series.isEmpty && $0.pages.isEmpty }

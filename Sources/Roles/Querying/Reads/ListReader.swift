@@ -104,7 +104,7 @@ package struct ListReader: Sendable {
         }.value
     }
 
-    /// Merges sorted lists, and charges for the size of the result in the response.
+    /// Merges sorted lists, and charges the memory that the result will take in the response.
     private static func united(_ lists: [[String]], _ memory: MemoryAccount) throws -> [String] {
         let all = lists.count == 1 ? lists[0] : SortedUnion.strings(lists)
         try memory.charge(all.reduce(0) { $0 + $1.utf8.count })

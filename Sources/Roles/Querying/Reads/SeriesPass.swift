@@ -21,7 +21,7 @@ struct SeriesPass {
     /// The series from blocks; nil if only ingesters are read.
     var stored: LabelPages?
 
-    /// The next series, without the samples that blocks have of them; nil at the end.
+    /// The next batch of series, whose samples in blocks are not loaded yet; nil at the end.
     ///
     /// - Parameters:
     ///   - size: The approximate number of bytes of samples to take from ingesters.
@@ -101,8 +101,8 @@ extension Fetcher {
 extension SeriesPass {
     /// This pass, split if necessary into several passes that are each in label order.
     ///
-    /// Blocks sort series by metric, and by labels within a metric. That is not the order of labels if a label's name is
-    /// before `__name__`, such as `Zone`, or if series have no name.
+    /// Blocks sort series by metric, and by labels within a metric. That differs from the order of whole label sets if
+    /// a label name sorts before `__name__`, such as `Zone`, or if some series have no metric name.
     var sorted: [SeriesPass] {
         guard let stored, !stored.isSorted else { return [self] }
         return [SeriesPass(frame: frame, recent: recent)]

@@ -17,16 +17,18 @@ package struct NewestSample: Sendable {
 }
 
 extension SeriesReader {
-    /// Reads the newest sample of each series that matches any of the selectors, sorted by name, kind and labels.
+    /// Reads the newest sample of each series that matches any of the selectors, sorted by metric name, sample type and
+    /// labels.
     ///
-    /// Series are omitted if they have no recent sample, have ended, or have no name. Only a part of the result is in
-    /// memory at a time.
+    /// Series are omitted if they have no recent sample, have ended, or have no metric name. Only a part of the result
+    /// is in memory at a time.
     ///
     /// - Parameters:
-    ///   - now: Milliseconds since the Unix epoch.
-    ///   - rename: Returns the labels under which a sample is sorted and passed on. Of samples of one kind that get the
-    ///     same labels, only the newest is passed on.
-    ///   - newFile: See ``readSeries(of:matching:in:newFile:_:)``, also for `take`, the result and the errors.
+    ///   - now: The current time in milliseconds since the Unix epoch.
+    ///   - rename: Returns the labels under which a sample is sorted and passed on. If several samples of the same type
+    ///     get the same labels, only the newest is passed on.
+    ///   - newFile: See ``readSeries(of:matching:in:newFile:_:)``, which also describes `take`, the result and the
+    ///     errors.
     package func newestSamples(
         of tenants: TenantSet,
         matching selectors: [[LabelMatcher]],
@@ -74,7 +76,7 @@ extension SeriesReader {
 }
 
 extension NewestSample {
-    /// Sorts floats before histograms with custom bounds, and these before the others.
+    /// A sort key that puts floats first, then histograms with custom bounds, then all other histograms.
     fileprivate var kindRank: String {
         switch value {
         case .float: "1"

@@ -16,11 +16,12 @@ package struct SeriesReader: Sendable {
 
     /// Reads the samples of all matching series, one series after the other in the order of their labels.
     ///
-    /// Only a part of the series is in memory at a time.
+    /// Only some of the series are in memory at a time.
     ///
     /// - Parameters:
-    ///   - newFile: Creates a file for what does not fit into that memory; throws ``QueryError``, as the file does.
-    ///   - take: Gets the samples within the range; called on other threads, but never twice at the same time.
+    ///   - newFile: Creates a temporary file for the series that do not fit into memory. The closure and the file's
+    ///     methods throw ``QueryError``.
+    ///   - take: Receives the samples within the range; called on other threads, but never twice at the same time.
     /// - Returns: Warnings about what the samples may lack.
     /// - Throws: ``QueryError``, also if a file cannot be written, or the error of `take`.
     package func readSeries(
@@ -95,11 +96,14 @@ package struct SeriesReader: Sendable {
 
     /// The kind of series in a pass, which decides what counts towards the limits.
     enum SeriesContent {
-        /// Each series once, with all of its samples.
+        /// The pass has each series once with all of its samples, so both series and samples count towards the limits.
         case whole
-        /// Partial series that will be sorted and read again; other passes may have samples of the same series.
+        /// The pass has partial series that will be sorted and read again, so only its samples count towards the
+        /// limits.
+        ///
+        /// Other passes may have samples of the same series.
         case sources
-        /// Each series once, with samples that were counted before.
+        /// The pass has each series once after sorting; its samples were already counted, so only the series count.
         case sorted
     }
 

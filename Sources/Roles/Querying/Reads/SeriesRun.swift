@@ -2,7 +2,7 @@ internal import ChunkCoding
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Series in the order of their labels, in pieces that are in memory or in a file.
+/// A run of the external sort: series in the order of their labels, in pieces that are in memory or in a file.
 struct SeriesRun: Sendable {
     private enum Piece: Sendable {
         case loaded(PackedSeries)
@@ -52,7 +52,7 @@ struct SeriesRun: Sendable {
             try load()
         }
 
-        /// The chunks of the current series; the next one may have the same labels.
+        /// The chunks of the current series; the next series of the run may have the same labels.
         func chunks() throws -> [EncodedChunk] { try piece.encodedChunks(at: index) }
 
         mutating func advance() throws {

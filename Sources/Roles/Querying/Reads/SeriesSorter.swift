@@ -4,9 +4,9 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Sorts series by labels, with a part of them in memory at a time.
+/// Sorts series by labels with an external merge sort, so that only some of them are in memory at a time.
 ///
-/// When that part is full, it is sorted and written to a file as a run. ``SortedSeries`` merges the runs.
+/// When the buffer is full, its series are sorted and written to a file as one run. ``SortedSeries`` merges the runs.
 final class SeriesSorter: Sendable {
     private struct State {
         var pages: [PackedSeries] = []
@@ -29,9 +29,9 @@ final class SeriesSorter: Sendable {
     private let state: Mutex<State>
 
     /// - Parameters:
-    ///   - runSize: Bytes of series that are sorted together.
-    ///   - memory: Accounts for the bytes in memory, until the sorter and its series are gone.
-    ///   - newFile: Creates a file; called when one is needed.
+    ///   - runSize: The total size in bytes of the series that are sorted in memory to form one run.
+    ///   - memory: Accounts for the bytes in memory, until the sorter and its series are deallocated.
+    ///   - newFile: Creates a temporary file; called only when a file is needed.
     init(
         runSize: Int,
         memory: MemoryAccount,

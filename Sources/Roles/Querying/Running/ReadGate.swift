@@ -129,7 +129,7 @@ final class ReadGate: Sendable {
 
     /// Runs `respond`, and retries it if the tenant's other requests leave too little memory.
     ///
-    /// In a retry, its reads do not run at the same time as the tenant's other reads.
+    /// In a retry, the reads of `respond` do not run at the same time as the tenant's other reads.
     func repeatingIfCrowded<Value>(_ respond: () async throws -> Value) async throws -> Value {
         var attempt = 1
         while true {
