@@ -10,10 +10,10 @@ enum FlushFile {
         var description: String { "a file of flushed blocks is damaged at offset \(offset)" }
     }
 
-    /// The first section of a block's file ends before this offset.
+    /// The number of bytes at the start of a block's file that are enough to decode its `BlockRecord`.
     static let maximumRecordSize = 4096
 
-    /// "EGKB" and "EGKN", and the version.
+    /// The first bytes of a block's file ("EGKB") and of the notes file ("EGKN"), each followed by the format version.
     private static let blockStart: [UInt8] = [0x45, 0x47, 0x4B, 0x42, 1]
     private static let notesStart: [UInt8] = [0x45, 0x47, 0x4B, 0x4E, 1]
 
@@ -38,7 +38,7 @@ enum FlushFile {
         return blockStart + first.section + second.section
     }
 
-    /// - Parameter bytes: The beginning of the file is enough.
+    /// - Parameter bytes: The contents of a block's file; its first ``maximumRecordSize`` bytes are enough.
     static func record(_ bytes: [UInt8]) throws(Damage) -> BlockRecord {
         var file = try Reader(bytes, after: blockStart)
         return try record(&file)
@@ -223,7 +223,7 @@ enum FlushFile {
             String(decoding: try take(try count()), as: UTF8.self)
         }
 
-        /// nil for an empty name.
+        /// Reads a tenant name; nil if the name is empty.
         mutating func tenant() throws(Damage) -> TenantID? {
             let name = try text()
             guard !name.isEmpty else { return nil }

@@ -18,7 +18,8 @@ package enum LocalDirectory {
 
     package static func sync(_ path: String) throws(FileLogError) {
         let handle = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        // A process may have permission to create a directory without permission to read its parent.
+        // Skip the sync if the directory cannot be opened: a process may be allowed to create a directory without being
+        // allowed to read its parent.
         guard handle >= 0 else { return }
         defer { close(handle) }
         guard fsync(handle) == 0 else {

@@ -27,10 +27,10 @@ extension LogDirectory {
         }
     }
 
-    /// Reads the newest trim of each tenant.
+    /// Reads the newest ``TenantTrim`` of each tenant.
     ///
-    /// - Parameter next: The segment that is about to be created. If the last segments were removed, their numbers may
-    ///   be used again, so trims are capped at `next`.
+    /// - Parameter next: The number of the segment that is about to be created. If the last segments were removed,
+    ///   their numbers may be used again, so the segment numbers in the trims are capped at `next`.
     func readTrims(
         before next: UInt64,
         _ calls: LogFileCalls

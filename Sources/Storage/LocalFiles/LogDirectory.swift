@@ -9,10 +9,11 @@ final class LogDirectory: Sendable {
     private let handle: Int32
     private let lock: FileLock
 
-    /// The endings of file names.
+    /// The kinds of files in the directory; the raw values are the suffixes of their names.
     enum Kind: String {
         case segment = ".wal"
-        /// The state that results from all records before a position in the segment with the same number.
+        /// A checkpoint: the state that results from all records up to some position in the segment with the same
+        /// number.
         case checkpoint = ".checkpoint"
     }
 

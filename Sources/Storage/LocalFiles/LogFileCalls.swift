@@ -64,7 +64,7 @@ struct LogFileCalls: Sendable {
             let written = write(file, rest, offset + position)
             if written == -Int(EINTR) { continue }
             guard written > 0 else {
-                // If the system writes nothing without an error, the loop would never end.
+                // Treat a write of zero bytes as an error, because the loop would otherwise never end.
                 let code = written == 0 ? EIO : Int32(-written)
                 throw .system(
                     operation: "write",

@@ -1,23 +1,25 @@
 internal import Glibc
 internal import Synchronization
 
-/// The file `identity` among the segments of a log: the log's random ID, and what is known of its contents.
+/// The file `identity` in a log's directory, which holds the log's random ID and its ``State``.
 ///
-/// `docs/reference/formats/write-ahead-log.md` describes its one line.
+/// The file has one line, which `docs/reference/formats/write-ahead-log.md` describes.
 package final class LogIdentityFile: Sendable {
     /// The contents of the file besides the ID.
     package struct State: Sendable, Equatable {
-        /// False if the log may lack samples that its ingester has acknowledged and that are in no block.
+        /// Whether the log is known to hold all samples that its ingester has acknowledged and that are not in a block
+        /// yet.
         package var isComplete: Bool
-        /// A stamp that increases as the log grows.
+        /// A number that increases as the log grows.
         ///
-        /// It is written to the store after this file, so a log with a smaller stamp than the store's is an older copy.
+        /// Each new stamp is written to this file first, and then to the store. So a log whose stamp is smaller than
+        /// the store's is an outdated copy.
         package var stamp: Int64
-        /// The time before which all accepted samples are in the store, in milliseconds since the Unix epoch; 0 if
-        /// not known.
+        /// The time before which all accepted samples are in the store, in milliseconds since the Unix epoch; 0 if not
+        /// known.
         ///
-        /// It is written to the store before this file, so a store with an earlier time is an older copy. Only a
-        /// standalone `engram` sets it.
+        /// Each new time is written to the store first, and then to this file. So a store with an earlier time is an
+        /// outdated copy. Only a standalone `engram` sets it.
         package var storedThrough: Int64
 
         package init(isComplete: Bool, stamp: Int64 = 0, storedThrough: Int64 = 0) {
@@ -94,7 +96,7 @@ package final class LogIdentityFile: Sendable {
             .split(whereSeparator: \.isWhitespace).map(String.init)
     }
 
-    /// Nil if the file is damaged.
+    /// Parses the words of the file; nil if the file is damaged.
     private static func parse(_ words: [String]) -> (id: String, state: State)? {
         let numbers = words.count == 2 ? [0, 0] : words.dropFirst(2).map { Int64($0) }
         guard numbers.count == 2, let stamp = numbers[0], let stored = numbers[1], stamp < 1 << 62,

@@ -12,7 +12,7 @@ final class LogQueue: Sendable {
         case removeSegments(below: UInt64)
     }
 
-    /// Orders that are carried out together, and the sequence number of the last record among them.
+    /// A batch of tasks for the writing thread, and the sequence number of the last record in the batch.
     struct Work: Sendable {
         var orders: [Order]
         var lastSequence: UInt64
@@ -20,9 +20,9 @@ final class LogQueue: Sendable {
 
     private struct State {
         var segment: UInt64
-        /// Size of the current segment, including bytes that are not written yet.
+        /// The size in bytes of the current segment, including bytes that are not written yet.
         var segmentSize = SegmentHeader.size
-        /// Size of the series definitions in the current segment.
+        /// The size in bytes of the series definitions (the labels of series references) in the current segment.
         var definitionsSize = 0
         var orders: [Order] = []
         var waitingSize = 0
@@ -38,7 +38,7 @@ final class LogQueue: Sendable {
         var isAsleep = false
         /// Why records are not written any more; nil if they are.
         var failure: FileLogError?
-        /// Records that were lost in earlier failures, after which the log restarted.
+        /// The sequence numbers of the records that each earlier failure has lost, kept after the log has restarted.
         var lost: [(range: ClosedRange<UInt64>, failure: FileLogError)] = []
     }
 
@@ -61,9 +61,9 @@ final class LogQueue: Sendable {
     /// Small segments are preferable, because a segment can only be deleted as a whole. But if a segment held less than
     /// one scrape of all series, every scrape would repeat all definitions. This size is enough for 16 million series.
     private static let largestSegment = 64 << 30
-    /// How many failures are remembered.
+    /// The number of past failures that are remembered, so that tickets of the lost records can report them.
     ///
-    /// That is enough, because callers wait for their tickets soon after they append.
+    /// A few are enough, because callers wait for their tickets soon after they append.
     private static let rememberedFailures = 8
 
     init(firstSegment: UInt64, segmentCapacity: Int, maximumWaitingSize: Int) {
@@ -173,9 +173,9 @@ final class LogQueue: Sendable {
 
     // MARK: The thread that writes
 
-    /// Waits for orders and returns all of them.
+    /// Waits until the queue has tasks for the writing thread, and returns all of them.
     ///
-    /// - Returns: An empty list at the deadline; nil when the log is closed and all orders are done.
+    /// - Returns: A batch without tasks if the deadline passes; nil once the log is closed and all tasks are done.
     func take(until deadline: ContinuousClock.Instant?) -> Work? {
         while true {
             let (work, isClosing) = state.withLock { state in
@@ -201,7 +201,7 @@ final class LogQueue: Sendable {
         }
     }
 
-    /// Completes the waits for a record and all earlier ones.
+    /// Marks the records up to and including `sequence` as durable, and resumes the callers that wait for them.
     func complete(upTo sequence: UInt64) {
         let done = state.withLock { state -> [Waiter] in
             state.durable = max(state.durable, sequence)
@@ -213,7 +213,7 @@ final class LogQueue: Sendable {
         for waiter in done { waiter.continuation.resume() }
     }
 
-    /// Fails all waits, and all later ones, with an error.
+    /// Fails all callers that wait for a record, and all that do so later, with an error.
     func fail(_ error: FileLogError) {
         let failed = state.withLock { state -> [Waiter] in
             state.failure = state.failure ?? error

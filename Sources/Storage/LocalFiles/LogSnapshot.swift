@@ -3,7 +3,7 @@ internal import Glibc
 
 /// The files of a log, opened at one moment while another process may keep writing to them and deleting them.
 package struct LogSnapshot: ~Copyable {
-    /// An open file and its size; a segment ends with zeros, which later records overwrite.
+    /// An open file and its size; the size of a segment includes trailing zeros, which later records overwrite.
     package struct File: Sendable {
         package let name: String
         package let handle: Int32
@@ -11,7 +11,7 @@ package struct LogSnapshot: ~Copyable {
     }
 
     package private(set) var files: [File] = []
-    /// The segments and sizes that the open files must have.
+    /// The entries of the ``LogExtentFile``: the segments that must be among the open files, with their synced sizes.
     private var extent: [SegmentExtent] = []
 
     /// The maximum number of attempts to open all files; an attempt fails if a file is removed meanwhile.
@@ -49,7 +49,8 @@ package struct LogSnapshot: ~Copyable {
         return report
     }
 
-    /// - Returns: Whether all files are open.
+    /// - Returns: Whether all files were opened; false if one was deleted meanwhile, in which case all are closed
+    ///   again.
     private mutating func open(_ directory: String) throws(FileLogError) -> Bool {
         for name in try Self.names(in: directory) {
             let handle = Glibc.open(directory + "/" + name, O_RDONLY | O_CLOEXEC)

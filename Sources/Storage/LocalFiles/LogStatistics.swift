@@ -6,7 +6,7 @@ package struct LogStatistics: Sendable, Equatable {
     package var records = 0
     /// Bytes written, including frames.
     package var bytes = 0
-    /// Syncs of records, without those for new segments.
+    /// The number of syncs of records, not counting the syncs for starting a new segment.
     package var syncs = 0
     /// The number of failures that stopped the writing thread.
     package var failures = 0

@@ -1,9 +1,9 @@
 internal import WriteAheadLog
 
-/// The writing end of a log: carries out the orders of its queue, one batch after the other.
+/// Writes a log's segment files, by running the tasks of its ``LogQueue`` one batch after the other.
 ///
-/// All records that arrive while a batch is written and synced form the next batch. So the slower the disk is,
-/// the more records share a sync.
+/// All records that arrive while a batch is written and synced form the next batch. So the slower the disk is, the more
+/// records share a sync.
 struct LogWriter: ~Copyable {
     private let queue: LogQueue
     private let directory: LogDirectory
@@ -123,9 +123,9 @@ struct LogWriter: ~Copyable {
         directory.extent.noteSynced(file.size, calls)
     }
 
-    /// Deletes segments.
+    /// Deletes the segments whose removal the batch asks for.
     ///
-    /// If that fails, it is tried again next time; no record is affected.
+    /// If that fails, they are deleted with the next removal; no record is affected.
     private func remove(_ work: LogQueue.Work) {
         var bound: UInt64 = 0
         for case .removeSegments(let below) in work.orders { bound = max(bound, below) }

@@ -19,7 +19,7 @@ package enum LoggedSeries {
                 let range = TimeRange(start: time, end: time + 1)
                 times[fingerprint] = times[fingerprint]?.union(range) ?? range
             }
-            // The server will skip damaged records too.
+            // Ignore the report of damaged records, because the server's own replay will skip them too.
             _ = try LogReplay.run(
                 from: LogPosition(segment: segment, offset: 0),
                 of: directory,

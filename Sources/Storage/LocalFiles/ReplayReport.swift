@@ -5,7 +5,7 @@ package import WriteAheadLog
 package struct ReplayReport: Sendable, Equatable {
     package var segmentCount = 0
     package var recordCount = 0
-    /// Bytes of all segment files.
+    /// The total size in bytes of all segment files.
     package var byteCount = 0
     /// Parts that were skipped.
     package var damaged: [LogDamage] = []

@@ -9,9 +9,9 @@ struct SegmentFile: ~Copyable {
     ///
     /// The file may be longer; the rest is zeros.
     private(set) var size = SegmentHeader.size
-    /// Bytes reserved so far.
+    /// The number of bytes of disk space that are reserved for the file so far.
     private var capacity: Int
-    /// Bytes written so far, together with the zeros after them.
+    /// The offset up to which the file has been written, including the zeros written ahead of the records.
     private var filled = 0
     /// How many bytes are reserved at a time.
     private let step: Int
@@ -21,9 +21,9 @@ struct SegmentFile: ~Copyable {
 
     /// The maximum number of bytes that are reserved at a time, limited because a replay has to read the unused bytes.
     private static let largestStep = 16 << 20
-    /// How many zeros are written ahead.
+    /// The number of zero bytes that are written ahead of the records.
     ///
-    /// The first write to a reserved block changes file system metadata, which the next sync has to write too. A
+    /// The first write to a reserved disk block changes file system metadata, which the next sync has to write too. A
     /// sync takes half as long if the block was written before.
     private static let aheadSize = 1 << 20
     /// The buffer for one write of zeros.
@@ -36,7 +36,7 @@ struct SegmentFile: ~Copyable {
     ///
     /// Its header and its directory entry are durable on return.
     ///
-    /// - Parameter capacity: The size that the segment usually gets.
+    /// - Parameter capacity: The usual size in bytes of a full segment.
     static func create(
         number: UInt64,
         salt: UInt64,

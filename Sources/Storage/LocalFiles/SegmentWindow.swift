@@ -4,7 +4,7 @@ internal import Glibc
 ///
 /// A disk block that cannot be read is replaced by zeros and reported, so that the records around it are kept.
 struct SegmentWindow: ~Copyable {
-    /// Bytes of the file.
+    /// The size of the file in bytes.
     let size: Int
     /// The position of the window in the file.
     private(set) var base = 0
@@ -93,7 +93,7 @@ struct SegmentWindow: ~Copyable {
             readOnce(atMost: min(limit, end - offset))
             return
         }
-        // This also happens if the file has become shorter.
+        // The read has failed, or has returned nothing because the file has become shorter.
         unreadable.append((offset, size == 0 ? EIO : Int32(-size)))
         let zeros = min(limit, size == 0 ? limit : Self.blockSize)
         UnsafeMutableRawBufferPointer(rebasing: target[..<zeros])

@@ -2,7 +2,7 @@ import ClusterInterface
 import MetricsModel
 import StorageSchema
 
-/// The slabs and slices that hold the wanted bytes of some blocks, and the statements that read them.
+/// Works out which slices of slabs (rows of block bytes) hold the wanted ranges, and reads them in batches.
 struct BodyReading: Sendable {
     /// The maximum number of slices in one statement; each adds 56 bytes to its parameters.
     static let maximumSliceCount = 16_384
@@ -10,11 +10,11 @@ struct BodyReading: Sendable {
     let wanted: [BlockRead]
     /// The slices, in the order of the blocks and their ranges.
     let slices: [(read: Int, slice: SlabSlice)]
-    /// Ranges of `slices`; one statement reads each.
+    /// The index ranges of `slices` that are each read with one statement.
     let batches: [Range<Int>]
 
     /// - Parameters:
-    ///   - slabSize: Bytes of a full slab.
+    ///   - slabSize: The size in bytes of a full slab.
     ///   - maximumSize: The maximum number of bytes that one statement returns, unless a single slice is larger.
     /// - Throws: ``StoreError/missing(_:)`` for a range outside of its block.
     init(_ wanted: [BlockRead], slabSize: Int, maximumSize: Int) throws(StoreError) {

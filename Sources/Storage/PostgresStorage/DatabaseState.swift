@@ -15,7 +15,7 @@ struct DatabaseState {
     private var connectionCount = 0
     /// When any connection last received a response.
     private var lastAnswer: Instant?
-    /// The start time of each pending wait for a response that a healthy database would send at once, by wait ID.
+    /// The start time of each wait in progress, by wait ID; only responses that a healthy database sends at once count.
     private var waits: [Int: Instant] = [:]
     private var lastWaitID = 0
     private var isRecovering = false
@@ -51,9 +51,9 @@ struct DatabaseState {
         attempts = 0
     }
 
-    /// Notes that a connection could not be opened, or that no transaction could begin on it.
+    /// Records that a connection could not be opened, or that no transaction could begin on it.
     ///
-    /// This is an outage if there is no other connection, or if the others get no answers either.
+    /// This begins an outage if there is no other connection, or if the other connections get no responses either.
     mutating func attemptFailed(_ cause: String, at now: Instant) {
         guard outage != nil || connectionCount == 0 || isSilent(at: now) else { return }
         beginOutage(cause)
@@ -66,7 +66,7 @@ struct DatabaseState {
         }
     }
 
-    /// When an outage begins if no response arrives; nil if no thread waits for one.
+    /// The time at which an outage will begin unless a response arrives; nil if no thread is waiting for a response.
     var silenceLimit: Instant? {
         guard let oldest = waits.values.min() else { return nil }
         return max(oldest, lastAnswer ?? oldest) + answerTimeout

@@ -8,7 +8,7 @@ internal import StorageSchema
 internal import Synchronization
 internal import Telemetry
 
-/// Saves the position of the PostgreSQL server, and looks for a server that has replaced the one in use.
+/// Saves the ``ServerPosition`` of the PostgreSQL server in use, and checks whether another server has replaced it.
 package final class FailoverWatch: Service {
     private let store: PostgresStore
     private let file: PositionFile?

@@ -8,7 +8,7 @@ struct PostgresBodies: BlockBodies {
 
     let store: PostgresStore
 
-    /// Bytes of a full slab, as `0001_blocks.postgres.sql` requires.
+    /// The size in bytes of a full slab (one row of a block's bytes), as `0001_blocks.postgres.sql` requires.
     private static let slabSize = 1 << 20
 
     func put<Value>(
@@ -19,7 +19,8 @@ struct PostgresBodies: BlockBodies {
         // Create the partition in a separate transaction, because its lock makes other flushes wait.
         try await store.write(.cluster) { try Self.ensurePartition(for: start, $0) }
         return try await transaction { connection in
-            // Maintenance may have dropped the empty partition since. The lock prevents that until the commit.
+            // Maintenance may have dropped the empty partition in the meantime, so create it again if needed. The lock
+            // keeps it from being dropped before the commit.
             try connection.run("lock table only block_pages in row exclusive mode")
             try Self.ensurePartition(for: start, connection)
             try Self.insert(block, connection)

@@ -13,9 +13,9 @@ extension PostgresConnection {
 
     /// Runs statements, and reads the term of the server in the same round trip.
     ///
-    /// - Parameter script: Empty, or statements that each end with a semicolon.
-    /// - Throws: Also if the server is read-only. Such a server may have been replaced, so it is not used for reads
-    ///   either.
+    /// - Parameter script: The statements to run, each ending with a semicolon; it may be empty.
+    /// - Throws: If a statement fails, or if the server is read-only and the URL does not allow a standby. A read-only
+    ///   server may have been replaced, so it is not used for reads either.
     func readTerm(after script: String, within limit: Duration) throws(StoreError) -> String {
         let row = try firstRow(of: script + Self.termQuery, within: limit)
         guard row.count == 2 else { throw .corrupt("the server has not told its term") }
@@ -50,7 +50,7 @@ extension PostgresConnection {
         )
     }
 
-    /// - Returns: No columns if the server refuses the statement.
+    /// - Returns: The columns of the first row; empty if the server refuses the statement.
     private func firstRowIfAllowed(
         of script: String,
         within limit: Duration

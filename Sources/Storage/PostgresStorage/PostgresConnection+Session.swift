@@ -20,7 +20,8 @@ extension PostgresConnection {
 
     /// Prepares a new session.
     ///
-    /// - Throws: If the server does not answer. Some proxies refuse the settings, which does no harm.
+    /// - Throws: If the server does not answer. A refusal of the session settings, as by some proxies, is harmless and
+    ///   is ignored.
     func prepareSession(within limit: Duration) throws(StoreError) {
         do {
             try run(Self.settingsOfSession, within: limit)

@@ -64,7 +64,7 @@ package final class PostgresConnection {
         guard PQstatus(connection) == CONNECTION_OK else {
             throw StoreError(connecting: lastMessage)
         }
-        // Otherwise sending would wait without a deadline.
+        // Use non-blocking mode, because sending would otherwise wait without a deadline.
         PQsetnonblocking(connection, 1)
         // Discard notices, which are meant for interactive use.
         PQsetNoticeProcessor(connection, { _, _ in }, nil)
@@ -128,7 +128,7 @@ package final class PostgresConnection {
             let hasValue = parameter.append(to: &buffer)
             ranges.append(hasValue ? start..<buffer.count : nil)
         }
-        // Ensures that an empty last value has an address too; a null pointer means null.
+        // Add a byte so that even an empty last value has an address; libpq would take a null pointer as SQL NULL.
         buffer.append(0)
         let sent = buffer.withUnsafeBytes { bytes in
             PQsendQueryParams(
@@ -220,9 +220,9 @@ package final class PostgresConnection {
         guard PQconsumeInput(connection) == 1 else { throw .unavailable(lastMessage) }
     }
 
-    /// Waits for the socket.
+    /// Waits until the socket is ready for `events`, but no longer than `pause`.
     ///
-    /// - Returns: Whether it is ready; false after the pause.
+    /// - Returns: Whether the socket is ready.
     @discardableResult
     private func wait(
         for events: Int32,

@@ -98,7 +98,7 @@ private struct BinaryReader {
     }
 
     mutating func text(count: Int) throws -> String {
-        // Null has the size -1.
+        // A NULL element has the size -1, and is refused here too.
         guard count >= 0, count <= bytes.count - offset else { throw wrongSize }
         defer { offset += count }
         let part = UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + count])

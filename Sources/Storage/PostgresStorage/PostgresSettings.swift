@@ -20,7 +20,7 @@ package struct PostgresSettings: Sendable {
     ///
     /// Sessions that an earlier process of this name has left are closed.
     package var clientName = ""
-    /// The newest position that an earlier run of this process knew; older servers are not used.
+    /// The newest server position that an earlier run of this process knew; servers at an older position are not used.
     package var knownPosition: ServerPosition?
     /// Returns the current credentials for each new connection.
     ///

@@ -4,7 +4,9 @@ import StorageSchema
 
 /// The tables `store_terms` and `unchecked_ingesters`.
 extension PostgresStore: StoreHistory {
-    /// The name of the lock for changes to both tables; advancing the progress and recording a check do not take it.
+    /// The name of the lock for changes to `store_terms` and `unchecked_ingesters`.
+    ///
+    /// It is not taken to advance a term's progress, or to record that an ingester has been checked.
     private static let historyLock = "store terms"
     static let now = SQLStatement.milliseconds(of: "clock_timestamp()")
 
@@ -144,7 +146,8 @@ extension PostgresStore: StoreHistory {
             try connection.execute(
                 "update store_terms set restored_at = \(Self.now) where term = \(connection.term)"
             )
-            // The operator knows that the database was rolled back, and the restore deals with absent ingesters.
+            // Clear `is_doubtful`: the operator knows that the database was rolled back, and the restore deals with
+            // absent ingesters.
             try connection.execute("update unchecked_ingesters set is_doubtful = false")
             // Keep the data losses recorded for the withdrawn requests, because they may have been merged with real
             // losses.
@@ -156,9 +159,9 @@ extension PostgresStore: StoreHistory {
 
     /// Records a possible data loss for each deletion request whose progress may be among the commits that were lost.
     ///
-    /// If the record of a request's flush is lost, samples written after that flush can no longer be told from older
-    /// samples, so they may be deleted too. All requests newer than the oldest pending request are included, because
-    /// they also apply to the blocks that ingesters store again after a rollback.
+    /// The ingesters flush for each request. If the record of that flush is lost, samples written after the flush
+    /// cannot be told from older samples, so they may be deleted too. All requests newer than the oldest pending
+    /// request are included, because they also apply to the blocks that ingesters store again after a rollback.
     private static func recordInterruptedDeletions(_ connection: PostgresConnection) throws {
         let losses = try connection.query(
             """
@@ -173,9 +176,10 @@ extension PostgresStore: StoreHistory {
         for loss in losses { try record(loss, isNew: true, connection) }
     }
 
-    /// Records the current term, and marks the ingesters on the ring at the end of the previous term as unchecked.
+    /// Records the current term, and marks as unchecked the ingesters that were on the ring when the previous term
+    /// ended.
     ///
-    /// An ingester that seems dead is marked too, because its return and its flushes may be among the lost commits.
+    /// An ingester that seems dead is marked too, because it may have come back and flushed in commits that were lost.
     ///
     /// - Returns: false if the term was already recorded.
     @discardableResult

@@ -2,7 +2,7 @@ internal import ClusterInterface
 import Dispatch
 package import StorageSchema
 
-/// The servers of the URL.
+/// Probes and chooses among the servers that the store's URL lists.
 extension PostgresStore: ReplicatedStore, PositionExchange {
     /// The newest position that this process knows; see ``PostgresSettings/knownPosition``.
     package var position: ServerPosition? { database.withChoice { $0.position } }
@@ -13,7 +13,7 @@ extension PostgresStore: ReplicatedStore, PositionExchange {
         if let told = ServerPosition(positionText) { database.learn(told) }
     }
 
-    /// Surveys the servers, and switches to one that has replaced the server in use.
+    /// Probes all servers of the URL, and switches servers if one of them has replaced the server in use.
     package func survey() async -> ServerSurvey {
         guard search.addresses.count > 1 else { return ServerSurvey() }
         let (servers, silent) = await withCheckedContinuation { continuation in

@@ -17,7 +17,7 @@ package final class PostgresStore: SQLStore, RoleStore {
     let search: ServerSearch
     private let pool: BlockingPool<PostgresWorker>
 
-    /// Opens no connection yet.
+    /// Creates the store without opening a connection.
     ///
     /// - Parameter url: A libpq connection URI.
     package init(
@@ -72,7 +72,8 @@ package final class PostgresStore: SQLStore, RoleStore {
                 return database.silenceLimit
             }
             if let outage = database.outage { throw outage }
-            // A wait that begins after now cannot start an outage sooner than `answerTimeout` from now.
+            // Without a wait in progress, check again after `answerTimeout`: a wait that begins later cannot start an
+            // outage any sooner.
             let next = silenceLimit ?? ContinuousClock.now + settings.answerTimeout
             try await Task.sleep(until: min(next, end), clock: .continuous)
         }

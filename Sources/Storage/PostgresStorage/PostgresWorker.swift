@@ -19,7 +19,8 @@ final class PostgresWorker {
 
     /// The longest time that a process may pause within a transaction.
     ///
-    /// After this time the server releases the locks of a stalled process, for which a retried flush has to wait.
+    /// After this time the server releases the locks of a stalled process. A flush that is retried has to wait for
+    /// those locks.
     private static let longestPause: Duration = .seconds(15)
 
     /// The maximum number of new connections to try if each finds that the server's term has just changed.
@@ -49,7 +50,8 @@ final class PostgresWorker {
         let wait = database.withLock { $0.beginWait(at: .now) }
         defer { database.withLock { $0.endWait(wait) } }
         do throws(StoreError) {
-            // The connection may have died while it was idle. Nothing was done yet, so another one can take over.
+            // Try the open connection first. If it has died while idle, nothing has been done yet, so a new connection
+            // can take over.
             guard !beginOnOpenConnection(scope, readOnly: readOnly) else { return }
             for _ in 0..<Self.maximumAttempts {
                 if let outage = database.outage { throw outage }
@@ -100,7 +102,7 @@ final class PostgresWorker {
     }
 
     private func rollBack() {
-        // Closing the connection also rolls back.
+        // If the rollback cannot be run, close the connection, which also rolls back.
         guard let connection, connection.isAlive,
             (try? connection.run("rollback", within: settings.answerTimeout)) != nil
         else {
@@ -134,7 +136,8 @@ final class PostgresWorker {
         return connection
     }
 
-    /// - Returns: false if the connection reports another term than the server in use.
+    /// - Returns: Whether the transaction may proceed; false if the term that the connection reports differs from that
+    ///   of the server in use.
     private func begin(
         _ scope: RowScope,
         readOnly: Bool,

@@ -5,7 +5,7 @@ struct ServerAddress: Sendable {
     /// Options of libpq; a later one overrides an earlier one of the same name.
     let options: [(name: String, value: String)]
 
-    /// The options that have an entry for each server.
+    /// The libpq options whose value is a comma-separated list with one entry for each server.
     private static let lists = ["host", "hostaddr", "port"]
 
     /// The servers of a URL in its order; nil if libpq does not understand it.
@@ -50,7 +50,7 @@ struct ServerAddress: Sendable {
         return value("port").map { "\(host):\($0)" } ?? host
     }
 
-    /// Whether the URL asks for a server that need not accept writes.
+    /// Whether the URL's `target_session_attrs` allows a server that does not accept writes.
     var allowsStandby: Bool {
         !["read-write", "primary"].contains(value("target_session_attrs") ?? "read-write")
     }

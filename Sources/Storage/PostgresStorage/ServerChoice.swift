@@ -7,7 +7,7 @@ struct ServerChoice {
         /// The server's index in the URL.
         var index: Int
         var name: String
-        /// See ``StoreHistory``.
+        /// The server's term, which identifies one run of it on one copy of the data; see ``StoreHistory``.
         var term: String
         /// The server's last restore and timeline in the history of its database; nil if it does not report them.
         var position: ServerPosition?
@@ -26,9 +26,9 @@ struct ServerChoice {
         return [first] + (0..<count).filter { $0 != first }
     }
 
-    /// Uses a server from now on.
+    /// Makes `server` the server in use.
     ///
-    /// - Throws: If it is older than one that was used before.
+    /// - Throws: If its position is older than the newest known ``position``.
     mutating func use(_ server: Server) throws(StoreError) {
         if let position, let found = server.position, found.isOlder(than: position) {
             let reason =

@@ -2,7 +2,7 @@
 package struct ServerPosition: Sendable, Equatable, LosslessStringConvertible {
     /// An identifier without spaces that a database shares with its standbys and base backups.
     var origin: String
-    /// When an operator last declared a restored state authoritative, in milliseconds; 0 if none has.
+    /// When an operator last declared a restored state authoritative, in milliseconds since the Unix epoch; 0 if never.
     var restoredAt: Int64
     /// PostgreSQL's timeline, which grows with every promotion.
     var timeline: Int64

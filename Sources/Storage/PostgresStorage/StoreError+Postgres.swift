@@ -26,7 +26,7 @@ extension StoreError {
         self = hasAnswered && !isStartingOrStopping ? .refused(message) : .unavailable(message)
     }
 
-    /// The description without its prefix about an unresponsive store.
+    /// The cause of an `unavailable` error without the usual prefix; for other errors, the whole description.
     var cause: String {
         guard case .unavailable(let cause) = self else { return description }
         return cause

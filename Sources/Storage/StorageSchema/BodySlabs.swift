@@ -4,9 +4,9 @@ package import ClusterInterface
 ///
 /// Slab n starts at byte `n * slabSize`. All but the last slab are full.
 package struct BodySlabs: Sendable, Equatable {
-    /// Bytes of the body.
+    /// The size of the body in bytes.
     package let size: Int
-    /// Bytes of a full slab.
+    /// The size of a full slab in bytes.
     package let slabSize: Int
 
     package init(size: Int, slabSize: Int) {
@@ -15,7 +15,7 @@ package struct BodySlabs: Sendable, Equatable {
         self.slabSize = slabSize
     }
 
-    /// The bytes of each slab, in order; none for an empty body.
+    /// The byte range of each slab within the body, in order; empty for an empty body.
     package var slabs: [Range<Int>] {
         stride(from: 0, to: size, by: slabSize).map { $0..<min($0 + slabSize, size) }
     }

@@ -1,4 +1,4 @@
-/// A database server, as the role of this process sees it.
+/// Facts about a PostgreSQL server, and about the privileges of the database role that this process uses.
 package struct DatabaseServer: Sendable, Equatable {
     package var role: String
     /// Whether row-level security does not apply to the role, as for a superuser.
@@ -11,7 +11,7 @@ package struct DatabaseServer: Sendable, Equatable {
     package var forbiddenTables: [String]
     /// Sessions of all clients, in all databases.
     package var connectionCount: Int
-    /// Largest number of sessions of roles that are not superusers.
+    /// The maximum number of sessions that the server allows for roles that are not superusers.
     package var connectionLimit: Int
 
     package init(

@@ -10,13 +10,14 @@ package struct FlushRequests: Sendable {
     /// The error for an unconfirmed flush: ingesters may still hold samples of the tenant.
     package struct Failure: Error, CustomStringConvertible {
         package let description: String
-        /// Whether the unflushed samples can only be in the log of a single `engram` that is not running.
+        /// Whether the only place that can hold the unflushed samples is the log of a standalone `engram` that is not
+        /// running.
         package var isSingleStopped = false
     }
 
     static let leasePrefix = "flushes/"
     private static let success = "flushed"
-    /// The polling intervals: of an idle server, and of both sides while a request is in progress.
+    /// The polling intervals: `idle` for a server without requests, `busy` for command and server during a request.
     package static let intervals = (idle: Duration.seconds(2), busy: Duration.milliseconds(100))
     private static let acceptanceTime = Duration.seconds(10)
     private static let flushTime = Duration.seconds(300)

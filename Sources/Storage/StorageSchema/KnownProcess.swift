@@ -11,12 +11,12 @@ package struct KnownProcess: Sendable, Hashable {
         package var leasePrefix: String { KnownProcess.leasePrefix + rawValue + "/" }
     }
 
-    /// The tenant of these leases; they concern all tenants, but every lease has one.
+    /// The tenant under which process leases are stored; they belong to no tenant, but every lease needs one.
     package static let leaseTenant = TenantID.anonymous
     static let leasePrefix = "processes/"
 
     package var role: Role
-    /// `HOST:PORT` of its HTTP server; a process of an earlier version may have a wildcard as its host.
+    /// The `HOST:PORT` of the process's HTTP server; with an earlier version of Engram, the host may be a wildcard.
     package var address: String
     /// `http` or `https`; nil for a process of an earlier version.
     package var scheme: String?
@@ -29,13 +29,13 @@ package struct KnownProcess: Sendable, Hashable {
 }
 
 extension SQLStore {
-    /// The distributors and queriers, by role and address.
+    /// Returns the running distributors and queriers, sorted by role and address.
     ///
-    /// Each holds a lease whose holder is its URL. Processes of earlier versions hold none, and are found by their
-    /// heartbeats as distributors or by their leases as rule workers. A process that was killed stays in the list until
-    /// its lease ends, even if its successor is listed with the same address.
+    /// Each of them holds a lease with its URL as the holder's name. Processes of earlier Engram versions hold no such
+    /// lease; they are found by their heartbeats as distributors, or by their leases as rule workers. A process that
+    /// was killed stays in the list until its lease ends, even if its successor is listed with the same address.
     ///
-    /// - Parameter heartbeatTimeout: Distributors without a heartbeat for longer are omitted.
+    /// - Parameter heartbeatTimeout: Distributors that have sent no heartbeat for longer than this are omitted.
     package func knownProcesses(heartbeatTimeout: Duration) async throws -> [KnownProcess] {
         try await read(.allTenants) { connection in
             func holders(_ prefix: String) throws -> [String] {

@@ -13,7 +13,8 @@ struct KnownTokens {
 
     private var entries: [String: Entry] = [:]
 
-    /// The tokens of a row that was read without them; nil if they have to be read.
+    /// Returns the cached tokens for a member whose row was read without them; nil if they must be read from the
+    /// database.
     func tokens(of row: RingMember) -> [UInt32]? {
         guard row.state != .pending, let entry = entries[row.instance], entry.epoch == row.epoch
         else { return nil }

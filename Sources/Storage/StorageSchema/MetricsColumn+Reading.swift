@@ -95,7 +95,7 @@ extension MetricsColumn {
             case "r": bytes.append(13)
             case "u":
                 let digits = text[offset..<min(offset + 4, text.count)]
-                // Only control characters are escaped this way.
+                // Only control characters are expected in `\u` escapes, so any other code is an error.
                 guard digits.count == 4,
                     let code = UInt8(String(decoding: digits, as: UTF8.self), radix: 16),
                     code < 0x20

@@ -17,8 +17,8 @@ package struct MigrationPlan: Sendable, Equatable {
     /// The migrations to apply, in order; empty if the schema is current.
     package var pending: [Migration]
 
-    /// - Throws: ``StoreError/schemaMismatch(found:needed:)`` if the database is newer, and
-    ///   ``StoreError/corrupt(_:)`` if a migration is missing between others or had a different text.
+    /// - Throws: ``StoreError/schemaMismatch(found:needed:)`` if the database is newer. ``StoreError/corrupt(_:)`` if
+    ///   the applied migrations have a gap, or if one of them had a different text than the shipped one.
     package init(applied: [AppliedMigration], shipped: [Migration]) throws(StoreError) {
         for (index, record) in applied.sorted(by: { $0.version < $1.version }).enumerated() {
             guard record.version == index + 1 else {

@@ -2,7 +2,7 @@ package import ClusterInterface
 internal import MetricsModel
 
 extension NewBlock {
-    /// Throws if the record does not fit the body.
+    /// Throws if the block's catalog record is inconsistent with its bytes.
     ///
     /// - Throws: ``StoreError/corrupt(_:)``.
     package func requireSoundness() throws(StoreError) {

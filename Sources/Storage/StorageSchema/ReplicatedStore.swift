@@ -3,7 +3,7 @@ package protocol ReplicatedStore: Sendable {
     /// Probes all servers of the URL; the result is empty if the URL names only one server.
     func survey() async -> ServerSurvey
 
-    /// How safe a commit on the server in use is.
+    /// Reads the settings and standbys of the server in use that decide which failures a commit survives.
     func durability() async throws -> Durability
 }
 
@@ -22,9 +22,9 @@ package struct ServerSurvey: Sendable, Equatable {
 
 /// The settings and standbys that decide which failures a commit survives.
 package struct Durability: Sendable, Equatable {
-    /// The setting `fsync`.
+    /// Whether PostgreSQL's setting `fsync` is on.
     package var syncsToDisk: Bool
-    /// Standbys and other receivers of the server's log that are connected.
+    /// The number of connected standbys and other receivers of the server's write-ahead log.
     package var standbyCount: Int
     /// Whether a commit waits for a standby.
     package var waitsForStandby: Bool

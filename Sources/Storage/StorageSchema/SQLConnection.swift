@@ -21,7 +21,7 @@ package protocol SQLConnection {
     /// Runs any number of statements without parameters.
     func run(_ script: String) throws
 
-    /// Raises all sequences above the numbers that are stored, or that a failover may have lost.
+    /// Advances all SQL sequences past the stored numbers, and past numbers whose use a failover may have lost.
     func raiseSequences() throws
 }
 
@@ -31,7 +31,7 @@ package protocol SQLConnection {
 ///
 /// All methods throw ``StoreError/corrupt(_:)`` if the value has another type.
 package protocol SQLRow {
-    /// nil for null.
+    /// Reads an integer; nil if the value is NULL.
     func optionalInteger(_ column: Int) throws -> Int64?
     func text(_ column: Int) throws -> String
     func id(_ column: Int) throws -> BlockID

@@ -26,7 +26,7 @@ extension SQLStatement {
         ago(milliseconds: milliseconds(duration))
     }
 
-    /// The time after a duration, in the database's time type.
+    /// The current time plus a duration, in the database's time type.
     package static func fromNow(_ duration: Duration) -> SQLStatement {
         "\(now) + \(milliseconds(duration))\(perMillisecond)"
     }
@@ -55,7 +55,7 @@ extension SQLStatement {
     /// Locks the selected rows, and skips those that another transaction has locked.
     package static let forUpdateSkipLocked = either(postgres: "for update skip locked", sqlite: "")
 
-    /// Returns a row if the table exists.
+    /// A query that returns a row if the table exists.
     static func find(table: String) -> SQLStatement {
         either(
             postgres: "select 1 where to_regclass('\(table)') is not null",
@@ -68,7 +68,7 @@ extension SQLStatement {
     }
 }
 
-/// A number that only grows, even if the rows that have it are deleted.
+/// A counter that never goes back, even if the rows that use its numbers are deleted.
 package enum SQLCounter: String, CaseIterable, Sendable {
     case leaseEpochs = "lease_epochs"
     case electionVersions = "ha_election_versions"

@@ -92,22 +92,23 @@ package struct SQLStatement: ExpressibleByStringInterpolation, Sendable {
     }
 }
 
-/// A value of a statement.
+/// A parameter value of a statement.
 ///
-/// Each database has its own type for it.
+/// Each database has its own SQL type for each case.
 package enum SQLValue: Sendable {
-    /// `bigint`, `integer`.
+    /// A `bigint` in PostgreSQL, an `integer` in SQLite.
     case integer(Int64?)
     case text(String)
-    /// `bytea`, `blob`.
+    /// A `bytea` in PostgreSQL, a `blob` in SQLite.
     case bytes(ArraySlice<UInt8>)
-    /// `uuid`; a `blob` of 16 bytes, the most significant first.
+    /// A `uuid` in PostgreSQL; in SQLite, a `blob` of 16 bytes, the most significant first.
     case id(BlockID)
-    /// `jsonb`, `text`.
+    /// A `jsonb` in PostgreSQL, a `text` in SQLite.
     case json(String)
-    /// `text[]`; a `text` with one string per line, so the strings must not have line breaks.
+    /// A `text[]` in PostgreSQL; in SQLite, a `text` with one string per line, so the strings must not have line
+    /// breaks.
     case texts([String])
-    /// `bigint[]`; a `blob` with 4 bytes for each, the most significant first.
+    /// A `bigint[]` in PostgreSQL; in SQLite, a `blob` with 4 bytes for each token, the most significant first.
     case tokens([UInt32])
 }
 

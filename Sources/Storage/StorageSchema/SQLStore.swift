@@ -51,7 +51,7 @@ package enum RowScope: Sendable {
 package final class StoreMemory: Sendable {
     /// Whether the schema is known to be current.
     let isSchemaCurrent = Atomic(false)
-    /// Whether this process migrates an old schema.
+    /// Whether this process is going to migrate the schema if it is old.
     let isMigrationExpected = Atomic(false)
     let knownTokens = Mutex(KnownTokens())
     /// The bucket that holds the bytes of moved blocks.

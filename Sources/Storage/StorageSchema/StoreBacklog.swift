@@ -1,7 +1,7 @@
 package import ClusterInterface
 package import MetricsModel
 
-/// Work that a running compactor would have done long ago.
+/// The overdue work in a store, which a running compactor would have done long ago.
 package struct StoreBacklog: Sendable, Equatable {
     /// A deletion request that is still not processed.
     package struct Deletion: Sendable, Equatable {
@@ -23,7 +23,7 @@ package struct StoreBacklog: Sendable, Equatable {
     package var unmergedDays = 0
     /// The earliest day with unmerged blocks, in days since 1970-01-01; nil if there is none.
     package var firstUnmergedDay: Int64?
-    /// Replaced and expired blocks that are still stored.
+    /// The number of replaced and expired blocks that are still stored.
     package var unremovedBlocks = 0
     /// The overdue deletion requests, oldest first.
     package var deletions: [Deletion] = []

@@ -1,8 +1,8 @@
 /// The space that the bytes of blocks take in PostgreSQL.
 package struct StoreSpace: Sendable, Equatable {
-    /// Bytes of the blocks that are not in a bucket, live or retired.
+    /// The total size in bytes of the live and retired blocks that are not in a bucket.
     package var blockSize: Int
-    /// Bytes of all partitions of `block_pages`, with their indexes.
+    /// The total size in bytes of all partitions of `block_pages`, with their indexes.
     package var tableSize: Int
     /// Whether the partitions are in a logical replication publication, in which case they are not shrunk.
     package var isPublished: Bool
@@ -15,7 +15,7 @@ package struct StoreSpace: Sendable, Equatable {
 }
 
 extension SQLStore {
-    /// nil for SQLite, whose file shrinks as a whole.
+    /// Measures the space that blocks take in PostgreSQL; nil for SQLite, whose file shrinks as a whole.
     package func space() async throws -> StoreSpace? {
         try await read(.allTenants) { connection in
             guard connection.dialect == .postgres else { return nil }

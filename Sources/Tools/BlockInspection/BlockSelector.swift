@@ -3,7 +3,7 @@ package import MetricsModel
 
 /// Selects blocks of a store.
 package struct BlockSelector: Sendable, Equatable {
-    /// nil selects all tenants.
+    /// The tenant whose blocks are selected; nil selects all tenants.
     package var tenant: TenantID?
     /// The first digits of the block's hexadecimal name; nil selects all blocks.
     package var block: String?

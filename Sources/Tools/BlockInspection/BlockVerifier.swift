@@ -8,7 +8,7 @@ package struct BlockVerifier: Sendable {
     package struct Progress: Sendable, Equatable {
         package var blockCount: Int
         package var verifiedBlocks = 0
-        /// Size in bytes of all blocks.
+        /// The total size in bytes of all blocks to verify.
         package var size: Int
         package var verifiedSize = 0
 
@@ -87,7 +87,7 @@ package struct BlockVerifier: Sendable {
             .allSatisfy { $0.id != block.id }
     }
 
-    /// A block during its verification.
+    /// The state of one block's verification, which proceeds in steps.
     private struct Step: Sendable {
         let block: BlockRecord
         var verification: BlockVerification
@@ -119,7 +119,7 @@ package struct BlockVerifier: Sendable {
         return next
     }
 
-    /// Reads all ranges at once; if that fails, reads each one that can be read.
+    /// Reads all ranges with one call; if that fails, reads them one by one to get those that are readable.
     private static func read(
         _ ranges: [Range<Int>],
         of block: BlockRecord,
@@ -160,7 +160,7 @@ package struct BlockVerifier: Sendable {
 }
 
 extension StoreError {
-    /// Whether the error comes from the stored bytes rather than from the store.
+    /// Whether the error means that the stored bytes are missing or corrupt, rather than that the store has failed.
     fileprivate var isOfBytes: Bool {
         switch self {
         case .missing, .corrupt: true

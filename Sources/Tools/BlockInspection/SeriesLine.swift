@@ -6,7 +6,7 @@ internal import MetricsModel
 /// timestamps if they are known, `histograms` holds histograms. NaN and infinities are strings, a stale marker is
 /// `"stale"`.
 enum SeriesLine {
-    /// nil if the series has no samples in the range.
+    /// Formats one series as a line of JSON; nil if it has no samples in the range.
     static func json(_ labels: Labels, _ samples: SampleColumns, in range: TimeRange) -> String? {
         let floats = samples.timestamps.indices.filter { range.contains(samples.timestamps[$0]) }
         let histograms = samples.histograms.timestamps.indices.filter {

@@ -17,7 +17,7 @@ package enum UTCTime {
             + "Z"
     }
 
-    /// Milliseconds since the Unix epoch, from seconds, a date, or a date with a time.
+    /// Parses Unix seconds, a date, or a date with a time, and returns milliseconds since the Unix epoch.
     ///
     /// A time without a zone is in UTC. The result is nil for a day or an hour that does not exist.
     package static func milliseconds(_ text: String) -> Int64? {

@@ -18,7 +18,7 @@ package struct CapacityModel: Sendable, Equatable {
         self.figures = figures
     }
 
-    /// Samples a second that ingesters receive, each copy counted.
+    /// The number of samples per second that all ingesters receive together, counting each replica.
     package var copiesPerSecond: Double { load.samplesPerSecond * Double(load.replicationFactor) }
 
     // MARK: Distributors
@@ -33,7 +33,9 @@ package struct CapacityModel: Sendable, Equatable {
     /// The number of distributors: at least two, so that one can fail.
     package var distributors: Int { max(2, count(distributorCores / sizes.coresPerProcess)) }
 
-    /// The memory in bytes of one distributor's known series, assuming each client stays with one distributor.
+    /// The memory in bytes that one distributor needs to remember the series that it has seen.
+    ///
+    /// The estimate assumes that each client always sends to the same distributor.
     package var distributorMemory: Double {
         load.activeSeries / Double(distributors) * figures.knownSeriesBytes
     }
@@ -53,7 +55,7 @@ package struct CapacityModel: Sendable, Equatable {
         return (taken + stored) / sizes.utilization
     }
 
-    /// Bytes of one ingester's memory at the end of a time window.
+    /// The memory in bytes that one ingester needs at the end of a time window.
     package var ingesterMemory: Double {
         let series = load.activeSeries * Double(load.replicationFactor) / Double(ingesters)
         let samples = sizes.window / load.scrapeInterval
@@ -102,13 +104,15 @@ package struct CapacityModel: Sendable, Equatable {
         load.samplesPerSecond * figures.mergedBytesPerSample * 86_400 * load.retentionDays
     }
 
-    /// Flushed blocks a second: one for each tenant and time window from each ingester that holds series of the tenant.
+    /// The number of blocks flushed per second.
+    ///
+    /// In each time window, every ingester flushes one block for each tenant whose series it holds.
     package var blocksPerSecond: Double {
         let shard = min(load.shardSize ?? .infinity, Double(ingesters))
         return load.tenants * shard / sizes.window
     }
 
-    /// Bytes a second that all processes read to follow the ring.
+    /// The bytes per second that all processes together read when they poll the ring.
     package var polledBytes: Double { polls * figures.bytesPerPoll }
 
     package var storeCores: Double {
@@ -119,7 +123,7 @@ package struct CapacityModel: Sendable, Equatable {
         return (stored + ring) / sizes.utilization
     }
 
-    /// Reads of the ring a second, by all processes.
+    /// The number of times per second that all processes together poll the ring.
     private var polls: Double {
         Double(distributors + ingesters + queriers) / sizes.ringPollInterval
     }

@@ -32,7 +32,7 @@ package struct MeasuredFigures: Sendable, Equatable {
     package var seriesBytes = 757.0
     /// Bytes of a sample in an ingester's memory.
     package var sampleBytesInMemory = 1.51
-    /// Bytes of a distributor's memory for each series that it knows.
+    /// The bytes of memory that a distributor needs for each series that it remembers.
     package var knownSeriesBytes = 43.0
 
     /// Bytes that a process reads from the database when it polls a ring that has not changed.

@@ -4,8 +4,8 @@ internal import Settings
 
 /// The flags that configure the server and its store, `--section-some-key VALUE`.
 ///
-/// ``separated(from:)`` puts them behind a `--`, so that the parser does not change them and the configuration can
-/// check them. The options here are only for help texts and completion.
+/// ``separated(from:)`` puts them behind a `--`, so that the argument parser passes them on unchanged for
+/// ``Configuration`` to check. The options declared here are only for help texts and shell completion.
 struct ConfigurationFlags: ParsableArguments {
     @Option(
         help: ArgumentHelp("A YAML file with keys of the configuration.", valueName: "file"),

@@ -57,10 +57,10 @@ package struct EngramCommand: AsyncParsableCommand {
         }
     }
 
-    /// The arguments in the order that the parser needs: flags of the configuration follow a `--`, for
-    /// ``ConfigurationFlags``.
+    /// Reorders the arguments for the parser, so that configuration flags follow a `--`; see ``ConfigurationFlags``.
     ///
-    /// - Throws: A `ValidationError` if the first word is not a command, and a `CleanExit` with the text of `engram help`.
+    /// - Throws: A `ValidationError` if the first word is not a command, and a `CleanExit` with the text of `engram
+    ///   help`.
     static func arranged(
         _ arguments: [String],
         installed: InstalledConfiguration? = nil
@@ -108,7 +108,7 @@ package struct EngramCommand: AsyncParsableCommand {
         ["tenants", "overrides"],
     ]
 
-    /// The command that the words before the first option name.
+    /// Finds the command that is named by the words before the first option.
     ///
     /// - Throws: A `ValidationError` that lists the commands, if a word is not a command.
     static func command(namedBy words: [String]) throws -> any ParsableCommand.Type {

@@ -149,7 +149,7 @@ extension SQLObjectCatalog {
             values (\(key), \(block.tenant), \(block.range.start), \(block.range.end), 'uploading', \(.now))
             """
         )
-        // Mark the object as seen, so that a running sweep need not check whether it is missing.
+        // Record the object as seen by the current sweep, so that a running sweep need not check whether it is missing.
         try connection.execute(
             "insert into bucket_objects (object_key, sweep) select \(key), sweep from bucket"
         )

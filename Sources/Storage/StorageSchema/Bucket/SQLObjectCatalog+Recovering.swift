@@ -116,7 +116,9 @@ extension SQLObjectCatalog {
         try Store.record(DataLoss(tenant: nil, range: times, cause: .objectsUnknown), connection)
     }
 
-    /// Restarts the tenant's retention change delay, because a backup may have a shorter retention than the latest one.
+    /// Restarts the delay before a change of the tenant's retention takes effect.
+    ///
+    /// This is needed because a backup may have a shorter retention than the one that was set last.
     private static func delayRetention(of tenant: TenantID, _ connection: Store.Connection) throws {
         try connection.lock("retention/\(tenant.name)")
         try connection.execute("delete from retention_policies where tenant_id = \(tenant)")

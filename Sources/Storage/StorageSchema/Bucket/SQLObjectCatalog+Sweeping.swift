@@ -11,8 +11,9 @@ extension SQLObjectCatalog {
 
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool {
         try await store.write(.cluster) { connection in
-            // `found` is the sweep name that was read from the bucket. It may also match `sweep_found`, the name that
-            // the last sweep read, because that sweep may have stopped before it wrote its own name to the bucket.
+            // Check whether this database knows `found`, the sweep name that was read from the bucket. It does if that
+            // is the name of its last sweep. It also does if that is `sweep_found`, the name that the last sweep read,
+            // because that sweep may have stopped before it wrote its own name to the bucket.
             let isUnknown = try Self.lockBucket(
                 if: "sweep <> \(found) and sweep_found <> \(found)",
                 connection
@@ -158,7 +159,7 @@ extension SQLObjectCatalog {
         }
     }
 
-    /// Runs a transaction during which no move can finish.
+    /// Runs one transaction of a sweep, during which no move of a block into the bucket can finish.
     private func step<Value: Sendable>(
         of sweep: String,
         _ work: @escaping @Sendable (Store.Connection) throws -> Value

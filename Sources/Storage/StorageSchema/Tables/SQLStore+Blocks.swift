@@ -25,8 +25,9 @@ extension SQLStore {
         }
     }
 
-    /// Stores a block's bytes together with its catalog transaction; for an uploaded block, records the object key
-    /// instead.
+    /// Stores a block's bytes along with the transaction that adds it to the catalog.
+    ///
+    /// If the block has been uploaded to the bucket, its object key is recorded instead of its bytes.
     func putBody<Value>(
         of block: NewBlock,
         transaction: (_ step: @escaping @Sendable (Connection) throws -> Void) async throws -> Value
@@ -149,8 +150,9 @@ extension SQLStore {
     }
 
     /// - Parameters:
-    ///   - removal: When the block will be removed if it is retired; nil for a live block.
-    ///   - seen: The number of the newest deletion request that does not apply to the block's samples.
+    ///   - removal: The time at which to remove the block, which is then inserted as retired; nil inserts a live block.
+    ///   - seen: The number of the newest deletion request that does not apply to the block's samples; only requests
+    ///     with higher numbers apply.
     /// - Returns: false if the block exists already.
     static func insertRow(
         _ block: NewBlock,

@@ -8,8 +8,8 @@ extension SQLStore {
         in range: TimeRange
     ) async throws -> SeriesDeletion {
         try await write(.tenant(tenant)) { connection in
-            // A tenant's deletions are committed in the order of their numbers. Otherwise a block could be marked with
-            // a number while a lower one is not committed yet.
+            // The lock makes a tenant's deletion requests commit in the order of their numbers. Otherwise a block's
+            // `deletions_seen` could be set to a number while a request with a lower number is not committed yet.
             try connection.lock("deletions/\(tenant.name)")
             let number = try connection.next(.deletionNumbers)
             let rows = try connection.query(

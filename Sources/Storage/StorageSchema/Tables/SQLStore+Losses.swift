@@ -11,7 +11,8 @@ extension SQLStore {
         try await write(.cluster) { try Self.record(loss, isNew: true, $0) }
     }
 
-    /// - Parameter isNew: Whether the loss cannot have been recorded before, so that no acknowledgement applies to it.
+    /// - Parameter isNew: Whether the loss is known to be new, so that it is recorded even if an acknowledged loss
+    ///   covers it.
     package static func record(
         _ loss: DataLoss,
         isNew: Bool = false,

@@ -12,7 +12,9 @@ extension SQLStore {
         }
     }
 
-    /// Inserts a block as retired, or postpones its removal if it is already retired.
+    /// Stages a new block by inserting it as retired, so that queries do not see it yet.
+    ///
+    /// If the block is already in the catalog as retired, its removal is postponed instead.
     ///
     /// - Returns: Whether the block is new.
     private static func stageRow(_ block: NewBlock, _ connection: Connection) throws -> Bool {
@@ -61,7 +63,8 @@ extension SQLStore {
         guard changed == 1 else { throw StoreError.missing("block \(block.id)") }
     }
 
-    /// Retires blocks; throws if one is not live, or if its `deletions_seen` differs from its record.
+    /// Retires blocks; throws if one of them is not live, or if its `deletions_seen` has changed since its record was
+    /// read.
     static func retire(
         _ blocks: [BlockRecord],
         of tenant: TenantID,

@@ -1,8 +1,8 @@
 extension SQLStore {
-    /// Prepares a database that was restored to an earlier state for processes that have seen a later one.
+    /// Prepares a restored database for use by processes that have seen a later state of it.
     ///
     /// New leases, deletions, elections and limits get numbers that no process knows yet, and HA replicas are elected
-    /// again. An SQLite file needs nothing: no process outlives its replacement.
+    /// again. An SQLite file needs no preparation, because no process keeps running while the file is replaced.
     package func skipKnownNumbers() async throws {
         try await write(.allTenants) { connection in
             guard connection.dialect == .postgres else { return }
@@ -19,7 +19,9 @@ extension SQLStore {
 }
 
 extension SQLConnection {
-    /// Restarts each tenant's retention change delay, because a lost commit may have extended the tenant's retention.
+    /// Restarts the delay before a change of each tenant's retention takes effect.
+    ///
+    /// This is needed because a lost commit may have extended a tenant's retention.
     ///
     /// - Returns: Whether any tenant has a retention.
     @discardableResult

@@ -14,7 +14,7 @@ extension SQLStore {
                 returning epoch
                 """
             ) { try $0.integer(0) }
-            // A member that returns without tokens keeps those of its row.
+            // A member that registers again without tokens keeps the tokens that are stored in its row.
             let newTokens: SQLStatement = member.tokens.isEmpty ? "" : "tokens = excluded.tokens,"
             let rows = try connection.query(
                 """
@@ -64,8 +64,8 @@ extension SQLStore {
         memory.knownTokens.withLock { $0.note(member) }
     }
 
-    /// - Returns: Whether the row was changed. An update without tokens does not change a row in the pending state:
-    ///   such a row means that the database was rolled back and may have lost the tokens.
+    /// - Returns: Whether the row was changed. If `withTokens` is false, a row in the pending state is left unchanged,
+    ///   because that state means that the database was rolled back and may have lost the tokens.
     private static func update(
         _ member: RingMember,
         withTokens: Bool,
@@ -110,12 +110,12 @@ extension SQLStore {
         """
     }
 
-    /// Removes the row.
+    /// Removes the member's row from the ring.
     ///
-    /// If it is gone already, that is not an error, so the call may be repeated.
+    /// If the row is gone already, that is not an error, so the call may be repeated.
     package func unregister(_ member: RingMember) async throws {
         try await write(.allTenants) { connection in
-            // No deletion up to this number is pending, for any tenant.
+            // Find the highest number up to which no deletion request of any tenant is pending.
             let processed = try connection.query(
                 """
                 select coalesce(min(case when phase = 'ordered' then number - 1 end), max(number), 0)
@@ -256,7 +256,7 @@ extension SQLStore {
         ) { row in
             (instance: try row.text(0), epoch: try row.integer(1), tokens: try row.tokens(2))
         }
-        // Both lists have the same order. Rows that were deleted in the meantime are missing.
+        // `rows` and `indices` are in the same order, but members that were deleted in the meantime have no row.
         var rest = rows[...]
         for index in indices {
             guard let row = rest.first, row.instance == members[index].instance else { continue }
@@ -266,7 +266,9 @@ extension SQLStore {
         }
     }
 
-    /// The `deletions_seen` that was saved when the instance left the ring; nil if there is no later deletion request.
+    /// Returns the `deletions_seen` that was saved when the instance left the ring.
+    ///
+    /// The result is nil if none was saved, or if there is no deletion request with a higher number.
     private static func unsettledDeparture(
         of member: RingMember,
         _ connection: Connection

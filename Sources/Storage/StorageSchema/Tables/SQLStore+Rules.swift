@@ -56,8 +56,8 @@ extension SQLStore {
         maximumCount: Int
     ) async throws -> Int {
         try await write(.tenant(tenant)) { connection in
-            // Changes of all tenants are committed one after the other. Otherwise a process that has read a version
-            // could miss a lower one that is committed later.
+            // The lock makes the changes of all tenants commit one after the other. Otherwise a process that has read a
+            // version could miss a lower one that is committed later.
             try connection.lock("rule_groups")
             let before = try Self.ruleGroupCount(of: tenant, connection)
             for (group, document) in documents.sorted(by: { $0.key.order < $1.key.order }) {
@@ -186,7 +186,7 @@ extension SQLStore {
 }
 
 extension RuleGroupKey {
-    /// Reads the first three columns.
+    /// Reads the tenant, namespace and group name from the first three columns of a row.
     fileprivate init(_ row: any SQLRow) throws {
         self.init(tenant: try row.tenant(0), namespace: try row.text(1), name: try row.text(2))
     }

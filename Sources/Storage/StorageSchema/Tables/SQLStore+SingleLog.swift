@@ -1,7 +1,7 @@
 import ClusterInterface
 import MetricsModel
 
-/// The state that the log of a single `engram` reports.
+/// What a standalone `engram` reports to the store about its write-ahead log.
 ///
 /// Times are milliseconds since the Unix epoch.
 package struct SingleLog: Sendable, Equatable {
@@ -18,7 +18,7 @@ package struct SingleLog: Sendable, Equatable {
     }
 }
 
-/// The log of a single `engram`, which has no row in the ring.
+/// Tracks the write-ahead log of a standalone `engram`, which has no row in the ring.
 extension SQLStore {
     /// Makes a log the current one, and records a loss if log and store together lack samples.
     ///

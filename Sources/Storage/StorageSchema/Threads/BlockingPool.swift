@@ -28,8 +28,9 @@ package final class BlockingPool<Worker>: Sendable {
     /// Runs `work` on one of the threads, unless the task is cancelled first.
     ///
     /// - Parameters:
-    ///   - limit: Runs while the call waits; if it throws, the call fails with its error.
-    ///   - prepare: Called on the thread before `work`. The call still counts as waiting.
+    ///   - limit: A timeout closure that runs while the call waits. If it throws before `work` has begun, the call
+    ///     fails with its error.
+    ///   - prepare: Called on the thread before `work`. The call still counts as waiting while it runs.
     /// - Throws: The errors of the three closures, `CancellationError`, and ``StoreError/unavailable(_:)`` if the pool
     ///   is closed or too many calls wait.
     package func run<Value: Sendable>(
@@ -49,7 +50,8 @@ package final class BlockingPool<Worker>: Sendable {
 
     /// Ends the threads after their current work.
     ///
-    /// - Parameter finishesWaiting: Whether calls that wait are still done; otherwise they fail.
+    /// - Parameter finishesWaiting: Whether calls that are still waiting for a thread are run first; otherwise they
+    ///   fail.
     package func close(finishesWaiting: Bool = false) async {
         queue.close(threadCount: threads.count, finishesWaiting: finishesWaiting)
         await threads.waitUntilEnded()

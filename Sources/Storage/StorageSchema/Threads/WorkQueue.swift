@@ -11,7 +11,7 @@ package final class WorkQueue<Worker>: Sendable {
     ///
     /// Either `run` or `fail` is called, once.
     struct Job: Sendable {
-        /// Called before `run`; the work can still be given up meanwhile.
+        /// Called before `run`; the job can still be cancelled or time out while this closure runs.
         var prepare: @Sendable (Worker) throws -> Void = { _ in }
         var run: @Sendable (Worker) -> Void
         var fail: @Sendable (any Error) -> Void
@@ -102,14 +102,14 @@ package final class WorkQueue<Worker>: Sendable {
     package func pause(_ duration: Duration) -> Bool {
         let end = DispatchTime.now() + .milliseconds(Int(duration / .milliseconds(1)))
         guard closing.wait(timeout: end) == .success else { return true }
-        // Other threads may wait as well.
+        // Pass the signal on, because other threads may be pausing too.
         closing.signal()
         return false
     }
 
     /// Refuses new work, and lets `threadCount` calls of ``doNext(_:)`` return false.
     ///
-    /// - Parameter finishesWaiting: Whether work that waits is still done; otherwise it fails.
+    /// - Parameter finishesWaiting: Whether the jobs that are still queued are run first; otherwise they fail.
     func close(threadCount: Int, finishesWaiting: Bool) {
         let refused: [Job] = state.withLock { state in
             guard !state.isClosed else { return [] }
@@ -150,7 +150,8 @@ package final class WorkQueue<Worker>: Sendable {
         }
     }
 
-    /// - Returns: The job to fail.
+    /// - Returns: The job that the caller must fail; nil if it has not been submitted yet, or has already begun or
+    ///   failed.
     private static func giveUp(_ id: UInt64, _ error: any Error, _ state: inout State) -> Job? {
         switch state.jobStates[id] {
         case .reserved:

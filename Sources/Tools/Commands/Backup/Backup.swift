@@ -26,10 +26,13 @@ struct Backup {
     let store: EmbeddedStore
     let path: String
     let logDirectory: String
-    /// An empty directory.
+    /// The empty directory into which the backup is written.
     let folder: String
 
-    /// The maximum number of attempts; a copy is repeated after a deletion, or if a write made the log look damaged.
+    /// The maximum number of attempts at a backup.
+    ///
+    /// A backup starts over if a deletion request was flushed during it, or if a concurrent write made the copied log
+    /// look damaged.
     private static let maximumAttempts = 3
 
     private var copyPath: String { "\(folder)/\(BackupManifest.databaseName)" }

@@ -92,7 +92,7 @@ struct RestoreCommand: AsyncParsableCommand {
         }
     }
 
-    /// Revokes the restored access tokens that the replaced database no longer had.
+    /// Revokes the access tokens that are in the backup but had been removed from the database that it replaces.
     ///
     /// - Returns: Messages for the operator.
     private func repeatRevocations(
@@ -159,8 +159,8 @@ struct RestoreCommand: AsyncParsableCommand {
         while true {
             let waited = Int64((.now - began) / .milliseconds(1))
             let members = try await access.store.members()
-            // Wait for fresh heartbeats: a live ingester may have an old one, because it refused this database until
-            // now.
+            // Wait for heartbeats sent since this wait began. A live ingester's last heartbeat may be old, because the
+            // ingester refused to use this database until the restore was accepted.
             let open = members.filter { $0.heartbeatAge >= waited }
             guard !open.isEmpty, waited <= heartbeat.timeout else { return members }
             line.show(

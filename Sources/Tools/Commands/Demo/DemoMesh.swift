@@ -10,7 +10,7 @@ struct DemoMesh: Sendable {
     static let interval: Int64 = 15_000
     /// The time between the oldest samples, chosen so that every five-minute range has two samples.
     private static let sparseInterval: Int64 = 150_000
-    /// How long samples count as recent; only these have exemplars.
+    /// The age up to which samples count as recent; only recent samples have exemplars.
     private static let recent: Int64 = 3_600_000
     /// The time constant of the exponential growth of the scrape interval with the age of the samples.
     ///

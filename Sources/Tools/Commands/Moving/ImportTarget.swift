@@ -13,13 +13,13 @@ internal import StorageSchema
 
 /// The store that an import writes to, and what the configuration says about it.
 struct ImportTarget {
-    /// Nil in a dry run if there is no store yet.
+    /// The store to write to; nil in a dry run if there is no store yet.
     let store: (any ImportStore)?
     let limits: LimitsTable
     fileprivate(set) var compaction: CompactionSettings
-    /// Whether requests name a tenant.
+    /// Whether multi-tenancy is on, so that requests to the servers name a tenant.
     let hasTenants: Bool
-    /// Nil if there is no store yet.
+    /// Asks servers to flush a tenant's samples; nil if there is no store yet.
     fileprivate var flushes: FlushRequests?
     /// The directory of the write-ahead log of a single `engram` with this configuration.
     private let logPath: String

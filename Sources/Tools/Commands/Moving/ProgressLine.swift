@@ -55,7 +55,7 @@ struct ProgressLine {
         return isTerminal ? "\r\u{1B}[K" + text : text + "\n"
     }
 
-    /// `40 s`, `12 min` or `3 h 5 min`.
+    /// Formats a duration, such as `40 s`, `12 min` or `3 h 5 min`.
     static func time(_ seconds: Double) -> String {
         guard seconds > 90 else { return "\(Int(seconds.rounded(.up))) s" }
         let minutes = Int((seconds / 60).rounded())

@@ -7,8 +7,8 @@ extension ReadServer {
     /// Connects to a server and locates its remote-read endpoint.
     ///
     /// - Parameters:
-    ///   - authorities: A PEM file of CA certificates that overrides `SSL_CERT_FILE`.
-    ///   - options: The names of the tenant and token options, which are mentioned after status 401 or 403.
+    ///   - authorities: The path of a PEM file of CA certificates, which overrides `SSL_CERT_FILE`.
+    ///   - options: The names of the command's tenant and token options, for the error message after status 401 or 403.
     init(
         at server: ServerURL,
         tenant: String?,

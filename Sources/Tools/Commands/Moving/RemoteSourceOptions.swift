@@ -32,7 +32,7 @@ struct RemoteSourceOptions: ParsableArguments {
 
     var isEmpty: Bool { sourceTenant == nil && sourceTokenFile == nil && sourceCaFile == nil }
 
-    /// - Parameter tenant: The tenant that gets the samples.
+    /// - Parameter tenant: The tenant into which the samples are imported.
     func source(url: String, tenant: String?) async throws -> any ImportSource {
         // The error omits the URL, because it may contain a password.
         guard let url = ServerURL(url) else {

@@ -30,7 +30,9 @@ struct EmptyResult {
         }
     }
 
-    /// Adds matchers one by one, the name first, until no series matches; nil if some series matches them all.
+    /// Explains why a selector matches no series; nil if no cause is found.
+    ///
+    /// It adds the equality matchers one by one, starting with the metric name, until no series matches.
     private func reason(_ matchers: [LabelMatcher]) async throws -> String? {
         let named = matchers.filter { $0.operation == .equal && !$0.value.isEmpty }
         let ordered =

@@ -45,14 +45,14 @@ struct QueryTimeOptions: ParsableArguments {
 
     func validate() throws { _ = try value }
 
-    /// nil if no option is given.
+    /// The evaluation time or range that the options give; nil if none of them is set.
     ///
     /// - Throws: A `ValidationError` if the options contradict each other.
     var value: Query.Time? {
         get throws { try value(now: SystemClock.now() / 1000) }
     }
 
-    /// - Parameter now: Seconds since 1970.
+    /// - Parameter now: The current time in seconds since the Unix epoch.
     func value(now: Int64) throws -> Query.Time? {
         if let since, TimeText.duration(since) == nil {
             throw ValidationError("--since: \"\(since)\" is not a duration such as 1h")
@@ -82,7 +82,7 @@ struct QueryTimeOptions: ParsableArguments {
         )
     }
 
-    /// Milliseconds since the Unix epoch.
+    /// Parses the time given for an option, and returns it in milliseconds since the Unix epoch.
     private static func read(_ text: String, _ option: String, now: Int64) throws -> Int64 {
         guard let time = TimeText.milliseconds(text, now: now * 1000) else {
             throw ValidationError(

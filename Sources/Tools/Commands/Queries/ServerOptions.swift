@@ -53,7 +53,7 @@ struct ServerOptions: ParsableArguments {
         }
     }
 
-    /// The access token; nil without a file.
+    /// The access token from the token file; nil if no file is given.
     var token: String? {
         get throws { try tokenFile.map(TextFile.readToken) }
     }

@@ -19,7 +19,7 @@ struct RingCommand: ParsableCommand {
     @OptionGroup(visibility: .private) private var size: Size
     @OptionGroup(visibility: .private) private var flags: ConfigurationFlags
 
-    /// Which ingesters are shown.
+    /// The options that select which ingesters are shown.
     struct Shard: ParsableArguments {
         @Option(parsing: .unconditional, help: "Show only the ingesters of this tenant.")
         var tenant: String?
@@ -43,7 +43,7 @@ struct RingCommand: ParsableCommand {
         }
     }
 
-    /// Whether a removal may lose samples.
+    /// The option that says whether ingesters may be removed even if that loses samples.
     struct Removal: ParsableArguments {
         @Flag(help: "Remove dead ingesters even if samples are missing until they come back.")
         var force = false

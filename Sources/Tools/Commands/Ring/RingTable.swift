@@ -12,9 +12,10 @@ struct RingTable {
     private var notes: [String] = []
 
     /// - Parameters:
-    ///   - heartbeatTimeout: Milliseconds.
-    ///   - replicationFactor: Copies of each series.
-    ///   - shard: Returns the members to list; nil lists all. Their shares are then those of the shard.
+    ///   - heartbeatTimeout: The milliseconds without a heartbeat after which a member counts as dead.
+    ///   - replicationFactor: The number of copies of each series.
+    ///   - shard: Returns the indices of the members of a tenant shard, or nil to list all members. If it returns
+    ///     indices, only those members are listed, and their percentages are relative to the shard.
     init(
         _ members: [RingMember],
         heartbeatTimeout: Int64,
@@ -25,7 +26,7 @@ struct RingTable {
             $0.state.takesWrites && $0.heartbeatAge <= heartbeatTimeout
         }
         let ring = shard(whole).map(whole.restricted(to:)) ?? whole
-        // Any replication factor above 1 gives the same result here.
+        // The fallback of 3 is arbitrary: any replication factor above 1 gives the same result here.
         let dead = DeadMembers(
             heartbeatTimeout: heartbeatTimeout,
             quorum: Quorum(replicationFactor: SharedSettings.replicationFactor(of: members) ?? 3)

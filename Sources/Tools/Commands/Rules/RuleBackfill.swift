@@ -23,7 +23,7 @@ struct RuleBackfill {
         var keptCount = 0
     }
 
-    /// The interval of groups that set none and are unknown to the server.
+    /// The evaluation interval in milliseconds of a group that sets none and that the server does not know.
     private static let standardInterval: Int64 = 60_000
     /// The shortest window, in milliseconds.
     private static let shortestWindow: Int64 = 2 * 3_600_000
@@ -175,7 +175,7 @@ extension RuleBackfill.Recording {
         return series
     }
 
-    /// Adds a staleness marker if a series has no sample at the time after its last one.
+    /// Adds a staleness marker one interval after a series' sample at `last`, if that time is before `next`.
     private func endSeries(after last: Int64?, before next: Int64, _ output: inout [Sample]) {
         guard let last, last + schedule.interval < next else { return }
         output.append(Sample(timestamp: last + schedule.interval, value: StaleMarker.value))

@@ -61,7 +61,7 @@ extension RulesCommand {
 
         func validate() throws { _ = try times }
 
-        /// Milliseconds since the Unix epoch.
+        /// The time range to backfill, in milliseconds since the Unix epoch.
         var times: ClosedRange<Int64> {
             get throws {
                 guard let first = start ?? since, start == nil || since == nil else {
@@ -91,7 +91,8 @@ extension RulesCommand {
                     fileName: URL(fileURLWithPath: file).lastPathComponent,
                     known: (try? await connection.ruleGroups()) ?? []
                 )
-                // Other servers and earlier versions do not have this route.
+                // Ignore errors, because servers other than Engram and earlier versions of Engram do not have this
+                // route.
                 let retention = try? await connection.get("retention", as: RetentionStatus.self)
                 let hidden = retention?.warnings(from: times.lowerBound, now: SystemClock.now())
                 for text in hidden ?? [] {

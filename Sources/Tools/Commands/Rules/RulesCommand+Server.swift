@@ -169,7 +169,8 @@ private struct RuleChange: CustomStringConvertible {
         }
     }
 
-    /// The groups of files by namespace, without those that have no rules, which a server does not store.
+    /// Reads the rule groups of the files by namespace; groups without rules are omitted, because a server does not
+    /// store them.
     private static func groups(in files: [String]) throws -> [ByteString: [RuleGroupDocument]] {
         var groups: [ByteString: [RuleGroupDocument]] = [:]
         var origins: [[ByteString]: String] = [:]

@@ -20,7 +20,7 @@ extension StatusCommand {
             var state: String
             var activeAt: String?
 
-            /// Its summary, or else its labels.
+            /// The alert's `summary` annotation; if it has none, its labels other than `alertname` and `severity`.
             var text: String {
                 annotations?["summary"]
                     ?? labels.filter { !["alertname", "severity"].contains($0.key) }

@@ -71,7 +71,7 @@ final class CompactionProgress: Sendable {
         fflush(nil)
     }
 
-    /// `2026-11-28`.
+    /// Formats a day number as a date, such as `2026-11-28`.
     private static func date(_ day: Int64) -> String {
         Date(timeIntervalSince1970: Double(day) * 86_400)
             .formatted(.iso8601.year().month().day())

@@ -30,7 +30,7 @@ struct ServerOrStore: ParsableArguments {
         }
     }
 
-    /// Whether a flag or a variable may say where the store is.
+    /// Whether a flag or an environment variable is set that may say where the store is.
     var namesStore: Bool {
         has(["--config", "--data-directory"]) || getenv("ENGRAM_DATA_DIRECTORY") != nil
             || namesStoreURL
@@ -45,7 +45,7 @@ struct ServerOrStore: ParsableArguments {
         }
     }
 
-    /// The access token; nil without a file.
+    /// The access token from the token file; nil if no file is given.
     var token: String? {
         get throws { try tokenFile.map(TextFile.readToken) }
     }
