@@ -2,9 +2,9 @@ internal import MetricsModel
 internal import PrometheusBlocks
 internal import RemoteWrite
 
-/// Joins the messages of a series, which follow each other in a response.
+/// Joins the consecutive messages that a remote read response has for one series.
 ///
-/// Chunks may reach beyond the range, and those of replicas may overlap.
+/// Chunks may reach beyond the requested time range, and chunks from different replicas may overlap.
 struct SeriesAssembly {
     typealias Take = (Labels, SampleColumns) throws -> Void
 

@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// A header or an attribute in the settings.
+/// A name and its value, as used for HTTP headers and resource attributes in the tracing settings.
 package struct NamedText: Sendable, Equatable {
     package var name: String
     package var value: String
@@ -14,7 +14,7 @@ package struct NamedText: Sendable, Equatable {
         self.value = value
     }
 
-    /// Reads `name=value,name=value` with percent-encoded values, as OpenTelemetry's variables have it.
+    /// Reads `name=value,name=value` with percent-encoded values, the format of OpenTelemetry's environment variables.
     package static func list(_ text: String) -> [NamedText]? {
         guard text.utf8.count <= maximumSize else { return nil }
         var list: [NamedText] = []
@@ -33,12 +33,14 @@ package struct NamedText: Sendable, Equatable {
         name + "=" + value.replacing("%", with: "%25").replacing(",", with: "%2C")
     }
 
-    /// Whether it is a valid HTTP header; the client's error for an invalid one would reveal the value.
+    /// Whether this is a valid HTTP header.
+    ///
+    /// It is checked here, because the HTTP client's error for an invalid header would reveal the value.
     package var isHeader: Bool {
         !name.contains("/") && value.utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F }
     }
 
-    /// A list with `***` for its values, even if it is not valid.
+    /// Returns a `name=value` list with each value replaced by `***`, even if the list is not valid.
     package static func masked(_ text: String) -> String {
         text.split(separator: ",").map { item in
             let name = String(item.prefix { $0 != "=" })

@@ -23,7 +23,7 @@ enum OTLPMessages {
         response.withUnsafeBytes { bytes -> Int in
             guard var reader = WireReader(bytes) else { return 0 }
             func varint() -> UInt64 {
-                // A varint that is cut off counts as 0, and one that is too long as the highest number.
+                // A truncated varint counts as 0, and an overlong one as `UInt64.max`.
                 do { return try reader.varint() } catch { return reader.isAtEnd ? 0 : .max }
             }
             guard varint() == 0x0A, varint() > 0, varint() == 0x08 else { return 0 }

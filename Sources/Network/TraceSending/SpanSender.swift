@@ -17,7 +17,7 @@ package final class SpanSender: Service {
         var attempts = 0
         /// The earliest time for the next request, from the receiver's `Retry-After`.
         var notBefore: ContinuousClock.Instant?
-        /// Why the last request has failed; nil if it has not.
+        /// Why the last request has failed; nil if it did not fail.
         var failure: String?
     }
 
@@ -33,7 +33,7 @@ package final class SpanSender: Service {
 
     /// The approximate size in bytes of the spans in one request.
     private static let batchSize = 512 << 10
-    /// The number of intervals between requests, unless ``enoughSpans`` are queued sooner.
+    /// The number of queue check intervals to wait between requests, unless ``enoughSpans`` spans are queued sooner.
     ///
     /// Waiting avoids the overhead of a request for just a few spans.
     private static let patience = 5
@@ -122,7 +122,7 @@ package final class SpanSender: Service {
                 return state.batch
             }
             guard !batch.isEmpty else { return }
-            // Spans that end meanwhile wait for the next tick, so that requests stay few.
+            // Spans that end during this request wait for the next tick, to keep the number of requests low.
             let isLast = tracer.waitingCount == 0
             do {
                 noteDelivery(rejected: try await transport.send(batch, with: client))

@@ -9,7 +9,7 @@ package struct TraceEndpoint: Sendable, Equatable {
     package let origin: String
     let user: String?
     let password: String?
-    /// The path and the parameters are percent-encoded; the parameters begin with `?`.
+    /// The percent-encoded path; ``parameters`` is percent-encoded too, and begins with `?`.
     private let path: String
     private let parameters: String
 
@@ -32,7 +32,7 @@ package struct TraceEndpoint: Sendable, Equatable {
         origin + (path.isEmpty ? format.path : path) + parameters
     }
 
-    /// A URL without its password and its parameters, even if it is not valid.
+    /// Returns a URL without its password and its query parameters, even if the URL is not valid.
     package static func masked(_ text: String) -> String {
         let text = text.contains("://") || !text.contains("@") ? StoreURL.masked(text) : "***"
         return text.firstIndex(of: "?").map { text[...$0] + "***" } ?? text

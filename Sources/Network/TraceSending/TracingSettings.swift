@@ -2,7 +2,7 @@ package import Telemetry
 
 /// The settings for which traces a process records, and where it sends them.
 package struct TracingSettings: Sendable, Equatable {
-    /// nil turns tracing off.
+    /// Where spans are sent; nil turns tracing off.
     package var endpoint: TraceEndpoint?
     package var format = TraceFormat.otlp
     /// Headers of each request to the receiver.

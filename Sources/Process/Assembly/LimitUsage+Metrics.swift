@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import Telemetry
 
 extension LimitUsage {
-    /// The usage as a series of a gauge.
+    /// The fraction of the limit that is used, as one series of a gauge.
     var series: MetricFamily.Series {
         MetricFamily.Series(
             labels: [MetricLabel("limit", limit), MetricLabel("tenant", tenant.name)],

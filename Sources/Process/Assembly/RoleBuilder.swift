@@ -26,7 +26,7 @@ package struct RoleBuilder: Sendable {
     /// The memory ledger, which knows the resident memory only if the owner of the process reports it.
     package let ledger: MemoryLedger
     let retention: @Sendable (TenantID) -> RetentionPolicy?
-    /// Whether compaction may apply the retention now; queries always do.
+    /// Whether compaction may apply the retention now; queries always apply it.
     package var appliesRetention: @Sendable () -> Bool = { true }
     /// Whether the limits in the store have been read; until then, the sizes of tenant shards are unknown.
     package var areLimitsRead: @Sendable () -> Bool = { true }
@@ -86,8 +86,8 @@ package struct RoleBuilder: Sendable {
     /// - Parameter hasIngester: Whether the process has an ingester, which also saves the losses on its disk.
     package func lossWatch(hasIngester: Bool) -> LossWatch {
         let interval = settings.membership.pollInterval
-        // This `maximumAge` is safe, because an ingester that has recorded a loss waits two intervals before it serves
-        // reads again.
+        // A copy that is 1.5 intervals old is still safe to use, because an ingester that has recorded a loss waits two
+        // intervals before it serves reads again.
         let copy = LossCopy(
             store: store,
             maximumAge: (interval * 1.5).milliseconds,

@@ -62,7 +62,7 @@ extension RoleSettings {
     func makeLedger(limits: LimitsTable) -> MemoryLedger {
         let budget = usable / 5 * 4
         let ledger = MemoryLedger(processSize: resources.memory, budget: budget, limits: limits)
-        // This limit applies to an ingester's query responses; a querier has a setting for it.
+        // This limit applies to an ingester's query responses; a querier replaces it with the value of its own setting.
         ledger.setLimit(usable / 3, for: .queries)
         ledger.setLimit(usable / 8, for: .requests)
         ledger.setLimit(usable / 12, for: .responses)

@@ -11,11 +11,12 @@ package struct RoleSettings: Sendable {
     package var directory = "./data"
     /// The name of the ingester in this process.
     package var instanceID = ""
-    /// The resources that determine the thread pools, and the memory budgets after ``fitBudgets(to:)``.
+    /// The resources of the process, which determine the sizes of the thread pools and, through ``fitBudgets(to:)``,
+    /// the memory budgets.
     package var resources = ProcessResources.system
     package var membership = MembershipSettings()
     package var distributor = DistributorSettings()
-    /// Longest wait of a write for the response of an ingester.
+    /// The maximum time that a write waits for the response of an ingester.
     package var writeTimeout = Duration.seconds(5)
     package var haTracker = HATrackerSettings()
     package var ingester = IngesterSettings()

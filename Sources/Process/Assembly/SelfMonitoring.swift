@@ -52,7 +52,7 @@ package struct SelfMonitoring: Service {
         }
     }
 
-    /// - Parameter count: How often the metrics were stored since the start.
+    /// - Parameter count: The number of times that the metrics have been stored since the start.
     static func pause(after count: Int, interval: Duration) -> Duration {
         count < quickSamples ? min(interval, .seconds(1)) : interval
     }

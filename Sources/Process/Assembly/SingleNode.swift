@@ -12,13 +12,13 @@ package import Telemetry
 
 /// All roles in one process, where they call each other directly.
 ///
-/// `engram` puts its HTTP server in front of it, and the library `Engram` its `MetricsStore`.
+/// The executable `engram` wraps it in an HTTP server, and the library `Engram` wraps it in a `MetricsStore`.
 package struct SingleNode: Sendable {
     package let distributor: Distributor
     package let writer: TenantWriter
     package let querier: Querier
     package let compactor: Compactor
-    /// The background work; it has to stop after whatever sends requests.
+    /// The background services; they have to stop after everything that sends requests to this node.
     package let services: [any Service]
     /// The services that replay the log and then set the readiness; a server may listen before they start.
     package let replay: [any Service]
@@ -77,7 +77,7 @@ package struct SingleNode: Sendable {
     /// The ingester as the only member of a ring.
     package var member: ShownMember { ShownMember(local.member, isSilent: false) }
 
-    /// - Parameter tenant: nil for all tenants.
+    /// - Parameter tenant: The tenant to report on; nil for all tenants.
     @Sendable package func statistics(of tenant: TenantID?) async -> ClusterStatistics {
         await local.statistics(of: tenant)
     }

@@ -68,7 +68,7 @@ struct EmbeddedNode: Sendable {
             do {
                 try await group.run()
             } catch let error as ServiceGroupError where error.errorCode == .alreadyFinished {
-                // The store was closed before the services started.
+                // The store was closed before the services started, which is not a failure.
             } catch {
                 failure = .failed(cause: "\(error)")
             }

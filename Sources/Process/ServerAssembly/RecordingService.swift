@@ -13,7 +13,7 @@ internal import Traffic
 
 /// Records the events of service level objectives, and the service traffic of tenants with `limits.recordServices`.
 ///
-/// These tenants also get the built-in mesh alerts.
+/// Tenants with that setting also get the built-in mesh alerts.
 package final class RecordingService: Service {
     private let builder: RoleBuilder
     private let store: any SQLStore
@@ -33,7 +33,7 @@ package final class RecordingService: Service {
     private static let pause: Int64 = 30_000
 
     /// - Parameters:
-    ///   - writer: nil if this process evaluates no rules, and only lists them.
+    ///   - writer: Writes the recorded samples; nil if this process evaluates no rules, and only lists them.
     ///   - allTenants: Lists the tenants that have samples.
     package init(
         _ builder: RoleBuilder,
@@ -61,7 +61,7 @@ package final class RecordingService: Service {
             await PeriodicJob(every: .seconds(1), startsAtOnce: true, on: builder.clock).run {
                 [self] in
                 let limits = builder.limits
-                // Only add to the known tenants, because `allTenants` may omit some during an outage.
+                // Never remove a known tenant here, because `allTenants` may omit some tenants during an outage.
                 if limits.defaults.recordServices { known.formUnion(await allTenants()) }
                 let wanted = Set(
                     known.union(limits.overrides.keys).filter {
@@ -138,7 +138,7 @@ package final class RecordingService: Service {
 
     /// Runs recording steps for one time slice; returns false if a deletion or another process's lease prevents it.
     ///
-    /// The lease only saves work: two processes would write the same samples.
+    /// The lease only avoids duplicate work. Without it, two processes would write the same samples, which is harmless.
     private func runSteps(
         of tenant: TenantID,
         _ queue: inout RecordingQueue,

@@ -13,10 +13,10 @@ internal import Telemetry
 package struct RingQuerier: Sendable {
     package let watch: RingWatch
     package let deletionCopy: DeletionCopy
-    /// nil if the process only compacts.
+    /// The querier; nil if the process only compacts.
     package private(set) var querier: Querier?
     package private(set) var ruler: Ruler?
-    /// nil if the process evaluates no rules.
+    /// The writer for the results of rules; nil if the process evaluates no rules.
     package private(set) var writer: TenantWriter?
     package private(set) var compactor: Compactor?
     /// The services that have to stop after the servers, and before the transport.
@@ -27,7 +27,7 @@ package struct RingQuerier: Sendable {
     /// - Parameters:
     ///   - process: The role and address that this process announces to other processes.
     ///   - peers: The queriers that compute parts of large queries; nil if this querier does not split queries.
-    ///   - rules: Evaluated only if the process evaluates rules.
+    ///   - rules: The setup of the ruler; this autoclosure is called only if the process evaluates rules.
     package init(
         _ server: ServerBuilder,
         as process: KnownProcess,

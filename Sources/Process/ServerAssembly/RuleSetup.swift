@@ -11,7 +11,7 @@ package struct RuleSetup: Sendable {
     private let sources: RuleSources
     private let sink: any AlertSink
     private let sender: any Service
-    /// Wraps the writer of recordings; the simulation observes evaluations there.
+    /// Wraps the writer that stores the results of rules, so that the simulation can observe evaluations.
     package var wrapWriter: @Sendable (any SampleWriter) -> any SampleWriter = { $0 }
 
     /// - Parameter sender: Delivers the alerts that the sink has received.
@@ -30,7 +30,7 @@ package struct RuleSetup: Sendable {
     /// The ruler of a process, and the services that drive it and send its alerts.
     ///
     /// - Parameters:
-    ///   - leases: nil if this process evaluates all groups.
+    ///   - leases: The leases that divide the rule groups among queriers; nil if this process evaluates all groups.
     ///   - hasDistributor: Whether any distributor runs; nil if this process accepts writes itself.
     package func ruler(
         in server: ServerBuilder,

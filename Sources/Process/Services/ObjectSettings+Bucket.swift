@@ -16,7 +16,7 @@ extension ObjectSettings {
         return settings
     }
 
-    /// `store.objects`.
+    /// The value of `store.objects`; empty if no bucket is configured.
     package var location: String { bucket.url?.description ?? "" }
 
     /// The client of the bucket, which has sent nothing yet; nil if none is configured.

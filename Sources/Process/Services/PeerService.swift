@@ -15,9 +15,11 @@ internal import StorageSchema
 /// Each querier holds a lease whose `holder` field contains its address, its key and its build.
 struct PeerService: Service {
     let server: RPCServer
-    /// Where other machines reach the server.
+    /// The host at which other machines reach this querier's server.
     let host: String
-    /// The secret that callers need; anyone who can read it in the store can read all samples there, too.
+    /// The secret that other queriers need in order to call this one.
+    ///
+    /// It is safe to publish in the store, because anyone who can read it there can also read all samples.
     let key: String
     let peers: QuerierPeers
     let store: any SQLStore

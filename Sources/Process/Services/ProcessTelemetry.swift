@@ -13,7 +13,7 @@ internal import TraceSending
 package struct ProcessTelemetry: Sendable {
     let registry: PrometheusMetricsRegistry
     package let logger: Logger
-    /// nil if tracing is off.
+    /// The tracer; nil if tracing is off.
     let tracer: ProcessTracer?
 
     package init(_ configuration: LoadedConfiguration) {

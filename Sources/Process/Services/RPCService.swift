@@ -14,7 +14,7 @@ struct RPCService: Service {
 
     let server: RPCServer
     let address: String
-    /// The key of the configuration that has the address.
+    /// The configuration key that sets the address to listen on.
     let key: String
 
     func run() async throws {

@@ -39,7 +39,7 @@ extension ServiceProcess {
         parts.limits = limitsAPI
     }
 
-    /// - Parameter ruler: nil if only other processes evaluate rules.
+    /// - Parameter ruler: The ruler of this process; nil if only other processes evaluate rules.
     func addQueries(
         to parts: inout HTTPServer.Parts,
         _ querier: Querier,

@@ -48,7 +48,7 @@ extension ServiceProcess {
 
     /// Adds the APIs of rules.
     ///
-    /// - Parameter ruler: nil if only other processes evaluate rules.
+    /// - Parameter ruler: The ruler of this process; nil if only other processes evaluate rules.
     func addRules(
         to parts: inout HTTPServer.Parts,
         _ sources: RuleSources,
@@ -86,7 +86,7 @@ extension ServiceProcess {
         return RuleSetup(settings: ruling, sources: sources, sink: sender.sink, sender: sender)
     }
 
-    /// - Parameter writer: nil if only other processes evaluate rules.
+    /// - Parameter writer: Writes the recorded samples; nil if only other processes evaluate rules.
     func recordingService(
         _ sources: RuleSources,
         _ querier: Querier,

@@ -13,13 +13,14 @@ struct SingleUse {
     private struct Conflict: Error, CustomStringConvertible { let description: String }
 
     let store: any SQLStore & RoleStore
-    /// The name and directory of a process that has all roles; nil in a cluster.
+    /// The name and directory of this process if it is a single `engram`; nil in a cluster.
     let singleName: String?
 
     private static let leasePrefix = "single/"
     private static let leaseDuration = Duration.seconds(8)
 
-    /// Throws if another single `engram` uses the database, or if this process is a single `engram` and a cluster does.
+    /// Throws if another single `engram` uses the database, or if this process is a single `engram` and a cluster uses
+    /// the database.
     func check() async throws {
         if singleName != nil { try await requireNoCluster() }
         // Wait long enough for the lease of a dead process to expire.

@@ -53,7 +53,7 @@ package struct Store: Sendable {
         }
     }
 
-    /// nil for SQLite.
+    /// The exchange of the database's replication position between processes; nil for SQLite.
     var positions: (any PositionExchange)? { kind as? PostgresStore }
 
     package func check() async throws { try await kind.check() }
@@ -78,7 +78,8 @@ package struct Store: Sendable {
         for attempt in 1... {
             do {
                 if migrating { try await kind.migrate() } else { try await check() }
-                // Check now, so that even the first query warns; `CatalogWatch` tries again, and reports a failure.
+                // Check the catalog now, so that even the first query warns of a loss. If the check fails,
+                // `CatalogWatch` retries it and reports the failure.
                 _ = try? await kind.checkCatalog(onlyIfDue: true)
                 return
             } catch StoreError.unavailable(let cause) {

@@ -7,7 +7,7 @@ internal import Synchronization
 struct BlockDeletion {
     /// The replacement for a block.
     struct Result {
-        /// Staged blocks, or the block itself if it loses nothing.
+        /// The staged blocks that replace the block, or the block itself if none of its samples are deleted.
         var children: [BlockRecord]
         /// The number of removed samples, keyed by the number of the deletion request.
         var removed: [Int64: Int] = [:]
@@ -45,9 +45,9 @@ struct BlockDeletion {
         return Result(children: children, removed: removed.counts)
     }
 
-    /// Whether the requests match any series of the block.
+    /// Whether the deletion requests match any series of the block.
     ///
-    /// Most blocks have none and need not be written again.
+    /// Most blocks have no matching series, and need not be rewritten.
     private func isMeant(
         _ block: BlockRecord,
         _ rules: DeletionRules,

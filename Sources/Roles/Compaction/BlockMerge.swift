@@ -18,7 +18,7 @@ public import MetricsModel
 public struct BlockMerge: ~Copyable, Sendable {
     /// The result of ``advance()``.
     public enum Step: Sendable {
-        /// ``need`` is not empty.
+        /// The merge cannot continue until the caller supplies the pages in ``need``.
         case needsPages
         /// A merged block is complete; there may be more.
         case block(EncodedBlock)
@@ -93,7 +93,7 @@ public struct BlockMerge: ~Copyable, Sendable {
 
     /// Takes the stored bytes of the pages in ``need``.
     ///
-    /// - Parameter stored: May be damaged.
+    /// - Parameter stored: The bytes of each page as read from the store, which may be damaged.
     public mutating func supply(_ block: Int, _ stored: [[UInt8]]) throws(BlockFormatError) {
         try sources[block].scan.supply(stored)
     }

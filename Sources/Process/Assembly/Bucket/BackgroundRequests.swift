@@ -2,7 +2,7 @@ package import ClusterInterface
 package import MetricsModel
 internal import Synchronization
 
-/// A bucket that measures how long background work waits for it.
+/// A wrapper around a bucket that measures how long background work waits for the bucket's responses.
 package final class BackgroundRequests: ObjectStore {
     private struct State {
         var running = 0

@@ -13,7 +13,7 @@ internal import Telemetry
 struct BucketWatch: Service {
     let store: any RoleStore
     let bucket: (any ObjectStore)?
-    /// nil if this process neither moves nor sweeps.
+    /// The settings for moving blocks to the bucket; nil if this process neither moves blocks nor sweeps.
     let moving: MovingSettings?
     let interval: Duration
     let clock: any ProcessClock

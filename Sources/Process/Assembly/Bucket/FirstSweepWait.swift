@@ -11,7 +11,7 @@ final class FirstSweepWait: Sendable {
     /// The state of the wait in one term of the database (one run of one server on one copy of the data).
     private struct Finding {
         let term: String?
-        /// The uptime of the first query in this term, in milliseconds.
+        /// The process uptime at the first query in this term, in milliseconds.
         let since: Int64
         var isSettled = false
     }

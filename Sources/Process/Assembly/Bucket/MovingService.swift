@@ -10,7 +10,7 @@ internal import Telemetry
 /// Runs the maintenance jobs of the bucket, in separate loops so that a slow job does not hold up other work.
 struct MovingService: Service {
     let bucket: ManagedBucket
-    /// Whether the first sweep runs even if the database remembers a recent one.
+    /// Whether the first sweep runs even if the database has a record of a recent sweep.
     let sweepsAtStart: Bool
     let term: StoreTerm
     let interval: Duration
@@ -65,7 +65,7 @@ struct MovingService: Service {
         await GracefulStop.wait()
     }
 
-    /// Does work at the start, after each interval, and as soon as the database has begun a new term.
+    /// Runs a job at the start, after each interval, and as soon as the database has begun a new term.
     private func inEachTerm(
         failure: Logger.Message,
         _ work: @escaping () async throws -> Void

@@ -38,7 +38,7 @@ extension RoleBuilder {
                     objects: bucket,
                     in: environment
                 ),
-                // The SQLite file of a single process may have been replaced by a backup.
+                // A single process sweeps at start, because its SQLite file may have been replaced by a backup.
                 sweepsAtStart: follower == nil,
                 term: StoreTerm(of: store),
                 interval: compaction.interval,

@@ -17,7 +17,7 @@ struct HATrackerService: Service {
 
     /// One in this many polls reads all election rows; the other polls read only recently written rows.
     private static let pollsForAll = 12
-    /// Longest time between two rounds.
+    /// The maximum time between two rounds of this service's loop.
     private static let longestTick = Duration.seconds(1)
     /// Average time between two removals of HA clusters that send nothing.
     private static let forgetInterval = Duration.seconds(300)
@@ -31,7 +31,8 @@ struct HATrackerService: Service {
         var isAway = false
         await PeriodicJob(every: tick, startsAtOnce: true, on: clock).run {
             do {
-                // Only a poll shows that the store is available again, because other rounds might not call the store.
+                // Only a successful poll proves that the store is available again, because a round without a poll might
+                // not call the store.
                 let isPoll = uptime >= nextPoll
                 if isPoll {
                     let begin = uptime

@@ -9,7 +9,7 @@ internal import Telemetry
 /// Checks every second that the database still has the blocks that this ingester has flushed, and logs the findings.
 struct FlushKeeperService: Service {
     let keeper: FlushKeeper
-    /// nil if the ingester is on no ring.
+    /// The ingester's part in recovering the ring after a failover; nil if the ingester is not a member of a ring.
     let ring: (any RingRecovery)?
     let mayCheck: @Sendable () -> Bool
     let clock: any ProcessClock
@@ -22,7 +22,8 @@ struct FlushKeeperService: Service {
         var reminder = Reminder(every: Self.reminderInterval, on: clock)
         let job = PeriodicJob(every: Self.interval, jitter: 0.7...1, startsAtOnce: true, on: clock)
         await job.run { await check(&reminder) }
-        // A final check records the receipt of the last flush: the point in the database's history that includes it.
+        // A final check records the receipt of the last flush. The receipt is the point in the database's history that
+        // includes that flush.
         reminder = Reminder(every: Self.reminderInterval, on: clock)
         await check(&reminder)
     }
@@ -36,7 +37,8 @@ struct FlushKeeperService: Service {
             tell(report)
             failure = report.archiveFailure
         } catch {
-            // Other services report a store that does not answer. After a cancellation, one more check follows.
+            // Log only if the database refused the check, because other services report a store that does not answer. A
+            // cancelled check is not logged either, because a final check follows it.
             guard !Task.isCancelled else { return }
             failure = (error as? StoreError)?.refusal
         }

@@ -8,7 +8,7 @@ internal import MetricsModel
 internal import Synchronization
 internal import Telemetry
 
-/// An ingester as its ring membership sees it; reports problems in logs and in `/ready`.
+/// The ingester's side of its ring membership, which also reports problems in logs and in `/ready`.
 final class IngesterMember: RingParticipant {
     private let node: IngesterNode
     private let name: InstanceFile
@@ -18,7 +18,7 @@ final class IngesterMember: RingParticipant {
     private let logger: Logger
     /// Whether the other processes know of this ingester.
     ///
-    /// Readiness waits for it, because a rollout stops the next ingester as soon as this one is ready.
+    /// The process is not ready until they do, because a rollout stops the next ingester as soon as this one is ready.
     private let isKnown = Atomic(false)
     private let hasToldOfHolder = Atomic(false)
 

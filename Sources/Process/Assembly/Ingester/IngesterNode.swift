@@ -11,7 +11,9 @@ struct IngesterNode: Sendable {
     let ingester: Ingester
     let identity: any LogIdentity
     let skippedStamps: SkippedStamps
-    /// Keeps flushed blocks for a failover; nil if the store cannot lose commits while the ingester runs.
+    /// Keeps copies of flushed blocks, to store them again if a failover of the database loses them.
+    ///
+    /// It is nil if the store cannot lose commits while the ingester runs.
     let keeper: FlushKeeper?
     private let log: any ReplayableLog
     /// The first segment that this process writes; those before it are replayed.
@@ -182,10 +184,10 @@ struct IngesterNode: Sendable {
         CheckpointService(ingester: ingester, clock: clock, logger: logger)
     }
 
-    /// The service of ``keeper``, if there is one; it has to stop after the last flush.
+    /// The service that runs ``keeper``, if there is a keeper; the service has to stop after the last flush.
     ///
     /// - Parameters:
-    ///   - ring: nil if the ingester is on no ring.
+    ///   - ring: The ingester's part in recovering the ring; nil if the ingester is not a member of a ring.
     ///   - mayCheck: Returns true once the ingester knows whether its disk is an older copy; no check runs before that.
     func keeping(
         on ring: (any RingRecovery)? = nil,

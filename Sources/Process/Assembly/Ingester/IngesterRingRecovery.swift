@@ -14,7 +14,7 @@ final class IngesterRingRecovery: RingRecovery {
         /// The known ingesters as last saved to disk.
         var saved: KnownIngesters
         var reminder: Reminder
-        /// The uptime at which the ring was last found without this ingester.
+        /// The process uptime at which this ingester was last found to be missing from the ring.
         var absentAt: Int64?
     }
 

@@ -17,7 +17,8 @@ package struct IngesterSettings: Sendable {
     package var walSync = WALSync.batch
     /// The time between syncs of the log; used only if ``walSync`` is `interval`.
     package var walSyncInterval = Duration.seconds(1)
-    /// Bytes of memory for heads; 0 for a part of the available memory, see ``RoleSettings/fitBudgets(to:)``.
+    /// The memory for heads, in bytes; 0 to use a fraction of the available memory, see
+    /// ``RoleSettings/fitBudgets(to:)``.
     package var maxMemory = 0
     /// The number of tokens that a new ingester takes on the ring.
     package var tokenCount = TokenChoice.defaultCount

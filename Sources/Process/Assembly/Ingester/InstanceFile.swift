@@ -1,6 +1,8 @@
 /// The file that records which ingester a log belongs to: one line with the instance name, and one with the log ID.
 package struct InstanceFile: Sendable {
-    /// The error for a log that belongs to another instance name, under which queries still expect its samples.
+    /// The error for a log that was written under another instance name.
+    ///
+    /// Queries still expect the log's samples from the ingester with that name.
     struct OtherName: Error, CustomStringConvertible {
         let stored: String
         let wanted: String

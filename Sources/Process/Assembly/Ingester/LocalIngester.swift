@@ -23,7 +23,8 @@ struct LocalIngester: RingView, IngesterDirectory {
         targets = WriteTargets(ring: HashRing(members: [member]) { _ in true }) { _ in ingester }
     }
 
-    /// Always returns the same targets: while the ingester starts, it refuses writes itself.
+    /// Always returns the same targets, even while the ingester starts, because the ingester then refuses writes
+    /// itself.
     func current() -> WriteTargets { targets }
 
     func readers() -> ReadSet {

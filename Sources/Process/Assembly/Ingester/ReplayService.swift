@@ -21,7 +21,8 @@ struct ReplayService: Service {
 
     private func replayAndRecord() async throws {
         let isDamaged = try await node.replay().isDamaged
-        // Record a loss now, so that even the first query warns of it. If this fails, `keepUpToDate` retries.
+        // If samples were lost, record that now, so that even the first query warns of it. If this fails,
+        // `keepUpToDate` retries.
         try? await record.begin(isDamaged: isDamaged)
         node.ingester.setLife(.active)
         readiness.set(RingMemberService.condition, .ready)

@@ -10,7 +10,8 @@ internal import Telemetry
 
 /// Records the progress of a single `engram`'s log in the store, and the store's progress in the log.
 ///
-/// So the next run notices if the log or the store is new or an older copy, and knows the time range of the loss.
+/// By comparing the two records, the next run notices if the log or the store is new or an older copy, and can tell the
+/// time range of the lost samples.
 final class SingleLogRecord: Sendable {
     private let node: IngesterNode
     private let store: any SQLStore
@@ -43,7 +44,7 @@ final class SingleLogRecord: Sendable {
     /// Whether store and log have been compared.
     var isBegun: Bool { begun.load(ordering: .acquiring) }
 
-    /// Compares store and log, which records a loss if there is one.
+    /// Compares the store with the log, and records a data loss if the comparison shows one.
     func begin(isDamaged: Bool) async throws {
         let found = node.identity.initial
         // If there is a `FlushKeeper`, it stores lost blocks again, so the store is not checked for lost flushes here.

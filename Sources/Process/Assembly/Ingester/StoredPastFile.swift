@@ -6,7 +6,7 @@ struct StoredPastFile: Sendable {
 
     private static let name = "stored"
 
-    /// Returns what earlier runs have stored, and removes the file; nil if it is not known.
+    /// Returns the `StoredPast` that the previous run saved, and removes the file; nil if there is no valid file.
     ///
     /// The file is removed so that a run that ends without flushing everything leaves no outdated state.
     ///

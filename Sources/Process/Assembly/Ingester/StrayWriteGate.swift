@@ -15,7 +15,8 @@ final class StrayWriteGate: Sendable {
         var hasStore = false
         /// The tenants whose queries are known to include this ingester; cleared at each read of the ring.
         var asking: Set<TenantID> = []
-        /// The time from the first to the latest announcement in the current unbroken run of leases.
+        /// The times of the first and the latest announcement since the gate began to hold the lease without
+        /// interruption.
         var announced: ClosedRange<Int64>?
         var refusedAt: Int64?
     }
@@ -40,12 +41,12 @@ final class StrayWriteGate: Sendable {
         }
     }
 
-    /// Whether the announcement has to be renewed, so that the retry of a refused write succeeds.
+    /// Whether a client may still retry a refused write, so that the lease has to be renewed for that retry to succeed.
     var expectsRetry: Bool {
         state.withLock { $0.refusedAt }.map { clock.uptime - $0 < Self.retryTime } ?? false
     }
 
-    /// Makes queriers ask all ingesters.
+    /// Acquires the lease that makes queriers ask all ingesters.
     func announce() async throws {
         try await leases.announce(ShardLeases.strayDigest)
         state.withLock { state in
@@ -61,7 +62,8 @@ final class StrayWriteGate: Sendable {
         guard state.withLock({ $0.hasStore && !$0.asking.contains(tenant) }), isSkipped(by: tenant)
         else { return }
         let since = state.withLock { announcedSince($0) }
-        // Admit the write after two intervals, the longest that a querier trusts the leases it read; see `ShardRounds`.
+        // Admit the write once the lease has been held for two intervals. By then every querier knows of it, because a
+        // querier trusts the leases that it has read for at most that long; see `ShardRounds`.
         if let since, clock.uptime - since > 2 * leases.interval.milliseconds { return }
         if since == nil {
             guard (try? await watch.refreshNow()) != nil, isSkipped(by: tenant),
@@ -82,7 +84,8 @@ final class StrayWriteGate: Sendable {
         return false
     }
 
-    /// When the current run of announcements began; nil if there is none, or if the last one may expire soon.
+    /// The time since which the gate has held the lease without interruption; nil if it holds none, or if the lease may
+    /// expire soon.
     private func announcedSince(_ state: State) -> Int64? {
         let validity = (leases.interval * ShardRounds.leaseRounds / 2).milliseconds
         return state.announced.flatMap {

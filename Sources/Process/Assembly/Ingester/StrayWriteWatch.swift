@@ -34,8 +34,8 @@ package struct StrayWriteWatch: Service {
             // Other services report a store that does not answer, and the next round checks these writes again.
             guard let tenants = try? await announceStrays(since: checkedThrough) else { return }
             let isAfterReplay = checkedThrough == .min
-            // Start the next check one interval earlier, because a write takes its time from the clock before it
-            // reaches the head, and so could be missed.
+            // Start the next check one interval earlier. A write reads its arrival time from the clock before it
+            // reaches the head, so this check may have missed a write with a time before `began`.
             checkedThrough = began - interval.milliseconds
             guard let tenant = tenants.first else { return }
             if isAfterReplay {

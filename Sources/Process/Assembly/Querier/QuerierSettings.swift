@@ -16,11 +16,11 @@ package struct QuerierSettings: Sendable {
     /// Queries that take at least this long are logged; zero logs none.
     package var slowQuery = Duration.seconds(10)
 
-    /// Answers queries.
+    /// The role that answers queries.
     package static let queryRole = "query"
-    /// Merges and removes blocks.
+    /// The role that merges and removes blocks.
     package static let compactRole = "compact"
-    /// Evaluates rules.
+    /// The role that evaluates rules.
     package static let rulesRole = "rules"
     package static let allRoles = [queryRole, compactRole, rulesRole]
 }

@@ -10,8 +10,9 @@ extension RoleBuilder {
     private static let parkedThreads = 30
 
     /// - Parameters:
-    ///   - deletionCopy: nil if no query is answered without the store.
-    ///   - adjust: Adds the settings of a cluster.
+    ///   - deletionCopy: The copy of the deletion requests that queries use while the store is unavailable; nil if no
+    ///     query is answered without the store.
+    ///   - adjust: Adds the settings that apply only in a cluster.
     package func querier(
         _ directory: any IngesterDirectory,
         losses: LossWatch,

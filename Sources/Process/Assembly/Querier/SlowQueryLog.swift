@@ -4,7 +4,7 @@ internal import Telemetry
 
 /// Logs slow queries with their queue time, CPU time, sample count and memory.
 struct SlowQueryLog {
-    /// Shorter queries are not logged; zero logs none.
+    /// The minimum duration of a query that is logged; zero turns the log off.
     private let threshold: Duration
     private let logger: Logger
 

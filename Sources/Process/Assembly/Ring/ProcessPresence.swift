@@ -11,7 +11,8 @@ package struct ProcessPresence: Service {
     private let leasePrefix: String
     private let holder: String
     private let interval: Duration
-    /// The duration of the lease: at least four renewals, so that a late one does not hide the process.
+    /// The duration of the lease, which is at least four renewal intervals so that one late renewal does not let it
+    /// expire.
     private let duration: Duration
     private let clock: any ProcessClock
     private let logger: Logger
@@ -58,7 +59,7 @@ package struct ProcessPresence: Service {
                 try await store.renewLease(lease, lasting: duration)
                 return lease
             } catch StoreError.leaseLost {
-                // The database was restored, or the tenant of the lease was deleted.
+                // The database was restored, or the tenant of the lease was deleted, so acquire a new lease.
             }
         }
         return try await store.acquireLease(

@@ -11,7 +11,8 @@ final class RingMemory: Sendable {
     private struct State {
         var known = KnownIngesters(text: "")
         var comparedTerm: String?
-        /// nil in an ingester, whose ``IngesterRingRecovery`` saves the list beside the log.
+        /// The files in which the known ingesters are saved; nil in an ingester, whose ``IngesterRingRecovery`` saves
+        /// them beside the log.
         var copies: StoreCopyFiles?
     }
 

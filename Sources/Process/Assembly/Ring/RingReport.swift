@@ -5,7 +5,7 @@ package import Telemetry
 
 /// Reports the state of the ring to operators, in logs and in `/ready`.
 package struct RingReport: Sendable {
-    /// Nil if the process can do its job without a ring.
+    /// The readiness that reflects the state of the ring; nil if the process can do its job without a ring.
     let readiness: Readiness?
     let logger: Logger
 

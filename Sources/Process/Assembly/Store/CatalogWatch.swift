@@ -4,7 +4,9 @@ internal import Logging
 internal import ServiceLifecycle
 internal import StorageSchema
 
-/// Records a loss if the catalog lacks rows: at once in a new term of the database, and otherwise periodically.
+/// Checks whether the catalog has lost rows, and records a data loss if it has.
+///
+/// The check runs at once in each new term of the database, and otherwise periodically.
 struct CatalogWatch: Service {
     let store: any RoleStore
     let clock: any ProcessClock

@@ -8,7 +8,7 @@ internal import MetricsModel
 /// have no numbers and no such last line.
 struct LossFile: Sendable {
     struct Contents: Sendable, Equatable {
-        /// The random name of the database's cluster.
+        /// The random cluster ID that identifies the database.
         var cluster: String
         /// The time at which this disk was first used with the database, if the database already had blocks; otherwise
         /// 0.

@@ -12,7 +12,7 @@ internal import Telemetry
 package struct LossWatch: Service {
     let copy: LossCopy
     let store: any RoleStore
-    /// nil in a process without an ingester.
+    /// The file in which the losses are saved on disk; nil in a process without an ingester.
     let file: LossFile?
     let interval: Duration
     let clock: any ProcessClock
@@ -80,7 +80,7 @@ package struct LossWatch: Service {
 
     /// Records the losses from the file in the store, which may lack them.
     ///
-    /// - Returns: The state of this store to save on disk, without losses.
+    /// - Returns: The new contents of the file for this store, with an empty list of losses.
     private func restore(_ known: LossFile.Contents?) async throws -> LossFile.Contents {
         let cluster = try await store.clusterID()
         guard let known else {

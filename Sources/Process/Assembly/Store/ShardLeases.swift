@@ -21,8 +21,8 @@ struct ShardLeases: Sendable {
     }
 
     func announce(_ digest: String) async throws {
-        // Processes with the same digest share its leases, and a held lease cannot be acquired again. So they rotate
-        // through four lease names, whose lifetimes overlap.
+        // Processes with the same digest share that digest's leases, and a lease cannot be acquired again while it is
+        // held. So the processes rotate through four lease names, whose lifetimes overlap.
         let turn = clock.wallClock / max(1, (interval * 3).milliseconds) % 4
         _ = try await store.acquireLease(
             "\(Self.prefix)\(digest)/\(turn)",

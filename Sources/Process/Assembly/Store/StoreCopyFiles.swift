@@ -12,7 +12,7 @@ package final class StoreCopyFiles: StoreCopies, Service {
     private struct Mark: Codable {
         var version = 1
         let store: String
-        /// Milliseconds since the Unix epoch.
+        /// When the process last ran, in milliseconds since the Unix epoch.
         let time: Int64
     }
 
@@ -90,7 +90,8 @@ package final class StoreCopyFiles: StoreCopies, Service {
         return value
     }
 
-    /// Reads a copy without the warning that it stands in for the store; nil if it is missing or outdated.
+    /// Reads a copy without logging the warning that it is used in place of the store; nil if it is missing or
+    /// outdated.
     func saved<Value: Decodable>(_ type: Value.Type, as name: StoreCopyName) -> Value? {
         usable.withLock { $0.contains(name) } ? read(type, from: name.file) : nil
     }

@@ -10,7 +10,7 @@ struct StoreWatch: Service {
     let interval: Duration
     let clock: any ProcessClock
     let logger: Logger
-    /// The time by the store's clock, in milliseconds since the Unix epoch.
+    /// Returns the time by the store's clock, in milliseconds since the Unix epoch.
     let storeClock: @Sendable () async throws -> Int64
 
     /// The largest clock offset that causes no warning, in milliseconds.

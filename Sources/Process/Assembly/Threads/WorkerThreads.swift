@@ -22,7 +22,8 @@ package struct WorkerThreads: WorkerPool, EvaluationWorkers {
     func run<Value: Sendable>(
         _ work: @escaping @Sendable () throws -> Value
     ) async throws -> Value {
-        // The thread may keep its closure after the caller has continued, so the closure holds only empty slots then.
+        // The thread may still retain its closure after the caller has resumed. Pass the work and the result through
+        // slots, which are empty by then, so that the closure keeps neither alive.
         let (work, result) = (SharedSlot(work), SharedSlot<Value>())
         try await threads.runIfActive { if let work = work.take() { result.put(try work()) } }
         guard let value = result.take() else { throw CancellationError() }
@@ -55,7 +56,8 @@ package struct WorkerThreads: WorkerPool, EvaluationWorkers {
 /// begun: if all threads are busy, it runs all iterations itself.
 private final class SharedRun: Sendable {
     private let count: Int
-    /// The body until the loop has ended, because a busy pool keeps this object in its queue for longer.
+    /// The body of the loop, released when the loop ends, because a busy pool may keep this object in its queue after
+    /// that.
     private let body: SharedSlot<@Sendable (Int) -> Void>
     private let next = Atomic(0)
     /// The number of threads inside ``help()``; the calling thread is no longer counted when it waits.

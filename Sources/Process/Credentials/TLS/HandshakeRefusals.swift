@@ -9,7 +9,7 @@ final class HandshakeRefusals: Sendable {
     private let counters: [RefusedHandshake.Side: Counter]
     private let pace = LogPace()
 
-    /// - Parameter port: Part of the metric's name.
+    /// - Parameter port: The port whose handshakes are counted, which determines the name of the metric.
     init(_ port: TransportIdentity.Purpose, logger: Logger) {
         self.logger = logger
         counters = RefusedHandshake.Side.allCases.reduce(into: [:]) { counters, side in

@@ -10,7 +10,7 @@ internal import Telemetry
 /// The access tokens as this process knows them.
 package final class AccessTokenRegister: AccessTokenDirectory {
     private struct State {
-        /// nil before the first read.
+        /// The access tokens in force; nil before the first read.
         var tokens: AccessTokens?
         var uses = AccessTokenUses()
     }
@@ -77,7 +77,7 @@ package final class AccessTokenRegister: AccessTokenDirectory {
         state.withLock { $0.tokens = tokens }
     }
 
-    /// Tells the store when tokens were last used.
+    /// Writes the time at which each token was last used to the store.
     func writeUses(to store: any AccessTokenStore) async throws {
         let due = state.withLock { $0.uses.due }
         guard !due.isEmpty else { return }

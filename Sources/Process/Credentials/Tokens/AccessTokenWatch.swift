@@ -8,7 +8,7 @@ internal import ServiceLifecycle
 internal import Synchronization
 internal import Telemetry
 
-/// Reads access tokens from the store when they have changed, and writes when they were used.
+/// Reads access tokens from the store when they have changed, and records in the store when each token was last used.
 ///
 /// While the store is unavailable, the known tokens stay in force, and the revoked ones stay refused. If a revoked
 /// token reappears because the store has lost commits, the token stays refused too, and is revoked once more.
@@ -26,7 +26,7 @@ package final class AccessTokenWatch: Service {
         var revoked: [String] = []
         /// Whether the store may still have some of the tokens in `revoked`.
         var hasRevoked = false
-        /// nil if the process keeps no files.
+        /// The file that remembers revoked tokens across restarts; nil if the process keeps no files.
         var file: RevokedTokensFile?
     }
 
@@ -158,8 +158,9 @@ package final class AccessTokenWatch: Service {
     ///
     /// The servers' logs serve as the audit trail, because whoever creates tokens can also change the store.
     ///
-    /// - Parameter isOnward: Whether the store cannot have lost commits, so that the tokens that are gone were revoked.
-    /// - Returns: The IDs of the tokens that are gone.
+    /// - Parameter isOnward: Whether it is certain that the store has lost no commits between the two lists, so that
+    ///   each missing token must have been revoked.
+    /// - Returns: The IDs of the tokens that are in `before` but not in `after`.
     private func logChanges(
         from before: AccessTokenList?,
         to after: AccessTokenList,

@@ -72,7 +72,7 @@ package struct KeySetSource: Sendable {
         return request
     }
 
-    /// Reads a file, and adds its path to an error.
+    /// Reads a file; if that fails, the error names the file's path.
     private static func naming<Value>(
         _ path: String,
         _ read: () throws -> Value

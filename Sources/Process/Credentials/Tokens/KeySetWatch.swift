@@ -111,7 +111,7 @@ extension KeySetWatch {
         self.init(auth.jwt, source: KeySetSource(auth), logger: logger)
     }
 
-    /// Checks the file of the key set, or the files for its URL.
+    /// Checks the file of the key set or, for a key set at a URL, the files with the trust roots and the bearer token.
     ///
     /// - Throws: An error that names the configuration key.
     package static func check(_ configuration: LoadedConfiguration) throws(ConfigurationError) {

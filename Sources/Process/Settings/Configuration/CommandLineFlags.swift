@@ -11,7 +11,7 @@ struct CommandLineFlags {
     private(set) var wantsCheck = false
     /// The value of `--config`.
     private(set) var configPath: String?
-    /// The values of keys, for swift-configuration.
+    /// The values that the flags give to configuration keys, in the form that the swift-configuration library reads.
     var snapshot: any ConfigSnapshot {
         CommandLineArgumentsProvider(arguments: ["engram"] + keyArguments).snapshot()
     }
@@ -27,7 +27,7 @@ struct CommandLineFlags {
         ("--version", nil, "print the version and exit"),
     ]
 
-    /// Short forms of flags of keys.
+    /// Maps short aliases to the full flags of configuration keys.
     static let shortForms = ["--roles": "--querier-roles"]
 
     /// Reads the arguments after the program's name.

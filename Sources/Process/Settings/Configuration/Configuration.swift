@@ -13,9 +13,9 @@ package enum Configuration {
     ///
     /// - Parameters:
     ///   - arguments: The arguments after the program's name and its subcommand.
-    ///   - environment: The environment variables. Besides `ENGRAM_…`, only those of OpenTelemetry and of
-    ///     Kubernetes' API server are read.
-    ///   - host: For defaults that depend on the machine.
+    ///   - environment: The environment variables. Besides `ENGRAM_…`, only those of OpenTelemetry and of Kubernetes'
+    ///     API server are read.
+    ///   - host: Facts about the machine, which some defaults depend on.
     /// - Throws: An error that lists the mistakes and carries the exit status.
     package static func load(
         executable: Executable,
@@ -100,7 +100,7 @@ package enum Configuration {
     private struct Reading {
         let executable: Executable
         var settings: ServiceSettings
-        /// Keys that were set, and where.
+        /// The source of the value of each key that was set.
         var sources: [String: ValueSource] = [:]
 
         /// Reads one key; the value of a key that only other executables have is checked and ignored.

@@ -9,14 +9,14 @@ internal import YAMLCoding
 struct ConfigurationFile {
     /// One key of the file.
     struct Entry {
-        /// `section.someKey`.
+        /// The full name of the key, such as `section.someKey`.
         let key: String
         /// The line number, starting at 1.
         let line: Int
         let value: YAMLNode
     }
 
-    /// Largest size of a file, bytes.
+    /// The maximum size of a file in bytes.
     static let maxSize = 1 << 20
 
     let path: String
@@ -51,7 +51,7 @@ struct ConfigurationFile {
         ConfigurationKey.all.filter { $0.property.form == .structure }.map(\.name)
     )
 
-    /// All keys of a document with their full names, and the limits.
+    /// Returns all keys of a document with their full names, and separately its tenant limits.
     private static func entries(
         of root: YAMLNode,
         path: String

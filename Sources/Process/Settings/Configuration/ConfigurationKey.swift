@@ -10,14 +10,14 @@ internal import TraceSending
 
 /// One key of the configuration: its names, its type and the property that holds its value.
 ///
-/// Everything about keys follows from the table ``all``: flags, environment variables, `--help`, `/config`,
-/// `docs/reference/configuration.md` and the values in ``ServiceSettings``.
+/// The flags, the environment variables, `--help`, `/config`, `docs/reference/configuration.md` and the values in
+/// ``ServiceSettings`` are all derived from the table ``all``.
 package struct ConfigurationKey: Sendable {
-    /// `section.someKey`.
+    /// The full name of the key, such as `section.someKey`.
     package let name: String
-    /// `--section-some-key`.
+    /// The command-line flag, such as `--section-some-key`.
     package let flag: String
-    /// `ENGRAM_SECTION_SOME_KEY`.
+    /// The environment variable, such as `ENGRAM_SECTION_SOME_KEY`.
     package let environmentVariable: String
     /// The executables that have this key, in the order of ``Executable``.
     package let executables: [Executable]
@@ -55,7 +55,7 @@ package struct ConfigurationKey: Sendable {
         )
     }
 
-    /// The key with the default of a limit, for tenants that have no value of their own.
+    /// Creates the key that sets a limit's default, which applies to tenants that have no value of their own.
     init(_ limit: LimitKey) {
         self.init(
             "limits." + limit.name,

@@ -28,7 +28,7 @@ enum EnvironmentNames {
         guard let port = words.lastIndex(where: { $0 == "PORT" && $0.startIndex > name.startIndex })
         else { return false }
         if port == words.count - 1 {
-            // `…_PORT` itself, or the last word of `…_PORT_9009_TCP_PORT`.
+            // The name ends in `PORT`, so it has either the form `…_PORT` or the form `…_PORT_9009_TCP_PORT`.
             return value.hasPrefix("tcp://") || value.hasPrefix("udp://")
                 || value.hasPrefix("sctp://")
                 || (words.count >= 5 && isProtocolPart(words[(port - 3)...].dropLast()))

@@ -5,7 +5,7 @@ package import Limits
 package struct LoadedConfiguration: Sendable {
     /// The action that the process has to take now.
     package enum Action: Sendable, Equatable {
-        /// Start.
+        /// Start the process normally.
         case run
         /// Write this text of `--help`, `--version` or `--check-config` to standard output, and exit with
         /// ``ExitCode/success``.

@@ -6,7 +6,7 @@ internal import TraceSending
 /// Platforms set these variables for all programs alike. So a value that Engram cannot use is a warning, not an error.
 struct OpenTelemetryVariables {
     private(set) var settings: ServiceSettings
-    /// Keys that were set, and where.
+    /// The source of the value of each key that was set.
     private(set) var sources: [String: ValueSource]
     private(set) var warnings: [ConfigurationWarning] = []
     private let environment: [String: String]
@@ -141,7 +141,7 @@ struct OpenTelemetryVariables {
         set("tracing.followClients", from: sampler, to: "\(name.hasPrefix("parentbased_"))")
     }
 
-    /// An empty variable counts as not set.
+    /// Returns the environment variable with this name; nil if it is not set or is empty.
     private func variable(_ name: String) -> Variable? {
         environment[name].flatMap { $0.isEmpty ? nil : (name, $0) }
     }

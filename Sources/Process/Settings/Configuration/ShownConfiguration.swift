@@ -5,7 +5,7 @@ package struct ShownConfiguration: Sendable {
     struct Entry: Sendable {
         let key: ConfigurationKey
         let text: String
-        /// nil for a default.
+        /// Where the value was set; nil if it is the default.
         let source: ValueSource?
     }
 

@@ -10,7 +10,8 @@ extension CortexConversion {
 
         /// Determines the origin of a configuration, with a note for the operator if its keys contradict `expected`.
         ///
-        /// Cortex is only the default of the command, so keys of Mimir overrule it; `--mimir` is never overruled.
+        /// Cortex is merely the command's default, so a file is read as Mimir's if it has a key that is unique to Mimir
+        /// and none that is unique to Cortex. An explicit `--mimir` always applies.
         static func of(_ root: YAMLNode, expected: Origin) -> (origin: Origin, note: String?) {
             switch (expected, cortex.ownKey(in: root), mimir.ownKey(in: root)) {
             case (.cortex, nil, let key?):
@@ -26,7 +27,7 @@ extension CortexConversion {
             }
         }
 
-        /// The defaults of that system that differ from Engram's, as Engram keys and values.
+        /// The defaults of this system (Cortex or Mimir) that differ from Engram's, as Engram keys and values.
         var defaults: [(key: String, text: String)] {
             let guards = guards
             let limits = LimitKey.all.compactMap { limit in
@@ -36,7 +37,7 @@ extension CortexConversion {
                 + (self == .mimir ? [("rules.queryOffset", "1m")] : [])
         }
 
-        /// The default limits of that system that protect other tenants, by their names in Engram.
+        /// This system's defaults for the limits that protect tenants from each other, keyed by their names in Engram.
         private var guards: [String: String] {
             switch self {
             case .cortex:

@@ -3,7 +3,7 @@ internal import YAMLCoding
 
 /// Keys whose meaning depends on other keys, which may come later in the file.
 extension CortexConversion {
-    /// A key of the file that waits until all others are read.
+    /// A key of the file whose conversion is deferred until all other keys have been read.
     struct RelatedKey: Sendable {
         let setting: CortexSetting
         let value: YAMLNode
@@ -48,7 +48,9 @@ extension CortexConversion {
         if let reason = set(key, services.joined(separator: ",")) { omit(related, reason) }
     }
 
-    /// Converts the client certificate setting; in Engram, client authorities always make a certificate mandatory.
+    /// Converts the setting that says whether clients need a certificate.
+    ///
+    /// In Engram, every client needs a certificate as soon as certificate authorities for clients are configured.
     private mutating func takeClientCertificates(_ related: RelatedKey) {
         let key = "http.tlsTrustRootsFile"
         switch (related.value.text, hasAuthorities: texts[key] != nil) {

@@ -29,7 +29,8 @@ extension CortexConversion {
 
     /// Returns a limit's entry with each variable replaced by its default; nil if a variable has no default.
     ///
-    /// - Parameter isForAllTenants: Whether the limit is in the configuration, so that the environment can set it.
+    /// - Parameter isForAllTenants: Whether the limit is in the main configuration, where an environment variable can
+    ///   set it instead, and not in the runtime configuration.
     mutating func expand(
         limit entry: YAMLNode.Entry,
         below section: String,
@@ -56,7 +57,8 @@ extension CortexConversion {
         depth: Int = 0
     ) -> YAMLNode {
         guard let entries = node.mapping else { return node }
-        // Limits are nested as `section.tenant.limit`, except for those for all tenants in `hard_limits.limit`.
+        // Limits are nested as `section.tenant.limit`. The exception is `hard_limits.limit`, which applies to all
+        // tenants.
         let hasLimits = depth == 2 || section == "hard_limits"
         let expanded = entries.compactMap { entry -> YAMLNode.Entry? in
             if let section, hasLimits {

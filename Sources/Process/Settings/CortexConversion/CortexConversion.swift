@@ -16,7 +16,7 @@ package struct CortexConversion: Sendable {
     /// A note for the operator if the configuration's keys contradict the expected origin; otherwise nil.
     package let originNote: String?
 
-    /// The values, as text, by key.
+    /// The converted values as text, by Engram key.
     var texts: [String: String] = [:]
     private(set) var relatedKeys: [RelatedKey] = []
 
@@ -207,7 +207,7 @@ package struct CortexConversion: Sendable {
         }
     }
 
-    /// Removes values that no process of a cluster would start with.
+    /// Removes values that contradict other settings, because a process of a cluster would refuse to start with them.
     private mutating func removeContradictions() {
         while let error = contradiction, case .contradiction(let key, _, _, _) = error,
             texts.removeValue(forKey: key) != nil
@@ -264,7 +264,7 @@ package struct CortexConversion: Sendable {
         ).yaml()
     }
 
-    /// - Parameter file: nil for the configuration.
+    /// - Parameter file: The path of the file that has the key; nil for the main configuration file.
     mutating func omit(_ key: String, _ line: Int, _ reason: String, in file: String? = nil) {
         guard leftOut.count < Self.maximumListedCount else {
             unlistedCount += 1

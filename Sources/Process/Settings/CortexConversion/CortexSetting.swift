@@ -7,7 +7,7 @@ struct CortexSetting: Sendable {
     enum Fate: Sendable {
         /// The Engram key with the same meaning, and how its value is written.
         case key(String, Spelling = Spelling())
-        /// A part of an address: `http.listen` or `rpc.listen`.
+        /// The value is the host part of an Engram address key, `http.listen` or `rpc.listen`.
         case host(of: String)
         case port(of: String)
         /// One of several durations that map to the same Engram key; the longest is used.
@@ -181,7 +181,7 @@ struct CortexSetting: Sendable {
     ]
 
     private static let ingesterClient = "ingester_client.grpc_client_config"
-    /// The client for Alertmanagers.
+    /// The path of the section that configures the ruler's Alertmanager client.
     private static let rulerClient = "ruler.alertmanager_client"
     /// The path of the Alertmanager client in newer versions of Mimir, where each tenant can have its own.
     private static let tenantClient = "limits.ruler_alertmanager_client_config"

@@ -22,7 +22,7 @@ extension ShownConfiguration {
     }
 
     private struct Line {
-        /// The sections and the name.
+        /// The names of the enclosing sections, followed by the name of the key.
         let path: [Substring]
         /// The value as YAML.
         let value: String

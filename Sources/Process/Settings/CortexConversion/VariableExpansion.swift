@@ -1,6 +1,6 @@
 internal import YAMLCoding
 
-/// A value of Cortex or Mimir as they read it with `-config.expand-env`, if no variable is set.
+/// Expands the variables in a value as Cortex and Mimir do with `-config.expand-env`, assuming that no variable is set.
 struct VariableExpansion {
     /// The value with `30d` in place of `${KEEP:30d}`; nil if a variable has no default.
     private(set) var value: YAMLNode?

@@ -2,7 +2,7 @@ package import ConfigurationText
 
 /// The HTTP server of every executable.
 package struct HTTPSettings: Sendable, Equatable {
-    /// `engram` listens on loopback only, the other executables on every interface.
+    /// The address to listen on; by default loopback only for `engram`, and every interface for the other executables.
     package var listen = NetworkAddress(host: "127.0.0.1", port: 9009)
     /// The accepted names in the `Host` header; empty for the default rule of `HostPolicy`.
     package var hostNames: [String] = []
@@ -14,7 +14,7 @@ package struct HTTPSettings: Sendable, Equatable {
     package var drainDelay = Duration.zero
     /// The maximum number of open connections; 0 derives it from `process.memory`.
     package var maximumConnections = 0
-    /// The server certificate; it and the key file are set together, or not at all.
+    /// The file with the server certificate; it must be set together with the key file, or not at all.
     package var tlsCertificateFile = ""
     package var tlsKeyFile = ""
     /// The file with the certificate authorities for client certificates; empty if clients need no certificate.

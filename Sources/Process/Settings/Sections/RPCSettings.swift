@@ -5,11 +5,11 @@ package struct RPCSettings: Sendable, Equatable {
     package var listen = NetworkAddress(host: "", port: 9021)
     /// The address at which a querier accepts query parts from other queriers; nil for the default.
     package var querierListen: NetworkAddress?
-    /// The certificate; it, the key file and the trust roots are set together, or not at all.
+    /// The file with the certificate; it must be set together with the key file and the trust roots, or not at all.
     package var tlsCertificateFile = ""
     package var tlsKeyFile = ""
     package var tlsTrustRootsFile = ""
-    /// The expected name in certificates; empty expects the host of the address.
+    /// The name that a server's certificate must have; if empty, the host of the server's address is expected.
     package var tlsServerName = ""
     /// Whether calls without TLS may leave the machine.
     package var plaintext = false

@@ -4,7 +4,7 @@ package import ConfigurationText
 
 /// The zone and address of an ingester; the settings of the whole ring are `MembershipSettings`.
 package struct RingSettings: Sendable, Equatable {
-    /// Empty if the ingester is in no zone.
+    /// The zone of the ingester; empty if it is in no zone.
     package var zone = ""
     /// The address at which other processes reach the ingester; always set in a loaded configuration.
     ///

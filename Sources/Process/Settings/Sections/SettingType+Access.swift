@@ -72,7 +72,7 @@ extension SettingType where Value == [MeshRule] {
 }
 
 extension SettingType where Value == String {
-    /// Any text, or nothing.
+    /// Any text, including the empty text.
     static var text: Self { Self("TEXT", "a text, or nothing", read: { $0 }, format: { $0 }) }
 
     /// The name of a claim in JSON Web Tokens.
@@ -85,7 +85,7 @@ extension SettingType where Value == String {
         )
     }
 
-    /// The address of a web page with a placeholder, or nothing.
+    /// The URL of a web page that contains `placeholder`, or the empty text.
     static func link(with placeholder: String) -> Self {
         Self("URL", "a URL with http or https that contains \(placeholder), or nothing") { text in
             let isWeb = text.hasPrefix("https://") || text.hasPrefix("http://")

@@ -50,7 +50,7 @@ extension SettingType where Value == [TenantID: [AlertReceiverURL]] {
 }
 
 extension SettingType where Value == String {
-    /// The name of a label that every version of Alertmanager accepts, or nothing.
+    /// The name of a label that every version of Alertmanager accepts, or the empty text.
     static var optionalAlertLabel: Self {
         Self("LABEL", "letters, digits and underscores, other than alertname, or nothing") { text in
             let isValid = text.wholeMatch(of: /[a-zA-Z_][a-zA-Z0-9_]{0,127}/) != nil

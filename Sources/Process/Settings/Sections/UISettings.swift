@@ -10,7 +10,7 @@ package struct UISettings: Sendable, Equatable {
     package var directory = ""
     /// The URL template of a trace, containing `{trace_id}`; empty if there is none.
     package var traceLink = ""
-    /// See ``SettingType/traceService``.
+    /// The template for the name of a service in traces; see ``SettingType/traceService``.
     package var traceService = "{app}.{namespace}"
     /// The URL template of a trace search; empty for Jaeger's format.
     package var traceSearch = ""

@@ -75,7 +75,7 @@ package struct BlockMover: Sendable {
         }
     }
 
-    /// - Parameter move: Returns false if there was nothing to do.
+    /// - Parameter move: Moves the block; returns false if there was nothing to move.
     /// - Returns: Whether the move has failed for a reason that concerns only this block.
     private func attempt(
         _ block: BlockRecord,

@@ -28,14 +28,17 @@ package final class BlockUploader: Sendable {
     /// How long optional uploads are skipped after a failure, in milliseconds.
     private static let pause: Int64 = 60_000
 
-    /// - Parameter isRecovery: While the database waits to become the owner of the bucket, a recovery stores its results
-    ///   in the database; other work on blocks in the bucket fails.
+    /// - Parameter isRecovery: Whether the uploader works for a recovery. While the database waits to become the owner
+    ///   of the bucket, a recovery stores its results in the database, whereas other work on blocks in the bucket
+    ///   fails.
     package init(_ bucket: ManagedBucket, isRecovery: Bool = false) {
         self.bucket = bucket
         self.isRecovery = isRecovery
     }
 
-    /// Writes, reads, lists and deletes a small object, unless that has worked since the last failure.
+    /// Tests the bucket by writing, reading, listing and deleting a small object.
+    ///
+    /// The test is skipped if it has already succeeded since the last failure.
     ///
     /// - Throws: `ObjectStoreError` with the step that has failed.
     package func probe(_ keys: ObjectKeys) async throws {
@@ -73,8 +76,8 @@ package final class BlockUploader: Sendable {
 
     /// Uploads a new block if its day belongs in the bucket.
     ///
-    /// - Returns: The block with the key of its object, or unchanged if it is to be stored in the database.
-    /// - Throws: `StoreError`; unless the source is the database, also the errors of the bucket and ``NotOwner``.
+    /// - Returns: The block with the key of its object, or the unchanged block if it is to be stored in the database.
+    /// - Throws: `StoreError`. If `source` is `.bucket`, also the errors of the bucket and ``NotOwner``.
     package func place(_ block: NewBlock, from source: Source) async throws -> NewBlock {
         // A restored catalog may have a block with the same bytes, whose object was retired or removed after the backup.
         // The new block must not depend on that object, so its bytes go into the database.
@@ -102,7 +105,8 @@ package final class BlockUploader: Sendable {
         }
     }
 
-    /// Stores, verifies and describes the object of an announced upload.
+    /// Stores a block's object, verifies it and writes its description; the upload must have been announced in the
+    /// catalog.
     func write(_ body: [UInt8], of block: BlockRecord, as key: String) async throws {
         do {
             try await bucket.objects.put(body, as: key)

@@ -12,7 +12,8 @@ package struct BucketDescriber: Sendable {
 
     /// Writes the deletion requests that the bucket lacks; if there are none, the bucket is not contacted.
     ///
-    /// A database that waits to become the owner writes each as an ``UnconfirmedRequest`` before it throws.
+    /// If the database is still waiting to become the owner of the bucket, each request is written as an
+    /// ``UnconfirmedRequest``, and then ``NotOwner`` is thrown.
     ///
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`, ``NotOwner``.
     package func describeDeletions() async throws {
@@ -90,7 +91,8 @@ package struct BucketDescriber: Sendable {
 
     func describeAsUnconfirmed(_ deletions: [SeriesDeletion], areUndone: Bool) async throws {
         let state = try await bucket.catalog.state()
-        // Skip requests that are already in the bucket, because this runs every few seconds during the wait.
+        // Skip requests that are already in the bucket, because this runs every few seconds while the database waits to
+        // become the owner.
         let listed = try await bucket.objects.list(prefix: state.keys.unconfirmedPrefix, from: nil)
         let known = Set(listed.objects.map { ByteString($0.key) })
         _ = try await deletions.mapTogether { deletion in
@@ -101,7 +103,7 @@ package struct BucketDescriber: Sendable {
         }
     }
 
-    /// - Returns: Whether there may be more.
+    /// - Returns: Whether more blocks may still need a description.
     private func describeBlocks() async throws -> Bool {
         let blocks = try await bucket.catalog.undescribedBlocks(limit: ManagedBucket.pageSize)
         guard !blocks.isEmpty else { return false }
@@ -113,7 +115,7 @@ package struct BucketDescriber: Sendable {
         return blocks.count == ManagedBucket.pageSize
     }
 
-    /// - Returns: Whether there may be more.
+    /// - Returns: Whether more retired objects may still need a mark.
     private func markRetiredObjects() async throws -> Bool {
         let limit = 100
         let retired = try await bucket.catalog.unmarkedObjects(limit: limit)

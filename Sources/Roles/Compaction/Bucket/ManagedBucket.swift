@@ -18,7 +18,7 @@ package struct ManagedBucket: Sendable {
 
     /// - Parameters:
     ///   - compaction: Supplies the holder name and the duration of leases.
-    ///   - now: Milliseconds since the Unix epoch.
+    ///   - now: Returns the current time in milliseconds since the Unix epoch.
     ///   - clock: Measures the time until leases are renewed.
     package init(
         settings: MovingSettings,
@@ -40,8 +40,9 @@ package struct ManagedBucket: Sendable {
         keeper = LeaseKeeper(store: leases, duration: compaction.leaseDuration, clock: clock)
     }
 
-    /// - Parameter tenant: The tenant of the lease, which is required even if its work concerns all tenants.
-    /// - Returns: nil if another process has the lease.
+    /// - Parameter tenant: The tenant that the lease is stored under; a lease needs one even if the work concerns all
+    ///   tenants.
+    /// - Returns: The result of `work`; nil if another process has the lease.
     func underLease<Value: Sendable>(
         _ name: String,
         of tenant: TenantID = .anonymous,
@@ -69,7 +70,7 @@ package struct ManagedBucket: Sendable {
 
     /// All bytes of a block in the bucket.
     ///
-    /// - Throws: ``CompactionError`` if they are not those of the block.
+    /// - Throws: ``CompactionError`` if the object's bytes do not match the block.
     func verifiedBody(of block: BlockRecord) async throws -> [UInt8] {
         let body = try await objects.read([BlockRead(block, ranges: [0..<block.size])], for: nil)[
             0
@@ -87,7 +88,7 @@ extension BlockRecord {
 }
 
 extension Error {
-    /// Whether a block is lost or damaged, so that work on other blocks can continue.
+    /// Whether this error only means that one block is lost or damaged, so that work on other blocks can continue.
     var concernsOneBlock: Bool {
         switch self as any Error {
         case StoreError.missing, StoreError.corrupt, is CompactionError, is DamagedDocument: true

@@ -8,7 +8,9 @@ package struct MovingSettings: Sendable, Equatable {
     package var keepingTime = Duration.seconds(35 * 86_400)
     /// Each object is read and compared with its hash about this often; never if it is zero.
     package var checkingTime = Duration.seconds(30 * 86_400)
-    /// Late samples of a day in the bucket wait in the database until none has come for this long.
+    /// How long late samples wait in the database if their day is already in the bucket.
+    ///
+    /// The wait ends once no more late samples have arrived for this long.
     package var quietTime = Duration.seconds(6 * 3600)
     package var movesBlocks = true
     package var removesObjects = true
@@ -18,7 +20,7 @@ package struct MovingSettings: Sendable, Equatable {
 
     package init() {}
 
-    /// Whether the bucket is only read, as by a copy of the database that must leave it as it is.
+    /// Whether the bucket is only read, for example by a copy of the database that must not change the bucket.
     package var isReadOnly: Bool { !movesBlocks && !removesObjects }
 
     /// The time between two sweeps, each of which lists the whole bucket.
@@ -29,7 +31,8 @@ package struct MovingSettings: Sendable, Equatable {
 
     /// Whether a sweep is due.
     ///
-    /// An unfinished sweep is repeated sooner. A new term is swept at once, because commits may have been lost.
+    /// An unfinished sweep is repeated sooner. In a new term of the database a sweep is due at once, because commits
+    /// may have been lost.
     package func isSweepDue(_ state: BucketState) -> Bool {
         guard let began = state.sweepBeganAge, state.isSweptInTerm else { return true }
         let hasFinished = state.sweepFinishedAge.map { $0 <= began } ?? false

@@ -11,7 +11,7 @@ struct ObjectDescription: BucketDocument, Equatable {
     /// Names are stored instead of numbers, because a restored or new database reuses numbers for other requests.
     let seenDeletions: [String]
 
-    /// - Parameter deletions: At least those of the tenant that overlap the block.
+    /// - Parameter deletions: The tenant's deletion requests; the list must include all that overlap the block.
     init(of block: BlockRecord, deletions: [SeriesDeletion]) {
         tenant = block.tenant
         level = block.level
@@ -41,9 +41,9 @@ struct ObjectDescription: BucketDocument, Equatable {
     var json: JSON { ["tenant": tenant.name, "level": level, "seenDeletions": seenDeletions] }
 }
 
-/// Says that the samples of an object are in other objects, or were deleted or have expired.
+/// A document that says that an object's samples are in other objects, or were deleted or have expired.
 struct RetirementMark: BucketDocument, Equatable {
-    /// The keys of the objects that covered its time range when it was retired.
+    /// The keys of the objects that covered the marked object's time range when it was retired.
     let successors: [String]
 
     init(successors: [String]) { self.successors = successors }

@@ -20,7 +20,8 @@ package struct BucketOwner: Sendable {
 
     /// Claims the bucket, without the usual wait if this process owned it before its database restarted or failed over.
     ///
-    /// - Parameter owned: The database for which the caller has last owned the bucket.
+    /// - Parameter owned: The identity that the database had when the caller last found it to be the owner; it is
+    ///   updated if the database is the owner now.
     package func claim(remembering owned: inout DatabaseIdentity?) async throws -> BucketRight {
         var database: DatabaseIdentity?
         let right = try await change { [owned] state, ownership in
@@ -58,7 +59,8 @@ package struct BucketOwner: Sendable {
 
     /// Makes the database the owner, whatever the mark says; the former owner stops when it reads the new mark.
     ///
-    /// - Returns: Why the mark could not be written, as in a full bucket; the database is the owner all the same.
+    /// - Returns: The error if the mark could not be written, for example because the bucket is full. The database is
+    ///   the owner even then.
     package func takeOver() async throws -> ObjectStoreError? {
         do {
             _ = try await change { state, ownership in
@@ -106,7 +108,8 @@ package struct BucketOwner: Sendable {
             }
             switch step {
             case .stay(let right): return right
-            // A full bucket refuses the mark, but its owner must still be able to delete objects.
+            // Ignore a failure to renew the mark: a full bucket refuses it, but the owner must still be able to delete
+            // objects.
             case .renew(let mark):
                 try? await bucket.objects.put(mark.bytes, as: state.keys.ownerMark)
             case .claim(let mark):

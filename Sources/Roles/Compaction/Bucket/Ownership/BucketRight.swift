@@ -1,6 +1,6 @@
 /// Whether a database may change its bucket.
 package enum BucketRight: Sendable, Equatable {
-    /// Why a database only reads the bucket until an operator hands it over.
+    /// The reasons why a database may only read the bucket until an operator hands the bucket over to it.
     package enum Reason: String, Sendable {
         case otherDatabase = "this one is a copy, or was restored or moved"
         case behind = "this one is an older copy, or was restored"
@@ -10,7 +10,8 @@ package enum BucketRight: Sendable, Equatable {
     }
 
     case owner
-    /// The database has begun a new term, and watches for this long whether the previous term is still active.
+    /// The database has begun a new term, and waits this many milliseconds to see whether the previous term is still
+    /// active.
     case waiting(milliseconds: Int64)
     case copy(Reason)
 }

@@ -12,7 +12,7 @@ struct OwnerMark: BucketDocument, Equatable, Sendable {
     var interval: Int64
     /// When it was written, in milliseconds since the Unix epoch by the clock of its database.
     var time: Int64
-    /// ``ObjectKeys/formerStores``.
+    /// The key prefixes that the owner used before or has recovered blocks from; see ``ObjectKeys/formerStores``.
     var formerStores: [String] = []
 
     init(_ state: BucketState, interval: Int64) {
