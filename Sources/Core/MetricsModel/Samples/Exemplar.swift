@@ -12,7 +12,9 @@ public struct Exemplar: Sendable, Hashable {
 
     /// The maximum number of UTF-8 characters in all label names and values together (OpenMetrics 1.0, "Exemplars").
     public static let maximumLabelLength = 128
-    /// The maximum size of the encoded labels: 512 bytes of text, and less than 8 more for each of at most 64 labels.
+    /// The maximum size in bytes of the encoded labels.
+    ///
+    /// It allows for 512 bytes of text, plus less than 8 bytes of overhead for each of at most 64 labels.
     public static let maximumKeySize = 1024
 
     public init(labels: Labels, timestamp: Int64, value: Double) {
@@ -29,7 +31,7 @@ public struct Exemplar: Sendable, Hashable {
 
     /// The number of UTF-8 characters in all names and values.
     ///
-    /// Invalid bytes count with the character before them.
+    /// The text is not validated: every byte counts as a character, except for UTF-8 continuation bytes.
     public static func length(of labels: Labels) -> Int {
         var length = 0
         labels.visitLabels { name, value in

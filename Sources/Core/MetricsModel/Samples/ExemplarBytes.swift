@@ -10,7 +10,8 @@ public enum ExemplarBytes {
     /// The size of the smallest exemplar, whose only label has a name and a value of one character.
     public static let minimumSize = 18
 
-    /// - Parameter base: Usually the timestamp of the previous exemplar.
+    /// - Parameter base: The time in ms that the exemplar's timestamp is stored relative to, usually the timestamp of
+    ///   the previous exemplar.
     /// - Precondition: The exemplar is ``Exemplar/isStorable``.
     public static func append(_ exemplar: Exemplar, after base: Int64, to out: inout [UInt8]) {
         precondition(exemplar.isStorable, "an exemplar that no encoding can hold")

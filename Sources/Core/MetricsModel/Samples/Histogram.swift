@@ -45,14 +45,14 @@ public struct Histogram: Sendable, Hashable {
     /// Not negative.
     public var zeroThreshold: Double
     public var zeroCount: Double
-    /// The number of all observations, including NaN; not compared with the buckets.
+    /// The number of all observations, including NaN observations; it is not checked against the bucket counts.
     public var count: Double
     /// The sum of all observations.
     ///
     /// If it has the bits of the staleness marker, the sample is a staleness marker.
     public var sum: Double
     public var positive: Buckets
-    /// Bucket i mirrors the positive bucket i.
+    /// The buckets for negative observations; bucket i mirrors the positive bucket i.
     public var negative: Buckets
     /// Upper bounds of custom buckets, strictly ascending, without +Inf; empty for other schemas.
     ///

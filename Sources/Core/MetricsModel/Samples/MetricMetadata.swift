@@ -1,6 +1,6 @@
 /// The metadata of a metric, as the application that exposes it describes it.
 public struct MetricMetadata: Sendable, Hashable {
-    /// Raw values are those of remote write.
+    /// The type of a metric; the raw values are the numbers that remote write uses.
     public enum Kind: UInt8, Sendable, CaseIterable {
         case unknown = 0
         case counter = 1

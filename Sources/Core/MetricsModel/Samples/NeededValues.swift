@@ -1,7 +1,7 @@
-/// The float values that a reader needs.
+/// Which float values a reader of samples needs.
 public enum NeededValues: Sendable, Hashable {
     case all
-    /// Only the staleness markers, as for `count`.
+    /// Only whether each value is a staleness marker, which is all that `count` needs.
     ///
     /// Any other value may be returned as 0.
     case markers

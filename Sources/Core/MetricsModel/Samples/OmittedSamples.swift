@@ -1,4 +1,5 @@
-/// The samples between two neighbouring samples of a summary; see `docs/design/summaries.md`.
+/// Describes a run of samples that a summary leaves out between two samples that it keeps; see
+/// `docs/design/summaries.md`.
 ///
 /// Neither the omitted samples nor their two neighbours are staleness markers. A query window contains either all of
 /// these omitted samples or none.
@@ -6,7 +7,9 @@ public struct OmittedSamples: Sendable, Equatable {
     /// The timestamp of the last sample before the omitted samples, in milliseconds.
     public var after: Int64
     public var count: Int
-    /// The number of changes or resets that the omitted samples add; 0 for any other ``SummaryFact``.
+    /// The number of changes or resets that the omitted samples contribute.
+    ///
+    /// It is 0 unless the read asked for the ``SummaryFact`` `changes` or `resets`.
     public var pairCount: Int
 
     public init(after: Int64, count: Int, pairCount: Int = 0) {

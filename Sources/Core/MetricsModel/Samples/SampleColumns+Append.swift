@@ -1,7 +1,7 @@
 extension SampleColumns {
     /// Appends a float.
     ///
-    /// - Parameter start: When counting began, ms; 0 if unknown.
+    /// - Parameter start: The start timestamp in ms, which is when counting began; 0 if unknown.
     public mutating func append(timestamp: Int64, value: Double, start: Int64 = 0) {
         timestamps.append(timestamp)
         values.append(value)
@@ -27,7 +27,7 @@ extension SampleColumns {
 extension HistogramColumns {
     /// Appends a histogram.
     ///
-    /// - Parameter start: When counting began, ms; 0 if unknown.
+    /// - Parameter start: The start timestamp in ms, which is when counting began; 0 if unknown.
     public mutating func append(timestamp: Int64, value: Histogram, start: Int64 = 0) {
         timestamps.append(timestamp)
         values.append(value)

@@ -14,11 +14,12 @@ public struct SampleMerge {
         columns.removeAll()
     }
 
-    /// Adds samples from one source in order of time.
+    /// Adds the samples of one source, which must be in order of time.
     ///
-    /// Usually they are later than all previous samples, and can stay where they were decoded.
+    /// They are decoded directly into the result. Usually they are later than all previous samples, and need not be
+    /// moved.
     ///
-    /// - Parameter decode: Appends the samples.
+    /// - Parameter decode: Appends the source's samples to the columns that it is given.
     public mutating func add(_ decode: (inout SampleColumns) throws -> Void) rethrows {
         let floats = columns.timestamps.count
         let histograms = columns.histograms.timestamps.count
@@ -171,7 +172,7 @@ extension SampleColumns {
         values.append(value)
     }
 
-    /// Removes and returns everything after the given counts.
+    /// Removes and returns the floats after the first `floats`, and the histograms after the first `count`.
     fileprivate mutating func split(floats: Int, histograms count: Int) -> SampleColumns {
         let run = SampleColumns(
             timestamps: Array(timestamps[floats...]),

@@ -1,4 +1,5 @@
-/// The times at which a range query with long steps needs floats: one window for each step, with gaps in between.
+/// The time windows in which a range query with long steps needs float samples: one window for each step, with gaps in
+/// between.
 ///
 /// With a step of an hour, `rate[5m]` needs one sample in twelve.
 public struct SampleWindows: Sendable, Hashable {
@@ -33,10 +34,10 @@ public struct SampleWindows: Sendable, Hashable {
     /// Finds the samples that lie in windows.
     ///
     /// - Parameters:
-    ///   - timestamps: Milliseconds, ascending.
-    ///   - found: Gets the indexes of the samples in each window that has some. It must have room for as many ranges as
-    ///     there are windows or samples, whichever is less.
-    /// - Returns: The number of these windows.
+    ///   - timestamps: The timestamps of the samples in milliseconds, ascending.
+    ///   - found: Receives one range of sample indexes for each window that contains samples. It must have room for as
+    ///     many ranges as there are windows or samples, whichever is less.
+    /// - Returns: The number of ranges written to `found`.
     public func find(
         in timestamps: UnsafeBufferPointer<Int64>,
         into found: UnsafeMutableBufferPointer<Range<Int>>
@@ -59,7 +60,8 @@ public struct SampleWindows: Sendable, Hashable {
         }
     }
 
-    /// Finds the index ranges of the windows for evenly spaced timestamps.
+    /// Finds the range of sample indexes in each window, for `count` timestamps that begin at `first` and are
+    /// `distance` apart.
     ///
     /// - Precondition: `distance` is positive, and the last timestamp fits into `Int64`.
     public func find(
@@ -77,7 +79,8 @@ public struct SampleWindows: Sendable, Hashable {
         }
     }
 
-    /// - Parameter indexAfter: The index of the first sample after a time, searched from an index at or before it.
+    /// - Parameter indexAfter: Returns the index of the first sample after `time`. It may begin its search at `start`,
+    ///   which is never greater than that index.
     @inline(__always)
     private func find(
         from first: Int64,

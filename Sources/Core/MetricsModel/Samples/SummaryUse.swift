@@ -20,9 +20,10 @@ package struct SummaryUse: Sendable, Hashable {
             self.windowLength = windowLength
         }
 
-        /// Whether a test holds for all edges between two samples.
+        /// Whether a test holds for all window edges in `first..<last`.
         ///
-        /// - Parameter test: Gets the time of an edge, and whether a window starts there.
+        /// - Parameter test: Gets the time of an edge, and whether the edge is the start of a window rather than its
+        ///   end.
         fileprivate func all(
             from first: Int64,
             to last: Int64,
@@ -53,11 +54,11 @@ package struct SummaryUse: Sendable, Hashable {
         package static let resets = Needs(rawValue: 1)
         /// The second-to-last sample of each window, which `irate` and `idelta` need.
         package static let pairs = Needs(rawValue: 2)
-        /// A read for ``SummaryFact/nothing`` returns the sum of omitted samples as one sample.
+        /// The sum of the omitted samples, which a read for ``SummaryFact/nothing`` returns as one sample.
         ///
-        /// Samples are then omitted only from series whose sums are exact in any order.
+        /// With this option, samples are omitted only from series whose sums are exact in any order of addition.
         package static let sums = Needs(rawValue: 4)
-        /// The start timestamps; samples are omitted only where these stay the same.
+        /// The start timestamps; with this option, samples are omitted only where the start timestamp does not change.
         package static let starts = Needs(rawValue: 8)
         /// The samples on both sides of each gap that is longer than ``SummaryUse/longestPause``.
         package static let pauses = Needs(rawValue: 16)
@@ -116,7 +117,9 @@ package enum SummarySlot: UInt8, Sendable, CaseIterable {
     case sixHours = 6
     case day = 24
 
-    /// The margin in milliseconds for Grafana's `$__rate_interval`, which exceeds the step by one scrape interval.
+    /// How many milliseconds before the end of a slot a window may start, so that the slot's summary can still be used.
+    ///
+    /// This allows for Grafana's `$__rate_interval`, which exceeds the step by one scrape interval.
     package static let margin: Int64 = 60_000
     /// The range of timestamps that summaries support, in milliseconds; adding a few such timestamps cannot overflow.
     package static let times: ClosedRange<Int64> = -(1 << 60)...(1 << 60)

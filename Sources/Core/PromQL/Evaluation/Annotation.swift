@@ -2,9 +2,9 @@ internal import MetricsModel
 
 /// A warning or an info about the result of a query, without its position in the query.
 struct Annotation: Hashable, Sendable {
-    /// The subject of an annotation.
+    /// What an annotation reports.
     ///
-    /// The texts are those of Prometheus.
+    /// The message of each kind is the same as in Prometheus.
     enum Kind: Hashable, Sendable {
         case invalidQuantile(ByteString)
         case invalidRatio(ByteString, capped: ByteString)
@@ -162,7 +162,8 @@ struct Annotation: Hashable, Sendable {
 }
 
 extension HistogramNotes {
-    /// The annotations for these notes, except those about operators with incompatible operands.
+    /// The annotations for the conditions that these ``HistogramNotes`` report, except for incompatible operands of an
+    /// operator.
     func annotations(metricName: String) -> [Annotation] {
         let kinds: [(HistogramNotes, Annotation.Kind)] = [
             (.notACounter, .notACounter), (.notAGauge, .notAGauge),

@@ -125,8 +125,8 @@ private struct Occurrences {
     var count = 1
     var fix: MonotonicityFix?
 
-    /// - Parameter keepsFirstPlace: Whether the text points to the operation that is evaluated first; otherwise it is
-    ///   the last one.
+    /// - Parameter keepsFirstPlace: Whether the message points to the occurrence that is evaluated first. If false, it
+    ///   points to the occurrence that is evaluated last.
     mutating func add(_ other: Occurrences, keepsFirstPlace: Bool) {
         if other.place.isEvaluated(before: place) == keepsFirstPlace { place = other.place }
         count += other.count

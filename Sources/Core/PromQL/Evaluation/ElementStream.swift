@@ -14,15 +14,15 @@ protocol ElementStream: AnyObject, Sendable {
     /// See ``SeriesSource/place(at:)``.
     func place(at index: Int) -> UInt64
 
-    /// Whether all elements have the same name.
+    /// Whether all elements have the same metric name.
     ///
-    /// Then their labels are different even without the name.
+    /// If so, their labels stay distinct when the metric name is removed.
     var hasOneName: Bool { get }
 
     /// Returns a writer for the elements' series keys that omits the labels which `projection` drops.
     func keys(_ projection: LabelProjection) -> any SeriesKeys
 
-    /// Whether the name of an element is removed at the end of the query.
+    /// Whether the metric name of an element is removed at the end of the query.
     func dropsName(at index: Int) -> Bool
 
     /// Returns the stream for callers that ignore values and only check which steps have a float or a histogram.
@@ -54,7 +54,7 @@ final class EvaluationMemory {
     var samplesRead = 0
     /// The sample counts for each step; nil if this was not requested.
     var stepCounts: StepCounts?
-    /// The kernel of a range function with the state of this thread.
+    /// This thread's runner for a range function, which holds the state of the function's kernel.
     var windows: WindowRunner?
     /// Checks regularly whether the evaluation has to stop.
     var stopCheck: StopCheck
@@ -81,7 +81,7 @@ final class EvaluationMemory {
 /// Elements that are already computed.
 final class ListStream: ElementStream {
     let columns: [SeriesColumn]
-    /// The hashes of the labels, ascending; empty if the elements have another order.
+    /// The hash of each element's labels, ascending; empty if the elements are not sorted by these hashes.
     private let places: [UInt64]
 
     /// - Parameter grid: If it has several steps, the elements are sorted by the hashes of their labels, so that their

@@ -1,16 +1,16 @@
 internal import MetricsModel
 
 extension LabelNameSet {
-    /// Labels that describe a metric as a whole.
+    /// The labels that describe a metric as a whole: its name, type and unit.
     ///
-    /// They are removed from values that no longer belong to the metric.
+    /// They are removed when an operation changes the values so that they no longer represent that metric.
     static let reserved = LabelNameSet([Labels.metricName, "__type__", "__unit__"])
     /// The reserved labels other than the metric name.
     static let metadata = LabelNameSet(["__type__", "__unit__"])
 }
 
 extension Evaluation {
-    /// Removes the names, or marks them for removal at the end of the query.
+    /// Removes the metric names, or marks them for removal at the end of the query.
     ///
     /// Series whose labels become equal are merged, provided that they never have values at the same step.
     func droppingName(_ columns: [SeriesColumn]) throws(EvaluationError) -> [SeriesColumn] {

@@ -45,7 +45,8 @@ extension Expression {
         }
     }
 
-    /// Whether the expression orders its elements, or takes them from an operand that has a chosen order.
+    /// Whether the query chooses the order of the elements, for example with `sort`, either in this expression or in an
+    /// operand that supplies its elements.
     fileprivate var hasChosenOrder: Bool {
         switch withoutParentheses {
         case .binary(let node): node.hasChosenOrder
@@ -55,7 +56,8 @@ extension Expression {
         }
     }
 
-    /// Whether the order of the result is defined if the operands that have no order are sorted by labels.
+    /// Whether the elements of the result have a defined order, assuming that operands without an order are first
+    /// sorted by labels.
     fileprivate var hasOrder: Bool {
         guard valueType == .vector else { return false }
         return switch withoutParentheses {
@@ -69,7 +71,8 @@ extension Expression {
 }
 
 extension BinaryOperation {
-    /// Whether a side from which the result takes its elements has a chosen order.
+    /// Whether the query chooses the order, for example with `sort`, of an operand that supplies the elements of the
+    /// result.
     fileprivate var hasChosenOrder: Bool {
         if operation == .or { return left.hasChosenOrder || right.hasChosenOrder }
         let isRight = matching?.cardinality == .oneToMany || left.valueType == .scalar

@@ -33,7 +33,7 @@ extension Evaluation {
         }
     }
 
-    /// Removes the names that were marked for removal.
+    /// Removes the metric names that were marked for removal.
     private func finished(_ columns: [SeriesColumn]) throws(EvaluationError) -> [SeriesColumn] {
         guard columns.contains(where: \.dropsName) else { return columns }
         return try merged(

@@ -102,7 +102,8 @@ extension Evaluation {
         }
     }
 
-    /// The policy for the names of elements whose values have changed.
+    /// How the metric name is removed from elements whose values an operation has changed: at once, or at the end of
+    /// the query.
     var namePolicy: NamePolicy { delaysNameRemoval ? .markToDrop : .drop }
 
     /// Returns a stream that transforms the values of its elements and drops their metric names.

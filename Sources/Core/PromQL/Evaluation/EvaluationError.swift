@@ -2,13 +2,13 @@
 public enum EvaluationError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The query cannot be evaluated on this data, for example because two elements have the same labels.
     case execution(message: String)
-    /// The query is invalid for its parameters.
+    /// The query is invalid with the given query parameters.
     ///
-    /// The text is that of Prometheus.
+    /// The message is the same as in Prometheus.
     case invalidQuery(message: String)
     /// The query needed more samples in memory at the same time than allowed.
     case tooManySamples(limit: Int)
-    /// The query needed more memory than it, or all queries together, may use.
+    /// The query exceeded its own memory limit, or the limit for all queries together.
     case outOfMemory(MemoryLimitExceeded)
     /// Samples could not be read.
     case unreadable(description: String)

@@ -17,7 +17,7 @@ public enum Evaluator {
         try evaluate(plan, sources: sources, joining: nil, control: control, workers: workers)
     }
 
-    /// Computes the ``ShardedAggregations`` of a query for the shards of series that the sources have.
+    /// Computes the partial results of a query's ``ShardedAggregations`` for the shards whose series are in `sources`.
     ///
     /// - Parameter sources: The series of each selector; empty for selectors outside of these aggregations. The
     ///   ``SeriesSource/place(at:)`` of a series must come from its fingerprint.

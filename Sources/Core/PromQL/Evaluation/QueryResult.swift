@@ -3,7 +3,7 @@ public import MetricsModel
 /// The result of a query.
 public struct QueryResult: Sendable {
     public enum Value: Sendable {
-        /// Time in milliseconds.
+        /// A single number with its timestamp in milliseconds.
         case scalar(timestamp: Int64, value: Double)
         case string(timestamp: Int64, text: String)
         /// The elements of an instant query, all with the same time, in the order that the query determines.

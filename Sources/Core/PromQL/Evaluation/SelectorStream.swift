@@ -20,7 +20,7 @@ final class SelectorStream: ElementStream {
     private let lookback: Int64
     private let isSmoothed: Bool
     let hasOneName: Bool
-    /// The position for annotations.
+    /// The position in the query text that annotations point to.
     private let position: SourceRange
     private let content: Content
     /// The float values that the reader of the elements needs.
@@ -173,7 +173,8 @@ final class SelectorStream: ElementStream {
         }
     }
 
-    /// Interpolates a histogram for the time of each step between its neighbours within the lookback.
+    /// Interpolates a histogram at the time of each step, from the nearest samples before and after that time within
+    /// the lookback.
     private func smoothedHistograms(_ memory: EvaluationMemory, name: String) {
         let samples = memory.samples
         let times = samples.histograms.timestamps
@@ -210,7 +211,8 @@ final class SelectorStream: ElementStream {
         }
     }
 
-    /// Interpolates a float for the time of each step between its neighbours within the lookback.
+    /// Interpolates a float at the time of each step, from the nearest samples before and after that time within the
+    /// lookback.
     private func smoothed(_ memory: EvaluationMemory) {
         let samples = memory.samples
         memory.column.removeAll()
@@ -301,7 +303,8 @@ extension Histogram {
 extension EvaluationMemory {
     /// Reads the samples of a series.
     ///
-    /// - Parameter windows: If there are any, floats outside of them may be missing.
+    /// - Parameter windows: The time windows in which floats are needed. If it is not nil, floats outside of these
+    ///   windows may be missing.
     func read(
         _ index: Int,
         of source: any SeriesSource,

@@ -2,12 +2,14 @@ internal import MetricsModel
 
 /// The values of one element of an instant vector at all steps of a grid.
 ///
-/// Steps without a float hold the staleness marker. This is safe: selectors never return it, and since it is a
-/// signalling NaN, no arithmetic produces it (`abs` and negation change only the sign, and make NaN quiet). A
-/// column in a vector has at least one value.
+/// Steps without a float hold the staleness marker, which here means "absent". It cannot be confused with a real value,
+/// because selectors never return it and no arithmetic produces it: it is a signalling NaN, and even `abs` and
+/// negation, which change only the sign, make NaN quiet.
+///
+/// A column in a vector has at least one value.
 struct SeriesColumn: Sendable {
     var labels: Labels
-    /// Whether the name is removed at the end of the query (delayed name removal).
+    /// Whether the metric name is removed at the end of the query (delayed name removal).
     var dropsName = false
     /// The step of the first element of ``values``.
     var firstStep: Int
@@ -81,7 +83,7 @@ extension Double {
     var isAbsent: Bool { StaleMarker.isMarker(self) }
 }
 
-/// Builds a column from one step to the next.
+/// Builds a column by appending values in ascending order of steps.
 struct ColumnBuilder {
     private(set) var firstStep = 0
     private(set) var values: [Double] = []

@@ -16,11 +16,12 @@ public protocol SeriesSource: Sendable {
     /// the order in which results are added up.
     func labels(at index: Int) -> Labels
 
-    /// The position of a series among all possible series; it ascends with `index` and is spread evenly over `UInt64`.
+    /// The position ("place") of a series among all possible series; places ascend with `index` and are spread evenly
+    /// over `UInt64`.
     ///
-    /// Aggregations first add up the series within fixed ranges of places, and then add up these partial sums. So if
-    /// the place of a series does not depend on other series, the result at a step does not depend on series that have
-    /// samples only at other steps.
+    /// Aggregations first add up the series within fixed ranges of places, and then add up these partial sums. If the
+    /// place of a series does not depend on other series, the order of these additions does not either. The result at a
+    /// step is then independent of series that have samples only at other steps.
     func place(at index: Int) -> UInt64
 
     /// Calls the body with the canonical key of a series' labels.
@@ -51,12 +52,12 @@ public protocol SeriesSource: Sendable {
     /// Whether reads omit samples that the plan does not need; see `docs/design/summaries.md`.
     var hasSummaries: Bool { get }
 
-    /// Reads a series for a range function, if there are summaries.
+    /// Reads a series for a range function; used only if the source has summaries.
     ///
     /// - Parameters:
     ///   - windows: If not nil, floats between the windows may be dropped without an entry in `omitted`.
-    ///   - omitted: Replaced by the runs of samples that summaries have omitted, in order of time: histograms if the
-    ///     series has any, else floats.
+    ///   - omitted: Replaced by the runs of samples that summaries have omitted, in order of time. They are runs of
+    ///     histograms if the series has any histograms, and otherwise runs of floats.
     func read(
         _ index: Int,
         summarizing fact: SummaryFact,

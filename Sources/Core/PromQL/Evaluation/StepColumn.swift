@@ -29,7 +29,8 @@ final class StepColumn {
 
     deinit { values.deallocate() }
 
-    /// Sets the span after its floats, including absent ones, were written.
+    /// Sets ``span`` and removes all histograms; the caller must have written a float or the absent marker for each
+    /// step of the span.
     func setFloats(_ span: Range<Int>) {
         self.span = span
         guard !histograms.isEmpty else { return }

@@ -5,10 +5,10 @@ extension Function {
         ///
         /// The last one also applies to all further arguments.
         public let argumentTypes: [ValueType]
-        /// How many optional arguments there are.
+        /// How often the last argument may occur if it is optional.
         ///
-        /// 0 means exactly ``argumentTypes``. Otherwise the last argument is optional and may occur up to this
-        /// many times; -1 means any number of times.
+        /// With 0, no argument is optional, and the function takes exactly the ``argumentTypes``. Otherwise the last
+        /// argument may be omitted or occur up to this many times; -1 means any number of times.
         public let variadic: Int
         public let returnType: ValueType
 

@@ -27,9 +27,9 @@ struct FunctionDefinition: Sendable {
     ///
     /// It also determines the type of the result.
     enum Implementation: Sendable {
-        /// Computes each float by itself; histograms are removed.
+        /// Applies a function to each float separately; histograms are removed.
         case floats(@Sendable (Double) -> Double)
-        /// Computes each histogram by itself; floats are removed.
+        /// Applies a function to each histogram separately; floats are removed.
         case histograms(@Sendable (Histogram) -> Double)
         /// Interprets each float as Unix seconds and returns a component of that date.
         ///
@@ -48,7 +48,7 @@ struct FunctionDefinition: Sendable {
     }
 
     enum HistogramParts: Sendable {
-        /// Only count and sum.
+        /// Only the count and the sum of each histogram, not its buckets.
         case totals
         case buckets
     }

@@ -12,7 +12,8 @@ enum RangeComputation: Sendable {
     case pairs(PairKind)
     /// The sum or mean of floats, or of histograms.
     case sum(isAverage: Bool)
-    /// A property that floats and histograms have in common.
+    /// A result that is defined in the same way for floats and histograms, such as the number of samples or the last
+    /// sample.
     case samples(SampleFact)
     /// A function of floats that computes each window by itself.
     ///
@@ -22,7 +23,8 @@ enum RangeComputation: Sendable {
     ///
     /// Histograms are ignored.
     ///
-    /// `check` runs when there is a sample. It can add warnings or make the query fail.
+    /// `check` validates the scalar arguments, and runs only for series that have a sample. It can add warnings or make
+    /// the query fail.
     case kernel(
         @Sendable (RangeFunction) -> WindowRunner,
         check: (@Sendable (RangeFunction) -> (EvaluationMemory) throws(EvaluationError) -> Void)? =
@@ -46,7 +48,7 @@ enum RangeComputation: Sendable {
         case lastTime
     }
 
-    /// Whether the results still belong to the metric, so that elements keep their names.
+    /// Whether elements keep their metric names, because the result is one of the metric's own samples.
     var keepsName: Bool {
         switch self {
         case .samples(.first), .samples(.last): true

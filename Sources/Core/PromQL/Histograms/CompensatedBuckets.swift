@@ -62,9 +62,9 @@ struct CompensatedBuckets: Sendable {
 
     /// Changes the index of every bucket.
     ///
-    /// Buckets that get the same index are added.
+    /// Buckets that get the same index are merged by adding their sums.
     ///
-    /// - Parameter newIndex: Must keep the order of indexes.
+    /// - Parameter newIndex: Returns the new index for an old index. It must keep the order of indexes.
     mutating func move(_ newIndex: (Int32) -> Int32) {
         var target = -1
         for position in indexes.indices {
@@ -92,7 +92,7 @@ struct CompensatedBuckets: Sendable {
         for position in sums.indices { change(&sums[position]) }
     }
 
-    /// The sums without their compensations.
+    /// The sums without their Kahan compensation terms.
     var leading: Histogram.Buckets {
         Histogram.Buckets(indexes: indexes, counts: sums.map(\.sum))
     }

@@ -9,10 +9,10 @@ struct HistogramInterpolation {
     /// Whether the counter was reset between them.
     let isReset: Bool
 
-    /// The histogram at a time between the two, or at one of them.
+    /// The histogram at a time between the two histograms, or at the time of one of them.
     ///
-    /// - Parameter isCounter: Whether a reset means that counting began at 0 immediately after the left one.
-    /// - Throws: An error if exactly one of them has custom bounds.
+    /// - Parameter isCounter: Whether a reset means that counting began at 0 immediately after the earlier histogram.
+    /// - Throws: An error if exactly one of the two histograms has custom bounds.
     func value(
         at time: Int64,
         isCounter: Bool

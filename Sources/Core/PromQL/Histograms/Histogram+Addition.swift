@@ -1,11 +1,12 @@
 public import MetricsModel
 
 extension Histogram {
-    /// The sum of two histograms at the lower one of their resolutions.
+    /// The sum of two histograms, at the lower of their two resolutions.
     ///
-    /// The smaller zero bucket is widened to the larger one. Only the custom bounds that both have remain.
+    /// The smaller zero bucket is widened to match the larger one. With custom buckets, only the bounds that both
+    /// histograms have remain.
     ///
-    /// - Throws: An error if exactly one of them has custom bounds.
+    /// - Throws: An error if exactly one of the histograms has custom bounds.
     public func adding(
         _ other: Histogram
     ) throws(IncompatibleHistograms) -> (histogram: Histogram, notes: HistogramNotes) {
@@ -41,7 +42,8 @@ extension Histogram {
         return notes
     }
 
-    /// The conditions found while combining two histograms, which the caller turns into addition or subtraction notes.
+    /// The conditions found while combining two histograms, which the caller turns into the ``HistogramNotes`` for an
+    /// addition or a subtraction.
     private struct SumTraits {
         var hasConflictingResets = false
         var hasReconciledBounds = false
@@ -95,9 +97,9 @@ extension Histogram {
 }
 
 extension Histogram.ResetHint {
-    /// Combines the hints of two histograms that are added.
+    /// Combines the reset hints of two histograms that are added.
     ///
-    /// - Returns: Whether `reset` and `notReset` were combined.
+    /// - Returns: Whether the hints conflict, because one is `reset` and the other is `notReset`.
     mutating func merge(_ other: Histogram.ResetHint) -> Bool {
         switch (self, other) {
         case (.gauge, _), (_, .gauge):

@@ -39,9 +39,10 @@ extension Histogram {
         return result
     }
 
-    /// The zero bucket.
+    /// The zero bucket, narrowed to the side of 0 on which the histogram has observations.
     ///
-    /// If the other buckets have observations on only one side of 0, its bound on the other side is set to 0.
+    /// If the other buckets have observations on only one side of 0, the zero bucket's bound on the other side is set
+    /// to 0.
     private var populatedZeroBucket: HistogramBucket {
         let hasPositive = positive.counts.contains { $0 != 0 }
         let hasNegative = negative.counts.contains { $0 != 0 }

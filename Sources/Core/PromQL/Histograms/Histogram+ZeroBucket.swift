@@ -12,8 +12,8 @@ struct WidenedZeroBucket: Sendable, Hashable {
 extension Histogram {
     /// The zero bucket with a higher threshold, including the buckets that it then contains.
     ///
-    /// If the threshold is inside of a bucket that is not empty, it is raised to the far bound of that bucket.
-    /// This is repeated for both signs until no such bucket is cut.
+    /// If the threshold falls inside a non-empty bucket, it is raised to that bucket's bound that is farther from 0.
+    /// This is repeated for the positive and negative buckets until the threshold splits no non-empty bucket.
     func widenedZeroBucket(threshold wanted: Double) -> WidenedZeroBucket {
         var threshold = wanted
         guard threshold > zeroThreshold else {
@@ -24,7 +24,7 @@ extension Histogram {
             collect(positive, into: &total, upTo: &threshold)
             let afterPositive = threshold
             collect(negative, into: &total, upTo: &threshold)
-            // The negative buckets have raised the threshold, so the positive ones have to be checked again.
+            // If the negative buckets have raised the threshold, the loop has to check the positive buckets again.
             if threshold == afterPositive {
                 return WidenedZeroBucket(count: total, threshold: threshold)
             }
@@ -48,10 +48,10 @@ extension Histogram {
         }
     }
 
-    /// Raises the threshold of the zero bucket and adds the buckets below it.
+    /// Raises the threshold of the zero bucket, and merges the buckets below the new threshold into it.
     ///
-    /// If the threshold does not change, nothing changes, even if a bucket overlaps with the zero bucket
-    /// because of a lower resolution.
+    /// If the threshold does not change, nothing changes, even if a bucket overlaps with the zero bucket because of a
+    /// lower resolution.
     mutating func widenZeroBucket(to bucket: WidenedZeroBucket) {
         guard bucket.threshold > zeroThreshold else { return }
         zeroCount = bucket.count

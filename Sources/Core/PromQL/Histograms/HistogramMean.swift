@@ -18,7 +18,7 @@ struct HistogramMean: Sendable {
 
     var bucketCount: Int { state.bucketCount }
 
-    /// - Throws: An error if exactly one side has custom bounds.
+    /// - Throws: An error if either `histogram` or the mean so far has custom bounds, but not both.
     mutating func add(_ histogram: Histogram) throws(IncompatibleHistograms) {
         if !isIncremental {
             magnitudeLimit += histogram.totalMagnitude
@@ -45,7 +45,7 @@ struct HistogramMean: Sendable {
 
     /// Adds all histograms of another mean.
     ///
-    /// - Throws: An error if exactly one side has custom bounds.
+    /// - Throws: An error if exactly one of the two means has custom bounds.
     mutating func merge(_ other: HistogramMean) throws(IncompatibleHistograms) {
         let total = count + other.count
         magnitudeLimit += other.magnitudeLimit

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Unusual events in computations with histograms.
+/// Unusual conditions that were found in a computation with histograms.
 ///
 /// Each of them becomes an annotation of the query.
 public struct HistogramNotes: OptionSet, Sendable, Hashable {
@@ -28,7 +28,7 @@ public struct HistogramNotes: OptionSet, Sendable, Hashable {
     public static let quantileIsNaN = HistogramNotes(rawValue: 1 << 10)
     /// Observations of NaN, which count as the greatest, have changed a quantile.
     public static let quantileIsSkewed = HistogramNotes(rawValue: 1 << 11)
-    /// Observations of NaN are in no interval.
+    /// The histogram has observations of NaN, which `histogram_fraction` counts in no interval.
     public static let fractionExcludesNaN = HistogramNotes(rawValue: 1 << 12)
     /// An operator is not defined for the kinds of its operands, so there is no result.
     public static let incompatibleTypes = HistogramNotes(rawValue: 1 << 13)

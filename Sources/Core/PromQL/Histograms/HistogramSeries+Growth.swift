@@ -35,8 +35,9 @@ extension HistogramSeries {
         return outcome
     }
 
-    /// The first sample's start timestamp, at which the counter was 0; nil unless it is in the window before the
-    /// sample.
+    /// The first sample's start timestamp, at which the counter was 0.
+    ///
+    /// It is nil unless the start timestamp is known, and lies after the window's start and before the first sample.
     private func knownZero(of window: HistogramWindow) -> Int64? {
         guard !startTimestamps.isEmpty else { return nil }
         let start = startTimestamps[window.first]

@@ -64,12 +64,12 @@ struct HistogramSeries {
         }
     }
 
-    /// The number of resets between the samples of a window, which is not empty.
+    /// The number of resets between the samples of a window; the window must not be empty.
     func resets(in window: Range<Int>) -> Int {
         Int(resetCounts[window.upperBound - 1] - resetCounts[window.lowerBound])
     }
 
-    /// The number of changes between the samples of a window, which is not empty.
+    /// The number of changes between the samples of a window; the window must not be empty.
     func changes(in window: Range<Int>) -> Int {
         Int(changeCounts[window.upperBound - 1] - changeCounts[window.lowerBound])
     }

@@ -32,7 +32,7 @@ struct HistogramSum: Sendable {
 
     /// Adds all histograms of another sum.
     ///
-    /// - Throws: An error if exactly one side has custom bounds.
+    /// - Throws: An error if exactly one of the two sums has custom bounds.
     mutating func merge(_ other: HistogramSum) throws(IncompatibleHistograms) {
         try add(other.total)
         hasSeenReset = hasSeenReset || other.hasSeenReset
@@ -50,7 +50,8 @@ struct HistogramSum: Sendable {
 
     /// Adds one histogram with the rules of ``Histogram/adding(_:)``.
     ///
-    /// - Throws: An error if exactly one side has custom bounds. Then only the notes have changed.
+    /// - Throws: An error if either `histogram` or the sum has custom bounds, but not both. The sum is then unchanged,
+    ///   except for its ``notes``.
     mutating func add(_ histogram: Histogram) throws(IncompatibleHistograms) {
         noteHint(histogram.resetHint)
         let isCustom = schema == Histogram.customSchema
@@ -106,7 +107,7 @@ struct HistogramSum: Sendable {
         negative.add(other.negative)
     }
 
-    /// - Parameter threshold: Must not cut a bucket, unless the bucket is empty.
+    /// - Parameter threshold: The new zero threshold, which must not fall inside a non-empty bucket.
     private mutating func widenZeroBucket(to threshold: Double) {
         guard threshold > zeroThreshold else { return }
         let buckets = leading
@@ -121,9 +122,9 @@ struct HistogramSum: Sendable {
         zeroThreshold = threshold
     }
 
-    /// The sum without compensations.
+    /// The sum's buckets without their Kahan compensation terms.
     ///
-    /// It is only used to determine layouts.
+    /// It is only used to determine bucket layouts.
     private var leading: Histogram {
         Histogram(
             schema: schema,
@@ -150,7 +151,7 @@ struct HistogramSum: Sendable {
         return result
     }
 
-    /// Whether any part has become infinite.
+    /// Whether the count, the sum, the zero count or any bucket count has become infinite.
     var hasOverflow: Bool {
         zeroCount.sum.isInfinite || count.sum.isInfinite || sum.sum.isInfinite
             || positive.hasOverflow || negative.hasOverflow

@@ -14,10 +14,10 @@ extension ExpressionParser {
         return duration
     }
 
-    /// Parses the operand of `offset`.
+    /// Parses the duration after `offset`.
     ///
-    /// It ends after one operand with at most one sign: `a offset 5m * 2` is `(a offset 5m) * 2`. But if it begins with a
-    /// parenthesis or two signs, it includes all arithmetic that follows.
+    /// The duration ends after one operand with at most one sign: `a offset 5m * 2` is `(a offset 5m) * 2`. But if the
+    /// duration begins with a parenthesis or two signs, it includes all arithmetic that follows.
     mutating func parseOffsetDuration() throws(ParseError) -> DurationExpression {
         let duration = try parseOffsetOperand().expression
         if case .operation = duration { try requireDurationExpressions(at: duration.sourceRange) }

@@ -93,7 +93,7 @@ extension ExpressionParser {
         return try constantMatcher(name.value, passes: matcher.matches(""), at: label)
     }
 
-    /// A matcher that all values pass, or none.
+    /// A matcher that accepts every value if `passes` is true, and no value otherwise.
     private mutating func constantMatcher(
         _ name: String,
         passes: Bool,

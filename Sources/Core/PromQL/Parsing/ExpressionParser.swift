@@ -17,7 +17,8 @@ struct ExpressionParser {
     private var nesting = 0
     /// Bytes of the compiled regular expressions so far.
     var programSize = 0
-    /// The control that is charged for the tree and its regular expressions, and can stop the parser; nil if there is none.
+    /// The evaluation control whose memory account is charged for the tree and its regular expressions, and which can
+    /// stop the parser; nil if there is none.
     let control: EvaluationControl?
     /// Why `control` has stopped the parser; the error that the parser then throws has no meaning.
     private(set) var interruption: EvaluationError?

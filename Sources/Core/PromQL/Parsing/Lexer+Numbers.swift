@@ -49,8 +49,9 @@ extension Lexer {
         return true
     }
 
-    /// Units are not checked exactly; a wrong order or an unknown unit such as `hs` is found when the duration
-    /// is used.
+    /// Reads the rest of a duration after its first number, and returns whether it looks like a duration.
+    ///
+    /// Units are not checked exactly; a wrong order or an unknown unit such as `hs` is found when the duration is used.
     private mutating func scanRestOfDuration() -> Bool {
         guard acceptAny("smhdwy") else { return false }
         _ = acceptAny("s")

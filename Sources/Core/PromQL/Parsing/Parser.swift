@@ -38,7 +38,8 @@ public enum Parser {
 
     /// Parses and checks the query of a request.
     ///
-    /// - Parameter control: The control that is charged for the tree and its regular expressions, and can stop the parser.
+    /// - Parameter control: Provides the memory account that is charged for the tree and its regular expressions, and
+    ///   can stop the parser.
     /// - Throws: ``ParseError``, or ``EvaluationError`` if `control` has stopped the parser.
     package static func parse(
         _ text: String,

@@ -1,7 +1,7 @@
 package import MetricsModel
 
 extension RegularExpressionError {
-    /// The message of the error in Prometheus.
+    /// The message that Prometheus gives for this error.
     package var messageText: String {
         let reason =
             switch code {

@@ -5,7 +5,7 @@
 struct CountPushdown {
     private(set) var selectors: [PlannedSelector]
     private let selectorIndex: [SourceRange: Int]
-    /// How often each selector appears.
+    /// For each planned selector, the number of places in the query that read it.
     private var uses: [Int]
 
     init(_ expression: Expression, _ planned: SelectorPlanner) {

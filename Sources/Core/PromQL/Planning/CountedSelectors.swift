@@ -1,6 +1,6 @@
-/// Finds the selectors from whose histograms the query needs only the count and the sum.
+/// Finds the selectors whose histograms the query uses only for their count and sum.
 ///
-/// Like Prometheus, the evaluation then works with histograms without buckets (``HistogramTotals``). This can affect
+/// As in Prometheus, the evaluation then works with histograms without buckets (``HistogramTotals``). This can affect
 /// results: such histograms are equal if their counts and sums are, and they have no bounds that could differ.
 struct CountedSelectors {
     private(set) var positions: Set<SourceRange> = []
@@ -9,7 +9,7 @@ struct CountedSelectors {
         visit(expression, isCounted: false)
     }
 
-    /// - Parameter isCounted: Whether a function above needs only counts and sums.
+    /// - Parameter isCounted: Whether an enclosing function needs only the counts and sums of histograms.
     private mutating func visit(_ expression: Expression, isCounted: Bool) {
         switch expression {
         case .number, .string: return

@@ -1,5 +1,5 @@
-/// Replaces everything that depends on the time range of the query: duration expressions, `@ start()` and `@
-/// end()`.
+/// Replaces everything that depends on the time range of the query with its value: duration expressions, `@ start()`
+/// and `@ end()`.
 struct DurationResolver {
     private let parameters: QueryParameters
     private let arithmetic: DurationArithmetic
@@ -92,7 +92,8 @@ struct DurationResolver {
         shift.offsetExpression = nil
     }
 
-    /// Resolves a range or step.
+    /// If a range or step is given as a duration expression, stores its milliseconds in `value` and clears the
+    /// expression.
     private func resolve(
         _ value: inout Int64,
         _ expression: inout DurationExpression?

@@ -6,7 +6,7 @@ public struct EvaluationFeatures: OptionSet, Sendable, Hashable {
         self.rawValue = rawValue
     }
 
-    /// Names are removed at the end of a query instead of immediately (`promql-delayed-name-removal`).
+    /// Metric names are removed at the end of a query instead of immediately (`promql-delayed-name-removal`).
     public static let delayedNameRemoval = EvaluationFeatures(rawValue: 1 << 0)
     /// The label `__type__` instead of the name tells whether a metric is a counter (`type-and-unit-labels`).
     public static let typeAndUnitLabels = EvaluationFeatures(rawValue: 1 << 1)

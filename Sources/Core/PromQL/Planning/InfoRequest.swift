@@ -5,7 +5,7 @@ struct InfoRequest {
     /// The labels by which info series are joined to elements.
     static let identifyingLabels = ["instance", "job"]
 
-    /// The matchers on the name, which select the info metrics.
+    /// The matchers on the metric name, which select the info metrics.
     let nameMatchers: [LabelMatcher]
     /// The matchers on all other labels.
     let dataMatchers: [LabelMatcher]
@@ -35,7 +35,9 @@ struct InfoRequest {
         shift = call.arguments[0].sharedShift() ?? TimeShift()
     }
 
-    /// The matchers to fetch with: only those on the name, because series without the requested labels are needed, too.
+    /// The matchers with which info series are fetched.
+    ///
+    /// These are only the matchers on the metric name, because series without the requested labels are needed too.
     var fetchedMatchers: [LabelMatcher] {
         guard !nameMatchers.contains(where: Self.isPositive),
             let suffix = try? LabelMatcher(

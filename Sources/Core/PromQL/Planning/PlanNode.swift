@@ -16,7 +16,7 @@ public struct PlanNode: Sendable {
     public let isStepInvariant: Bool
     /// The labels of its elements that the nodes above need.
     public let neededLabels: NeededLabels
-    /// The times of evaluation; nil if it is never evaluated.
+    /// The times at which the node is evaluated; nil if it is never evaluated.
     public let grid: Grid?
     /// The data that a selector node reads.
     ///
@@ -46,9 +46,9 @@ public struct PlanNode: Sendable {
     /// The times of evaluation, in milliseconds.
     public struct Grid: Sendable, Hashable {
         public let start: Int64
-        /// The last step.
+        /// The time of the last step.
         public let end: Int64
-        /// 0 if there is only one step.
+        /// The time between steps; 0 if there is only one step.
         public let step: Int64
         public let count: Int
 
@@ -72,7 +72,7 @@ public struct PlanNode: Sendable {
         public let at: Int64?
         /// The length of a range selector's window.
         public let window: Int64?
-        /// The samples that this selector may need.
+        /// The time range of the samples that this selector may need.
         ///
         /// The fetch may have a larger range because of other selectors.
         public let range: TimeRange

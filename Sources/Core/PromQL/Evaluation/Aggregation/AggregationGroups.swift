@@ -4,7 +4,7 @@ internal import MetricsModel
 struct AggregationGroups {
     struct Group {
         let labels: Labels
-        /// Whether the group's name is removed at the end of the query.
+        /// Whether the metric name in the group's labels is removed at the end of the query.
         var dropsName: Bool
         /// Indexes of the group's elements, ascending.
         let members: ArraySlice<Int>

@@ -8,7 +8,7 @@ public struct CountedGroups: SeriesSource {
     private let groups: [(labels: Labels, count: Int)]
     /// The time at which the selector is evaluated, in milliseconds.
     private let time: Int64
-    /// The series in all groups.
+    /// The total number of series that were counted in all groups.
     public let seriesCount: Int
 
     /// - Precondition: The selector's range is not empty.

@@ -22,8 +22,8 @@ extension Evaluation {
         }
         var columns = try vector(node.expression, grid)
         switch node.expression.withoutParentheses {
-        // Ties between elements go to the one that comes first. If the operand is an aggregation or a binary operation,
-        // the order of its elements may depend on other steps, so the elements are sorted into a fixed order.
+        // In a tie, the element that comes first wins. If the operand is an aggregation or a binary operation, the
+        // order of its elements may depend on other steps, so the elements are sorted into a fixed order.
         case .aggregation, .binary: columns = ListStream(columns, grid).columns
         default: break
         }

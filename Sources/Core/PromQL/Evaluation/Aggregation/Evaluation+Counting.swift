@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 extension Evaluation {
-    /// Evaluates an expression that is the same at all steps only once.
+    /// Evaluates an expression only once, because its value is the same at all steps.
     ///
     /// Samples are counted as in Prometheus: `samplesProcessed` for every step, `samplesRead` only for the first step.
     func once<Value>(
@@ -35,7 +35,8 @@ extension Evaluation {
         return value
     }
 
-    /// The counts for each step of the query; empty unless they were requested.
+    /// The sample counts for each step of the query, for its statistics; empty unless per-step statistics were
+    /// requested.
     func steps(_ counts: [Int]?, total: Int) -> [QueryStatistics.StepCount] {
         guard control.recording.contains(.steps) else { return [] }
         let grid = StepGrid(parameters)

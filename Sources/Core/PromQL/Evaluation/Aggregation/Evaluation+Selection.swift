@@ -73,8 +73,10 @@ extension Evaluation {
     /// Selects some of each group's elements at each step.
     ///
     /// - Parameters:
-    ///   - takesHistograms: Whether histograms can be selected, too; their `value` is the marker for absent values.
-    ///   - choose: Removes the candidates that are not selected, and sorts the rest as an instant query returns them.
+    ///   - takesHistograms: Whether histograms can be selected too. The `value` of such a candidate is the marker for
+    ///     absent values.
+    ///   - choose: Removes the candidates that are not selected, and sorts the remaining candidates into the order in
+    ///     which an instant query returns them.
     private func selected(
         _ columns: [SeriesColumn],
         _ groups: [AggregationGroups.Group],

@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// Accumulates the floats of each group at each step, in flat arrays.
 ///
-/// A slot is one step of one group. Each loop goes over all steps of one element, so that it needs no branches,
-/// and every slot gets its elements in order.
+/// A slot holds the state of one group at one step. The inner loop runs over all steps of one element, so that it needs
+/// no branches. Every slot receives the values of its elements in the order of the elements.
 protocol GroupFold: Sendable {
     /// The bytes of one slot.
     static var slotSize: Int { get }
@@ -109,7 +109,7 @@ struct SumFold: GroupFold {
         }
     }
 
-    /// Adds sums and their compensations.
+    /// Adds other sums, with their Kahan compensation terms, to the slots.
     private mutating func add(
         _ values: UnsafeBufferPointer<Double>,
         _ errors: UnsafeBufferPointer<Double>,
@@ -155,9 +155,9 @@ struct SumFold: GroupFold {
     }
 }
 
-/// `min` and `max`.
+/// Accumulates the floats of each group for `min` or `max`.
 ///
-/// The result is NaN only if all floats are.
+/// The result is NaN only if all floats are NaN.
 struct ExtremeFold<Order: ExtremeOrder>: GroupFold {
     static var slotSize: Int { 8 }
 
@@ -209,7 +209,7 @@ enum Larger: ExtremeOrder {
     static func beats(_ challenger: Double, _ best: Double) -> Bool { challenger > best }
 }
 
-/// `count`.
+/// Counts the floats of each group, for `count`.
 struct CountFold: GroupFold {
     static var slotSize: Int { 4 }
 
@@ -240,7 +240,7 @@ struct CountFold: GroupFold {
     }
 }
 
-/// `avg`.
+/// Accumulates the floats of each group for `avg`.
 ///
 /// ``MeanAccumulator`` handles the rare case in which the sum overflows.
 struct AverageFold: GroupFold {

@@ -81,17 +81,17 @@ struct GroupIndex: Sendable {
 /// The objects themselves are stored elsewhere.
 struct HashSlots: Sendable {
     private var hashes: [UInt64] = []
-    /// A hash table of the numbers with linear probing; -1 is free.
+    /// A hash table with linear probing; each slot holds the number of an object, or -1 if it is free.
     private var slots: [Int32] = []
 
     static func hash(_ key: UnsafeBufferPointer<UInt8>) -> UInt64 {
         engram_xxh3_64(key.baseAddress, key.count)
     }
 
-    /// The number of an object; nil if it is new.
+    /// The number that was assigned to an object; nil if the object has not been inserted.
     ///
-    /// - Parameter isEqual: Compares the object with the one of a given number; called if their hashes are
-    ///   equal.
+    /// - Parameter isEqual: Returns whether the wanted object equals the object with the given number; called only if
+    ///   their hashes are equal.
     @inline(__always)
     func number(hash: UInt64, _ isEqual: (Int) -> Bool) -> Int? {
         guard !slots.isEmpty else { return nil }

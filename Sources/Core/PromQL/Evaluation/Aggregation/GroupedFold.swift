@@ -5,7 +5,7 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
     private let stepCount: Int
     private let histogramUse: HistogramUse
     private var index = GroupIndex()
-    /// For each group, whether its name is removed at the end of the query.
+    /// For each group, whether its metric name is removed at the end of the query.
     private var dropsName: [Bool] = []
     private var fold = Fold()
     private var histograms = HistogramFold()
@@ -17,7 +17,8 @@ struct GroupedFold<Fold: GroupFold>: Sendable {
 
     var groupCount: Int { index.count }
 
-    /// The bytes of the groups' labels: in the index, in its copy while it grows, and in the result.
+    /// The bytes needed for the groups' labels, which exist three times: in the index, in a copy while the index grows,
+    /// and in the result.
     var labelSize: Int { 3 * index.keySize }
 
     /// The approximate number of bytes of the accumulated histograms.

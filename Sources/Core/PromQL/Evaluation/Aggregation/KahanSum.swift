@@ -103,7 +103,7 @@ struct MeanAccumulator: Sendable {
         isIncremental = true
     }
 
-    /// The factor that turns the state into its share of a mean of `total` values.
+    /// The factor by which `state` is multiplied to get its contribution to a mean of `total` values.
     private func weight(in total: Double) -> Double { isIncremental ? count / total : 1 / total }
 
     var mean: Double {

@@ -1,7 +1,8 @@
 internal import MetricsModel
 
 extension LabelProjection {
-    /// The labels by which elements are matched: those of `on`, or all except the name and those of `ignoring`.
+    /// The labels by which elements are matched: those listed in `on`, or all except the metric name and those listed
+    /// in `ignoring`.
     init(_ matching: VectorMatching) {
         self.init(grouping: matching.labels, isWithout: !matching.isOn)
     }
@@ -12,7 +13,7 @@ extension LabelProjection {
         if matching.isOn { self.init(keeping: names) } else { self.init(dropping: names) }
     }
 
-    /// The labels of a group: those of `by`, or all except the name and those of `without`.
+    /// The labels of a group: those listed in `by`, or all except the metric name and those listed in `without`.
     init(grouping: [String], isWithout: Bool) {
         if isWithout {
             self.init(dropping: LabelNameSet(grouping + [Labels.metricName]))

@@ -12,10 +12,10 @@ final class SpanFold<Fold: GroupFold>: Sendable {
     /// The annotation for ignored histograms; nil if the aggregation includes histograms.
     private let ignored: Annotation?
     private let place: SourceRange
-    /// Unused parts, kept to reuse their memory.
+    /// Partial results that are not in use, kept so that their memory can be reused.
     ///
-    /// With many groups and steps, a part takes megabytes: allocating that memory for each part costs more than filling
-    /// it.
+    /// With many groups and steps, a partial result takes megabytes, and allocating that memory each time costs more
+    /// than filling it.
     private let free = Mutex<[Part]>([])
 
     init(_ node: Aggregation, _ grid: StepGrid, _ use: HistogramUse, _ budget: SampleBudget) {
@@ -79,9 +79,10 @@ final class SpanFold<Fold: GroupFold>: Sendable {
         )
     }
 
-    /// Empties a part, releases its budget, and keeps its memory for the next spans.
+    /// Empties a partial result, releases what it was charged to the budget, and keeps its memory for the next spans.
     ///
-    /// - Parameter count: The number of the part's groups that were moved elsewhere and stay charged to the budget.
+    /// - Parameter count: The number of its groups that were moved to another partial result and stay charged to the
+    ///   budget.
     func drop(_ part: inout Part, keeping count: Int = 0) {
         let slotCount = (part.groupCount - count) * stepCount
         budget.release(

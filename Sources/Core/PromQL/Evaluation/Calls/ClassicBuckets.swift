@@ -118,8 +118,8 @@ struct ClassicBuckets {
                 index > 0 ? buckets[index - 1].upperBound : bucket.upperBound > 0 ? 0 : -.infinity
             if lower >= value { return min(below, total) }
             if bucket.upperBound > value {
-                // The value is in this bucket. Count all its observations if it starts at -Inf, and none if it ends at
-                // +Inf.
+                // The value is in this bucket. Count all of the bucket's observations if the bucket starts at -Inf, and
+                // none if the bucket ends at +Inf.
                 if lower == -.infinity { return min(bucket.count, total) }
                 let share = (value - lower) / (bucket.upperBound - lower)
                 return min(below + (bucket.count - below) * share, total)

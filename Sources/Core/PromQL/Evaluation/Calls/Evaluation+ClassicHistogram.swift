@@ -166,7 +166,7 @@ extension Evaluation {
         return groups
     }
 
-    /// The metric name for annotations; empty unless name removal is delayed.
+    /// The metric name to show in annotations; empty unless delayed name removal is on.
     private func nameForText(_ labels: Labels) -> String { delaysNameRemoval ? labels.name : "" }
 
     /// Parses the value of an `le` label; nil if it is not a valid bound.

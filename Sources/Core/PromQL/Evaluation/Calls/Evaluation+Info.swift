@@ -137,6 +137,6 @@ private struct InfoJoin {
 }
 
 extension InfoRequest {
-    /// Whether a series is an info series according to the matchers on names.
+    /// Whether a series counts as an info series, according to the matchers on the metric name.
     func isInfoSource(_ labels: Labels) -> Bool { fetchedMatchers.allMatch(labels) }
 }

@@ -44,14 +44,14 @@ extension Evaluation {
         }
     }
 
-    /// Sets a label of each element.
+    /// Sets the label `destination` of each element.
     ///
-    /// If `value` returns nil, the element is unchanged. New labels count as memory until the query ends, because
-    /// nested calls can multiply their size.
+    /// If `value` returns nil, the element is unchanged. New labels stay charged to the query's memory until the query
+    /// ends, because nested calls can multiply their size.
     ///
     /// - Parameters:
-    ///   - parts: Upper bounds for what a new label value is made of: `text` bytes of fixed text, and `labels` values
-    ///     copied from the element's labels.
+    ///   - parts: Upper bounds for what a new label value is made of. `text` is the number of bytes of fixed text, and
+    ///     `labels` is the number of values that are copied from the element's labels.
     ///   - instructionCount: The number of instructions of the regular expression that is run on a label value.
     private func relabeled(
         _ columns: [SeriesColumn],

@@ -32,7 +32,8 @@ struct MonotonicityFix: Sendable {
             + " to \(CalendarDate.text(milliseconds: lastTime))"
     }
 
-    /// Returns the part of an info message before the details of ``text(count:)``; nil if it has no such details.
+    /// Returns the part of an info message before the details that ``text(count:)`` appends; nil if the message has no
+    /// such details.
     fileprivate static func subject(of info: String) -> String? {
         info.firstRange(of: beginning).map { String(info[..<$0.lowerBound]) }
     }

@@ -77,7 +77,8 @@ extension Evaluation {
 }
 
 extension BinaryOperator {
-    /// Converts the notes from applying the operator to two samples into an annotation; nil if there are none.
+    /// Converts the ``HistogramNotes`` from applying the operator to two samples into an annotation; nil if there is
+    /// nothing to report.
     func annotation(
         _ notes: HistogramNotes,
         _ left: SampleValue,

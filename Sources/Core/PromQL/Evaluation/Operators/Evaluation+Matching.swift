@@ -53,9 +53,10 @@ extension Evaluation {
     }
 }
 
-/// The annotations about pairs of elements.
+/// Collects the annotations that arise from applying an operator to matched pairs of elements.
 ///
-/// As in Prometheus, each step keeps only the annotation of its last pair, in the order of the "many" side's labels.
+/// As in Prometheus, each step keeps only one annotation: that of the pair whose element on the "many" side sorts last
+/// by labels.
 private struct PairRemarks {
     private var last: [Int: (element: Labels, annotation: Annotation)] = [:]
 

@@ -4,9 +4,9 @@ internal import MetricsModel
 struct MatchGroups {
     /// The elements with the same values of the labels that are matched.
     struct Group {
-        /// The group's number, in order of the first element, from 0.
+        /// The group's number; groups are numbered from 0 in the order of their first elements.
         let number: Int
-        /// Indexes of the group's elements, ascending.
+        /// The indexes of the group's elements in the left operand, ascending.
         let left: ArraySlice<Int>
         let right: ArraySlice<Int>
     }
@@ -43,7 +43,7 @@ struct MatchGroups {
 struct GroupMembers {
     /// Indexes of elements: first those of group 0, ascending, then those of group 1, and so on.
     private var order: [Int]
-    /// The start of each group in ``order``, and finally the end.
+    /// The start of each group in ``order``; a last entry holds the end of the last group.
     private var bounds: [Int]
 
     /// - Parameter groups: The group of each element, less than `groupCount`.

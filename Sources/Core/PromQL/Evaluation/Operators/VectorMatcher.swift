@@ -8,7 +8,7 @@ struct VectorMatcher {
     let operation: BinaryOperator
     let returnsBool: Bool
     let matching: VectorMatching
-    /// Whether names are removed only at the end of the query.
+    /// Whether metric names are removed only at the end of the query.
     let delaysNameRemoval: Bool
     let many: [SeriesColumn]
     let one: [SeriesColumn]
@@ -63,8 +63,8 @@ struct VectorMatcher {
 
     /// Computes the results of one group.
     ///
-    /// - Parameter emit: Called with each result and the index of its element on the "many" side, which is past the end
-    ///   if that side was filled. Results with equal labels are not merged yet.
+    /// - Parameter emit: Called with each result and the index of its element on the "many" side. If a fill value took
+    ///   the place of that element, the index is beyond the last element. Results with equal labels are not merged yet.
     mutating func match(
         _ group: MatchGroups.Group,
         _ emit: (SeriesColumn, _ position: Int) throws(EvaluationError) -> Void
@@ -94,7 +94,7 @@ struct VectorMatcher {
         }
     }
 
-    /// The result of an element and its partner.
+    /// Applies the operator to an element of the "many" side and its partner on the "one" side.
     private func joined(_ element: SeriesColumn, _ other: SeriesColumn) -> SeriesColumn? {
         let builder =
             hasHistograms(element, other)
@@ -105,7 +105,8 @@ struct VectorMatcher {
         return builder.column(matchLabels.labels(element.labels, other.labels), element)
     }
 
-    /// The result of an element at steps at which it has no partner.
+    /// Applies the operator to an element of the "many" side and the fill value, at the steps at which the element has
+    /// no partner.
     private func filled(
         _ element: SeriesColumn,
         _ fill: Double,
@@ -123,7 +124,8 @@ struct VectorMatcher {
         return builder.column(matchLabels.labels(element.labels, key), element)
     }
 
-    /// The result of an element of the "one" side at steps at which it has no partner.
+    /// Applies the operator to the fill value and an element of the "one" side, at the steps at which the element has
+    /// no partner.
     private func filled(
         _ fill: Double,
         _ other: SeriesColumn,
@@ -167,7 +169,7 @@ struct VectorMatcher {
 
     /// Applies the operator to many pairs of floats.
     ///
-    /// The operator is examined only once.
+    /// The switch over the operator is outside the loop, so that it runs only once.
     private func apply(
         _ left: UnsafeBufferPointer<Double>,
         _ right: UnsafeBufferPointer<Double>,
@@ -212,7 +214,8 @@ struct VectorMatcher {
         return builder
     }
 
-    /// Whether histograms influence the result.
+    /// Whether the code for histograms is needed, because an operand has histograms or the operator is defined only for
+    /// histograms.
     func hasHistograms(_ left: SeriesColumn, _ right: SeriesColumn) -> Bool {
         operation.isTrim || left.hasHistograms || right.hasHistograms
     }
@@ -245,7 +248,7 @@ struct VectorMatcher {
 }
 
 extension ColumnBuilder {
-    /// Builds the column of a result; whether its name is removed later depends on the element.
+    /// Builds the column of a result, which takes its `dropsName` flag from `element`.
     fileprivate func column(
         _ labels: @autoclosure () -> Labels,
         _ element: SeriesColumn

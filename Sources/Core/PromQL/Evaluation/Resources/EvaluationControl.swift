@@ -10,7 +10,7 @@ public struct EvaluationControl: Sendable {
 
     /// Returns the reason to stop, if there is one.
     ///
-    /// Called after about 64 series, and repeatedly for long ones.
+    /// It is called about once every 64 series, and several times within a series that has many samples.
     public let stopReason: @Sendable () -> StopReason?
 
     /// Counts the bytes that the evaluation holds.
@@ -87,7 +87,7 @@ public struct EvaluationControl: Sendable {
 
         /// The work of each node of the plan.
         public static let nodes = Recording(rawValue: 1 << 0)
-        /// The samples of each step.
+        /// The number of samples at each step.
         public static let steps = Recording(rawValue: 1 << 1)
     }
 }

@@ -9,7 +9,8 @@ internal import Synchronization
 struct ParallelSpans {
     private let spans: [Range<Int>]
 
-    /// The number of leading bits of a place that select the span; 16 spans are enough to balance the threads.
+    /// The number of leading bits of an element's ``SeriesSource/place(at:)`` that select its span; 16 spans are enough
+    /// to balance the threads.
     private static let bitCount = SeriesShards.bitCount
 
     /// Spans of one element each.
@@ -39,8 +40,10 @@ struct ParallelSpans {
     /// Computes all spans and merges their results in order, as early as possible.
     ///
     /// - Parameters:
-    ///   - compute: Called on several threads at the same time, each with its own memory.
-    ///   - merge: Called for one span at a time, in order. It may change the part, which is not needed afterwards.
+    ///   - compute: Computes the partial result of one span. It is called on several threads at the same time, each
+    ///     with its own memory.
+    ///   - merge: Merges the partial result of one span. It is called for one span at a time, in order, and may change
+    ///     the partial result, which is not needed afterwards.
     /// - Throws: The error of the first span that fails.
     func run<Part: Sendable, Result: Sendable>(
         _ evaluation: Evaluation,
@@ -85,7 +88,7 @@ struct ParallelSpans {
 
 /// A pool of per-thread scratch memory.
 ///
-/// A thread takes one for each span and returns it.
+/// A thread takes an ``EvaluationMemory`` from the pool for each span, and returns it afterwards.
 private final class MemoryPool: Sendable {
     private struct Box: @unchecked Sendable {
         // Only the thread that took the memory from the pool uses it.

@@ -1,8 +1,8 @@
 /// The cost of a query: the samples it processed and the time it took.
 public struct QueryStatistics: Sendable, Hashable {
-    /// The samples of one step of a range query.
+    /// The number of samples at one step of a range query.
     public struct StepCount: Sendable, Hashable {
-        /// Milliseconds.
+        /// The time of the step in milliseconds.
         public var timestamp: Int64
         public var count: Int
 

@@ -2,17 +2,18 @@
 public struct QueryTrace: Sendable {
     /// The work of one node, excluding the work of the nodes below it.
     ///
-    /// Streamed elements are computed by the node that uses them, and count as its work.
+    /// The elements of an ``ElementStream`` are computed on demand, so they count as work of the node that consumes
+    /// them.
     public struct NodeWork: Sendable, Hashable {
         /// How many times the node was evaluated.
         public var evaluationCount = 0
-        /// The number of its elements.
+        /// The number of elements in the node's result.
         ///
         /// Streamed elements count even if they have no values.
         public var elementCount = 0
         /// The number of samples read from selectors below this node, each counted once.
         public var samplesRead = 0
-        /// Zero if the evaluation has no clock.
+        /// The time spent in the node; zero if the evaluation has no clock.
         public var time = Duration.zero
     }
 
@@ -36,7 +37,7 @@ public struct QueryTrace: Sendable {
         }
     }
 
-    /// The plan.
+    /// The query's plan as a tree of nodes.
     ///
     /// The caller that fetches the data may add estimates.
     public var tree: PlanTree

@@ -2,7 +2,7 @@
 ///
 /// Counted only on request.
 struct StepCounts: Sendable {
-    /// Samples in the windows or lookbacks of each step.
+    /// For each step, the number of samples in its windows or within its lookback.
     private(set) var processed: [Int]
     /// For each step, the number of samples read that no earlier step needed.
     private(set) var read: [Int]
@@ -14,11 +14,11 @@ struct StepCounts: Sendable {
 
     mutating func addProcessed(_ count: Int, at step: Int) { processed[step] += count }
 
-    /// Adds the samples of a series to the first step that needs each of them, or else to the last step.
+    /// Counts each sample of a series as read at the first step that can see it, or at the last step if no step can.
     ///
     /// - Parameters:
-    ///   - timestamps: In milliseconds, ascending.
-    ///   - end: The last time that a step can see; never decreases from step to step.
+    ///   - timestamps: The timestamps of the samples in milliseconds, ascending.
+    ///   - end: Returns the last time that a step can see; it must never decrease from step to step.
     mutating func addRead(_ timestamps: [Int64], end: (Int) -> Int64) {
         var next = 0
         for step in read.indices.dropLast() {
@@ -44,7 +44,8 @@ struct StepCounts: Sendable {
         if !read.isEmpty { read[0] += readOnce }
     }
 
-    /// Adds the samples that a subquery has read to the first step, because its steps differ from the query's steps.
+    /// Counts the samples that a subquery has read as read at the query's first step, because the subquery's steps
+    /// differ from the query's steps.
     mutating func addInnerRead(_ count: Int) {
         if !read.isEmpty { read[0] += count }
     }

@@ -11,7 +11,9 @@ struct StopCheck {
     /// A native histogram takes as much time as this many floats.
     static let histogramWeight = 64
 
-    /// Reading and computing a series may take as much time as this many floats, besides its own samples.
+    /// The fixed cost of reading and computing a series, expressed as the number of floats that take the same time.
+    ///
+    /// The series' samples are counted in addition.
     static let seriesWeight = 1 << 12
 
     init(_ control: EvaluationControl) {
@@ -35,9 +37,9 @@ struct StopCheck {
     }
 }
 
-/// Operations on whole vectors.
+/// Operations on whole vectors that check regularly whether the evaluation has to stop.
 ///
-/// They take long if there are hundreds of thousands of elements.
+/// Such operations take long if there are hundreds of thousands of elements.
 extension EvaluationControl {
     /// The cost of removing, finding or comparing the labels of an element, in samples.
     static let labelWeight = 8

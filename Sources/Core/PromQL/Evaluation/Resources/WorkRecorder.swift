@@ -11,7 +11,7 @@ final class WorkRecorder {
 
     private struct Frame {
         let node: SourceRange
-        /// The counters at the beginning.
+        /// The counters at the moment when the evaluation of the node began.
         let start: Counts
         /// The work of the nodes below.
         var inner = Counts()

@@ -1,14 +1,15 @@
 /// How an evaluation takes part in a query that is divided by series.
 enum Sharding {
     case none
-    /// The evaluation reads some shards and writes their groups.
+    /// The evaluation reads the series of some shards, and produces partial results of the aggregations for them.
     case part(ShardedAggregations, PartialAggregates)
-    /// The evaluation receives the groups of all shards instead of their series.
+    /// The evaluation receives the partial results of all shards instead of their series, and merges them.
     case joined(ShardedAggregations, PartialAggregates)
 }
 
 extension Evaluation {
-    /// The role of an evaluation in one aggregation.
+    /// Whether an evaluation computes an aggregation as a whole, computes it for some shards, or joins the results of
+    /// all shards.
     enum AggregationRole {
         case whole
         case part
@@ -33,7 +34,8 @@ extension Evaluation {
         }
     }
 
-    /// Computes the spans of an aggregation, and keeps them for the querier that joins them.
+    /// Computes and encodes the partial result of an aggregation for each span of elements, for the querier that merges
+    /// these results.
     func writeSpans<Fold>(
         of node: Aggregation,
         _ stream: any ElementStream,

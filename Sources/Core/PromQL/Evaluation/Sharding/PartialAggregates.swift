@@ -1,14 +1,14 @@
 /// The partial results of ``ShardedAggregations`` for some series shards, kept separately for each shard.
 ///
-/// They are merged in the order of the shards, as the spans of one evaluation are; so the result is bit-identical to an
-/// unsharded one.
+/// They are merged in the order of the shards, which is also the order in which an unsharded evaluation merges its
+/// ``ParallelSpans``. The result is therefore bit-identical to an unsharded result.
 package struct PartialAggregates: Sendable {
     /// The groups of one aggregation in one shard.
     struct Span: Sendable {
         let bytes: [UInt8]
     }
 
-    /// The spans, by the position of the aggregation; shards without series are omitted.
+    /// The partial results of each aggregation, keyed by its position in the query; shards without series are omitted.
     var spans: [SourceRange: [Span]] = [:]
 
     package init() {}

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// The result of some steps of a range query, without timings.
+/// Encodes the result of some steps of a range query, without its timings.
 extension QueryResult: PartCodable {
     package func write(to writer: inout PartWriter) {
         guard case .matrix(let series) = value else {

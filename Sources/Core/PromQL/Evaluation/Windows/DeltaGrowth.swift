@@ -5,7 +5,7 @@ struct DeltaGrowth {
     let function: RangeFunction
     let windows: WindowGrid
     let samples: SampleColumns
-    /// The name of the series for annotations.
+    /// The metric name of the series, for annotations.
     let name: String
     /// Whether the sender is known to have stopped, so that its rate must not be extended to the end of the window.
     var hasStopped = false
@@ -18,7 +18,7 @@ struct DeltaGrowth {
         }
     }
 
-    /// The window of a step over the series' floats; if it contains no float, the window over its histograms.
+    /// The window of a step over the series' floats, or over its histograms if that window contains no float.
     func window(at step: Int) -> DeltaWindow? {
         window(samples.timestamps, samples.startTimestamps, at: step)
             ?? window(samples.histograms.timestamps, samples.histograms.startTimestamps, at: step)

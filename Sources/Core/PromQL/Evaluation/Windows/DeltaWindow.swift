@@ -18,12 +18,12 @@ struct DeltaWindow {
     /// The label that marks a series of deltas.
     static let label = LabelNameSet(["__temporality__"])
 
-    /// The fraction of its length by which an interval may begin early or late.
+    /// How early or late a sender's reporting interval may begin, as a fraction of the interval's length.
     private static let jitter = 0.1
     /// Times count as equal if they differ by at most this fraction of an interval.
     private static let precision = 0.01
 
-    /// Whether a canonical key has the label with the value `delta`.
+    /// Whether a canonical series key has the label `__temporality__` with the value `delta`.
     static func isMarked(_ key: UnsafeBufferPointer<UInt8>) -> Bool {
         var cursor = LabelCursor(key)
         while let (name, value) = cursor.next() {
@@ -106,7 +106,8 @@ struct DeltaWindow {
             // Some senders never advance their start timestamp, so measure their interval from the previous sample.
             if starts[first] == starts[last] { return after(first) }
         }
-        // The sender's previous sample is the one nearest to the start timestamp, and may be slightly later than it.
+        // The sender's previous sample is the sample nearest to the last sample's start timestamp. It may be slightly
+        // later than that start timestamp.
         let late = HistogramWindow.seconds(from: starts[last], to: timestamps[first])
         let early =
             first > indexes.lowerBound
@@ -114,7 +115,8 @@ struct DeltaWindow {
         return late < min(early, Self.jitter * length) ? after(first) : (first..<last + 1, length)
     }
 
-    /// Whether a sample starts at the time of the one before, without a gap or an overlap.
+    /// Whether a sample's start timestamp matches the time of the previous sample, so that their intervals have no gap
+    /// or overlap.
     private func followsPrevious(_ index: Int) -> Bool {
         guard let length = seconds(of: index) else { return false }
         let distance = HistogramWindow.seconds(from: timestamps[index - 1], to: timestamps[index])

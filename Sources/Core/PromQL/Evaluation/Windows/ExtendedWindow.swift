@@ -54,7 +54,7 @@ struct ExtendedWindow {
         return line(from: last - 1).value(at: window.end, isCounter: isCounter)
     }
 
-    /// The indexes of the samples strictly inside.
+    /// The indexes of the samples that lie strictly between the window's start and end.
     var inner: Range<Int> {
         let from = window.timestamps[first] <= window.start ? first + 1 : first
         let to = window.timestamps[last] >= window.end ? last : last + 1
@@ -66,7 +66,7 @@ struct ExtendedWindow {
 
     /// The growth from one edge to the other.
     ///
-    /// For counters the resets are added.
+    /// For a counter, the value before each reset is added to the result.
     func increase(isCounter: Bool) -> Double {
         let left = left(isCounter: isCounter)
         let right = right(isCounter: isCounter)

@@ -1,7 +1,8 @@
-/// `rate`, `increase` and `delta` over plain windows of floats.
+/// `rate`, `increase` and `delta` over windows of floats that are neither `anchored` nor `smoothed`.
 ///
-/// Resets are searched once for each series. Everything that depends only on the times in a window is kept for
-/// the next step: with regular samples and steps it never changes, and a step costs one multiplication.
+/// Resets are searched once for each series. The extrapolation factor depends only on where the samples lie in a
+/// window, so it is kept for the next step. With regular samples and steps it never changes, and a step costs one
+/// multiplication.
 struct GrowthKernel: WindowKernel {
     /// Whether decreases are resets.
     let isCounter: Bool
@@ -120,8 +121,9 @@ struct Extrapolation: Sendable {
         self.toStart = toStart
         self.toEnd = toEnd
         divisor = isRate ? range : 1
-        // Extrapolation stops short of an edge that is at least 1.1 average sample intervals away. Usually both edges
-        // are clearly nearer, which this test finds without a division.
+        // Extrapolation stops short of an edge that is at least 1.1 average sample intervals away from the nearest
+        // sample. Usually both edges are clearly nearer than that, and this test recognises the usual case without a
+        // division.
         if max(toStart, toEnd) * Double(count - 1) >= sampled * 1.0999 {
             let average = sampled / Double(count - 1)
             let threshold = average * 1.1
@@ -187,7 +189,7 @@ struct ResetCursor {
         return Double(bitPattern: differences).sign == .minus
     }
 
-    /// Adds the values that were lost at the resets within a window, oldest first.
+    /// Adds to `result` the counter's value before each reset within a window, oldest first.
     @inline(__always)
     mutating func add(in window: Window, to result: inout Double) {
         add(in: window.indexes, to: &result) { window.values[$0 - window.firstIndex] }
@@ -196,7 +198,7 @@ struct ResetCursor {
     /// Whether the series has no resets.
     var isEmpty: Bool { indexes.isEmpty }
 
-    /// Adds the values that were lost at the resets within a range of samples, oldest first.
+    /// Adds to `result` the counter's value before each reset within a range of samples, oldest first.
     @inline(__always)
     mutating func add(
         in window: Range<Int>,

@@ -29,7 +29,7 @@ final class GrowthShape: Sendable {
     /// The size in bytes of the precomputed data of one window.
     static let stepSize = MemoryLayout<Step>.stride + MemoryLayout<Extrapolation>.stride
 
-    /// - Precondition: The windows are plain, and there are fewer than 2³¹ samples.
+    /// - Precondition: The windows are neither `anchored` nor `smoothed`, and there are fewer than 2³¹ samples.
     init(timestamps: [Int64], windows: WindowGrid, isRate: Bool) {
         var steps: [Step] = []
         var extrapolations: [Extrapolation] = []

@@ -36,9 +36,11 @@ final class GrowthShapes: Sendable {
     ///
     /// Beyond it, no more shapes are cached, and series without a shape are computed individually.
     private static let maximumSize = 16 << 20
-    /// The number of cached shapes after which a shape is built only for timestamps that have occurred before.
+    /// The number of shapes that are built as soon as their timestamps first occur.
+    ///
+    /// Once this many are cached, a shape is built only for timestamps that have occurred before.
     private static let eagerCount = 128
-    /// The maximum number of hashes to remember.
+    /// The maximum number of hashes in `seen`, which remembers the timestamps that have occurred once.
     private static let maximumSeen = 4096
     /// The minimum number of steps; with fewer, a shape saves too little time to justify its memory.
     private static let fewestSteps = 8
@@ -146,7 +148,7 @@ final class GrowthShapes: Sendable {
         return isSame ? known : nil
     }
 
-    /// Keeps the encoded timestamps of a shape if there is room.
+    /// Caches a shape under the hash of its encoded timestamps, if there is room for them.
     private func keep(_ shape: GrowthShape, _ inside: Range<Int>, _ times: [UInt8]) {
         guard !times.isEmpty else { return }
         let hash = engram_xxh3_64(times, times.count)
@@ -193,7 +195,7 @@ final class GrowthShapes: Sendable {
         state.withLock { $0.shapes[hash] = shape }
         return shape
     }
-    /// Counts bytes; returns false if there is no room for them.
+    /// Charges `size` more bytes for the cache; returns false if there is no room for them.
     private func charge(_ size: Int, _ state: inout State) -> Bool {
         guard state.size + size <= Self.maximumSize, (try? memory.charge(size)) != nil else {
             return false

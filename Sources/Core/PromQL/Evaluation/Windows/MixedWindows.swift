@@ -8,7 +8,7 @@ struct MixedWindows {
     private let windows: WindowGrid
     private let runner: WindowRunner
     private let samples: SampleColumns
-    /// The name of the series for annotations.
+    /// The metric name of the series, for annotations.
     private let name: String
     private var histograms: HistogramSeries
 
@@ -304,14 +304,14 @@ private struct MixedWindow {
 }
 
 extension Range<Int> {
-    /// The first index whose float is after a time.
+    /// The index of the first float whose timestamp is after `time`.
     fileprivate func upperBound(after time: Int64, _ samples: SampleColumns) -> Int {
         first { samples.timestamps[$0] > time } ?? upperBound
     }
 }
 
 extension UnsafeBufferPointer<Int64> {
-    /// The indexes of the times after the first bound, up to and including the second one.
+    /// The indexes of the timestamps that are after `bounds.after` and not after `bounds.through`.
     func indexes(in bounds: (after: Int64, through: Int64)) -> Range<Int> {
         let lower = firstIndex(after: bounds.after)
         return lower..<Swift.max(lower, firstIndex(after: bounds.through))

@@ -3,11 +3,12 @@ internal import MetricsModel
 /// The series of a range selector or subquery with their windows.
 struct RangeInput: Sendable {
     let source: any SeriesSource
-    /// Whether all series have the same name.
+    /// Whether all series have the same metric name.
     let hasOneName: Bool
     /// Whether the samples are those of a selector, and not results of a subquery.
     let isStored: Bool
-    /// For each series, whether its name is removed at the end of the query; empty if none is.
+    /// For each series, whether its metric name is removed at the end of the query; empty if this is false for all
+    /// series.
     var namesToDrop: [Bool] = []
     let windows: WindowGrid
 
@@ -19,7 +20,7 @@ final class RangeFunctionStream: ElementStream {
     private let function: RangeFunction
     private let input: RangeInput
     private let namePolicy: NamePolicy
-    /// Shared results for series with the same timestamps; nil if they would not help.
+    /// The cache of precomputed window data for series with the same timestamps; nil if it would not help.
     private let shapes: GrowthShapes?
     /// The windows outside of which floats have no effect; nil if every float may matter.
     private let windows: SampleWindows?
@@ -28,7 +29,7 @@ final class RangeFunctionStream: ElementStream {
     private let mayHaveNonCounters: Bool
     private let mayHaveDeltas: Bool
 
-    /// - Parameter memory: Counts the bytes of the shared results.
+    /// - Parameter memory: The account that is charged for the ``GrowthShapes`` cache.
     init(
         _ function: RangeFunction,
         _ input: RangeInput,
@@ -161,18 +162,19 @@ final class RangeFunctionStream: ElementStream {
     }
 }
 
-/// The policy for the names of elements whose values no longer belong to the metric.
+/// What happens to the metric name of an element whose values an operation has changed.
 enum NamePolicy: Sendable {
     case keep
     case drop
-    /// Removed at the end of the query (delayed name removal).
+    /// The metric name is removed at the end of the query (delayed name removal).
     case markToDrop
 
     func labels(_ labels: Labels) -> Labels {
         self == .drop ? labels.dropping(.reserved) : labels
     }
 
-    /// Returns the projection, changed to also remove the name labels if this policy drops them.
+    /// Returns the projection, changed to also remove `__name__`, `__type__` and `__unit__` if this policy drops them
+    /// at once.
     func restricted(_ projection: LabelProjection) -> LabelProjection {
         self == .drop ? projection.after(dropping: .reserved) : projection
     }

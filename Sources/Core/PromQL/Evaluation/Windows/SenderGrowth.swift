@@ -2,11 +2,16 @@ internal import MetricsModel
 
 /// A source in which a series of deltas may be merged from the series of several senders.
 package protocol SenderSource: SeriesSource {
-    /// The indexes, beyond `count`, at which the senders of a series can be read one by one; empty if it has only one.
+    /// The indexes at which each sender's own samples of a merged series can be read; empty if the series has only one
+    /// sender.
+    ///
+    /// These indexes lie beyond those of the source's `count` ordinary series.
     func senders(of index: Int) -> [Int]
 }
 
-/// The growth of a series with several senders, computed per sender and summed because each has its own intervals.
+/// Computes the growth of a series of deltas that has several senders.
+///
+/// The growth is computed for each sender and then summed, because each sender has its own reporting intervals.
 struct SenderGrowth {
     let function: RangeFunction
     let input: RangeInput

@@ -124,7 +124,7 @@ struct SumKernel: WindowKernel {
     /// The sum of consecutive samples.
     private struct Part {
         var sum = KahanSum()
-        /// The largest magnitude.
+        /// The largest absolute value among the samples.
         var largest = 0.0
 
         mutating func add(_ value: Double) {

@@ -56,7 +56,7 @@ struct WindowGrid: Sendable {
     /// The last time of a step's window.
     func end(_ step: Int) -> Int64 { shift.reference(at: grid.time(step)) }
 
-    /// The range of samples that a window needs; the first time is excluded, the second one included.
+    /// The time range of the samples that a window needs; `after` is exclusive and `through` is inclusive.
     func bounds(from start: Int64, to end: Int64) -> (after: Int64, through: Int64) {
         switch edges {
         case .plain: (start, end)
