@@ -26,9 +26,10 @@ package final class CrashGuard: Sendable {
     private let now: @Sendable () -> Int64
 
     /// - Parameters:
-    ///   - text: The file as the last process has left it; nil if there is none. Unreadable lines are ignored.
-    ///   - now: Milliseconds since the Unix epoch.
-    ///   - save: Replaces the file; nil removes it.
+    ///   - text: The contents of the guard's file, as the previous process left it; nil if there is no file. Unreadable
+    ///     lines are ignored.
+    ///   - now: Returns the time in milliseconds since the Unix epoch.
+    ///   - save: Replaces the contents of the file, or removes the file if it is called with nil.
     package init(
         text: String?,
         now: @escaping @Sendable () -> Int64,

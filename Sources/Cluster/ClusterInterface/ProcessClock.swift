@@ -6,7 +6,7 @@ public protocol ProcessClock: Sendable {
     /// Milliseconds since the Unix epoch.
     var wallClock: Int64 { get }
 
-    /// - Throws: `CancellationError` if the task is cancelled or the process is over.
+    /// - Throws: `CancellationError` if the task is cancelled or the process has ended.
     func sleep(_ duration: Duration) async throws
 
     /// A random number in the range.
@@ -32,7 +32,7 @@ extension ProcessClock {
 }
 
 extension Duration {
-    /// Whole milliseconds; durations of settings are bounded far below overflow.
+    /// The duration in whole milliseconds; durations from settings are limited, so they cannot overflow.
     package var milliseconds: Int64 {
         components.seconds * 1000 + components.attoseconds / 1_000_000_000_000_000
     }

@@ -21,7 +21,7 @@ public protocol ExpressionEvaluator: Sendable {
         at time: Int64
     ) async throws -> [SampledSeries]
 
-    /// Evaluates an expression, and also returns what the result was computed from.
+    /// Evaluates an expression, and also returns the number of samples read and any warnings.
     func result(
         of expression: String,
         of tenant: TenantID,
@@ -48,7 +48,8 @@ public protocol ExpressionEvaluator: Sendable {
     ///
     /// The work starts when the scheduler picks the tenant.
     ///
-    /// - Parameter work: Must call its argument often; that call yields to other work, and throws if the work has to stop.
+    /// - Parameter work: The processing, which must call its argument `check` often. That call yields to other work,
+    ///   and throws if the processing has to stop.
     func compute<Value: Sendable>(
         for tenant: TenantID,
         _ work: @escaping @Sendable (_ check: () throws -> Void) throws -> Value
@@ -101,7 +102,7 @@ extension ExpressionEvaluator {
 /// The result of an expression at one time.
 public struct ExpressionResult: Sendable {
     public var elements: [SampledSeries]
-    /// How many samples it was computed from; nil if that is not known.
+    /// The number of samples that the result was computed from; nil if that is not known.
     public var samplesRead: Int?
     /// A warning that samples may be lost, or that the expression may not compute what its author intends.
     package var warning: String?
@@ -144,7 +145,8 @@ public struct SampleWriteAnswer: Sendable, Equatable {
     public var refusedCount: Int
     /// The number of refused samples whose series already has another sample at the same or a later timestamp.
     public var conflictCount = 0
-    /// The first refusal with its series, and the count of each reason; nil if nothing was refused.
+    /// A text that describes the first refusal with its series, and counts the refusals by reason; nil if nothing was
+    /// refused.
     public var message: String?
 
     public init(writtenCount: Int, refusedCount: Int = 0, message: String? = nil) {

@@ -41,7 +41,8 @@ package struct BlockBodyReader: Sendable {
                     hasMoved = hasMoved || row.objectKey != wanted[index].block.objectKey
                     wanted[index].block.objectKey = row.objectKey
                 }
-                // A block that was moved to the bucket and back has an unchanged row, so retry once anyway.
+                // If a block was moved to the bucket and back, its row looks unchanged. So retry once even if no row
+                // shows a move.
                 let mayBeBack = attempts == 1 && error is StoreError
                 guard hasMoved || mayBeBack, attempts < Self.maximumAttempts else {
                     throw try await explained(error, wanted)
@@ -65,7 +66,8 @@ package struct BlockBodyReader: Sendable {
         return error is NoBucket || (error as? ObjectStoreError)?.kind == .missing
     }
 
-    /// Distinguishes a lost object from a process that is configured with the wrong bucket.
+    /// Returns the error to report for a failed read: ``BlockElsewhere`` if this process is not configured with the
+    /// bucket that the catalog names, otherwise `error` itself.
     private func explained(_ error: any Error, _ wanted: [BlockRead]) async throws -> any Error {
         guard !(error is StoreError),
             let block = (wanted.first { $0.block.objectKey != nil } ?? wanted.first)?.block

@@ -6,7 +6,7 @@ public protocol BlockBytesCache: Sendable {
     /// The bytes of each range of each block, or nil if they are not cached.
     func find(_ wanted: [BlockRead]) async -> [[[UInt8]?]]
 
-    /// Caches bytes; returns at once.
+    /// Adds byte ranges of blocks to the cache, without waiting for them to be stored.
     ///
     /// - Parameter bytes: The bytes of each range of each block.
     func keep(_ read: [BlockRead], _ bytes: [[[UInt8]]])

@@ -2,11 +2,11 @@ public import MetricsModel
 
 /// Queries that the catalog answers without reading a block.
 public protocol BlockCatalog: Sendable {
-    /// Tenants that have blocks, live or retired, by name.
+    /// One page of the tenants that have live or retired blocks, sorted by name.
     ///
     /// - Parameters:
-    ///   - last: Only tenants after this one; nil starts with the first.
-    ///   - limit: Largest number of tenants in the result; fewer mean that there are no more.
+    ///   - last: The last tenant of the previous page; nil for the first page.
+    ///   - limit: The maximum number of tenants in the result; a shorter page is the last page.
     /// - Throws: ``StoreError``.
     func tenantsWithBlocks(after last: TenantID?, limit: Int) async throws -> [TenantID]
 

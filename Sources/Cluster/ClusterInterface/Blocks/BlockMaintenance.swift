@@ -11,12 +11,12 @@ public protocol BlockMaintenance: BlockStore {
     /// It is declared twice, because adding a common parent protocol would change the public API of both protocols.
     func tenantsWithBlocks(after last: TenantID?, limit: Int) async throws -> [TenantID]
 
-    /// Live blocks of all tenants below a level, by tenant, start and id.
+    /// One page of the live blocks of all tenants whose level is below `level`, sorted by tenant, start time and id.
     ///
     /// - Parameters:
-    ///   - level: 1 ... 2.
-    ///   - last: Only blocks after this one; nil starts with the first.
-    ///   - limit: Largest number of rows in the result.
+    ///   - level: The exclusive upper bound on ``BlockRecord/level``; 1 or 2.
+    ///   - last: The last block of the previous page; nil for the first page.
+    ///   - limit: The maximum number of rows in the result.
     func liveBlocks(
         belowLevel level: Int,
         after last: BlockRecord?,
@@ -64,7 +64,7 @@ public protocol BlockMaintenance: BlockStore {
 /// The blocks that ``BlockMaintenance/removeRetiredBlocks(of:limit:)`` deleted.
 public struct RemovedBlocks: Sendable, Equatable {
     public var count: Int
-    /// Total size of their bodies, bytes.
+    /// The total size of the deleted blocks' bodies, in bytes.
     public var size: Int
 
     public init(count: Int = 0, size: Int = 0) {

@@ -4,12 +4,14 @@ public import MetricsModel
 ///
 /// A block exists when its catalog row is committed. Blocks never change.
 public protocol BlockStore: Sendable {
-    /// Stores the bytes and the catalog row in one transaction.
+    /// Stores a block's bytes and its catalog row in one transaction.
     ///
-    /// A retired block with the same id becomes live again, even if a merge has copied its samples to another block. If
-    /// that block has not seen a deletion, it is revived only if ``NewBlock/deletionsSeen`` is set; otherwise the call
-    /// throws. If that value is set, processed deletions with higher numbers are reopened, so that they are applied to
-    /// the block.
+    /// A retired block with the same id becomes live again, even if a merge has copied its samples to another block.
+    /// But if the retired block has not seen one of the deletions (see ``BlockRecord/deletionsSeen``), it is revived
+    /// only if ``NewBlock/deletionsSeen`` is set; otherwise the call throws.
+    ///
+    /// If ``NewBlock/deletionsSeen`` is set, processed deletions with higher numbers are reopened, so that they are
+    /// applied to the block.
     ///
     /// - Returns: false if a live block with this tenant and id already exists. The store is then unchanged, so a flush
     ///   can be repeated.
@@ -66,7 +68,7 @@ public struct BlockRecord: Sendable, Equatable {
     public var level: Int
     public var seriesCount: Int
     public var sampleCount: Int
-    /// Bytes of the body.
+    /// The size of the block's body in bytes.
     public var size: Int
     /// The position of the directory in the body.
     public var directory: Range<Int>
@@ -77,7 +79,7 @@ public struct BlockRecord: Sendable, Equatable {
     ///
     /// The store sets it when a block is published.
     public var deletionsSeen: Int64
-    /// The object that had the block's bytes when the row was read; nil if they were in the database.
+    /// The key of the bucket object that held the block's bytes when the row was read; nil if the database held them.
     package var objectKey: String?
 
     public init(
@@ -145,19 +147,19 @@ public struct MetricSummary: Sendable, Equatable {
 public enum StoreError: Error, Equatable, CustomStringConvertible {
     /// The store does not answer, or refuses for now (see ``refusal``); a later retry can succeed.
     case unavailable(String)
-    /// Something that was committed does not exist.
+    /// Data that was committed is missing from the store.
     case missing(String)
-    /// A row that no version of this program writes.
+    /// The store has a damaged row, with contents that no version of this program writes.
     case corrupt(String)
-    /// Another process holds the identity with a higher epoch.
+    /// Another process has taken over this instance name, with a higher epoch.
     case fenced(instance: String, epoch: Int64)
     /// The lease with this name belongs to another process, or to none.
     case leaseLost(String)
     /// A block to be replaced is no longer live, or further deletions were applied to it after its row was read.
     case notLive(BlockID)
-    /// A block to be published existed before, and deletions up to this number removed its samples.
+    /// The block to be published existed before, and deletions with numbers up to `newest` removed its samples.
     ///
-    /// If the samples were written again since, publish it with this number as ``NewBlock/deletionsSeen``.
+    /// If the samples have been written again since, publish the block with `newest` as ``NewBlock/deletionsSeen``.
     case deleted(BlockID, newest: Int64)
     /// The schema is not the one this version needs.
     case schemaMismatch(found: Int, needed: Int)

@@ -7,7 +7,7 @@ package struct BucketState: Sendable, Equatable {
     package var location = ""
     /// Whether an operator has moved blocks back to the database, which stops all moves to the bucket.
     package var isMovedBack = false
-    /// Any block that is in the bucket; nil if none is.
+    /// An arbitrary block that has moved to the bucket; nil if the bucket has no blocks.
     package var movedBlock: BlockRecord?
     /// Milliseconds since the newest sweep (the periodic cleanup of unused objects) began; nil if none has.
     package var sweepBeganAge: Int64?
@@ -17,29 +17,32 @@ package struct BucketState: Sendable, Equatable {
     package var missingCount = 0
     /// A description of one block whose object is missing.
     package var missingExample = ""
-    /// Objects that the last finished sweep found and that the catalog has never known.
+    /// The number of objects that the last finished sweep found in the bucket and that the catalog has never listed.
     package var unknownCount = 0
     /// Up to a thousand live blocks whose objects had unexpected contents at their last check.
     package var damagedBlocks: [BlockRecord] = []
     /// Whether a sweep has begun and finished since the last restart, failover or restore of the database.
     package var isSweptInTerm = true
-    /// Whether the database owned the bucket during that sweep, so that the sweep could remove objects.
+    /// Whether the database owned the bucket during the sweep that ``isSweptInTerm`` refers to, so that the sweep could
+    /// remove objects.
     package var isSweptByOwner = true
     /// The database's record of the bucket's owner, as JSON; empty until the database has claimed the bucket.
     package var ownership = ""
     package var database = DatabaseIdentity(origin: "", term: "")
-    /// When the database got its schema, and its current time, in milliseconds since the Unix epoch.
+    /// When the database's schema was created, in milliseconds since the Unix epoch.
+    ///
+    /// ``now`` is the database's current time, in the same unit.
     package var createdAt: Int64 = 0
     package var now: Int64 = 0
 
     package init(keys: ObjectKeys) { self.keys = keys }
 
-    /// Throws unless a process with this bucket can read moved blocks; usually needs one small request.
+    /// Checks that a process configured with `bucket` can read the moved blocks, usually with one small request.
     ///
-    /// A bucket with another name is accepted if it has the objects, as after a copy. In a bucket with the expected
-    /// name, a single lost object is not an error here. But if ``ObjectKeys/ownerMark`` and ``ObjectKeys/sweepMark``
-    /// are missing too, the process is using a different bucket with the same name at another endpoint, and the call
-    /// throws.
+    /// A bucket with another name is accepted if it has the objects, for example because they were copied to it. In a
+    /// bucket with the expected name, a single lost object is not an error here. But if ``ObjectKeys/ownerMark`` and
+    /// ``ObjectKeys/sweepMark`` are missing too, the process is using a different bucket with the same name at another
+    /// endpoint, and the call throws.
     ///
     /// - Throws: ``ObjectStoreError``, ``BlockElsewhere``.
     package func check(_ bucket: (any ObjectStore)?) async throws {

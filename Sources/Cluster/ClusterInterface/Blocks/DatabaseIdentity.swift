@@ -2,7 +2,7 @@
 package struct DatabaseIdentity: Sendable, Equatable {
     /// An ID that a database shares with its standbys and disk snapshots, but not with a dump or a copied file.
     package var origin: String
-    /// An ID for one run of one server on one copy of the data.
+    /// The ID of the current term, which is one run of one database server on one copy of the data.
     package var term: String
 
     package init(origin: String, term: String) {

@@ -32,9 +32,10 @@ package protocol ObjectCatalog: Sendable {
     /// - Returns: Whether blocks now move to this bucket.
     func adopt(_ location: String, hasMovedBlocks: Bool) async throws -> Bool
 
-    /// The live merged blocks in the database that end by the given time and have no deletion left to apply.
+    /// The merged blocks that are due to move from the database to the bucket.
     ///
-    /// Tenants are served round-robin, each with its oldest block first.
+    /// These are live blocks that end at or before `time` and have no deletion left to apply. The result alternates
+    /// between tenants, and lists each tenant's oldest block first.
     func blocksToMove(endingBy time: Int64, limit: Int) async throws -> [BlockRecord]
 
     /// Records that a block is about to be uploaded as `key`.
@@ -50,8 +51,9 @@ package protocol ObjectCatalog: Sendable {
     /// - Parameter isImport: Whether the block has new samples; a merged block only has samples of other blocks.
     func beginUpload(of block: BlockRecord, to key: String, isImport: Bool) async throws
 
-    /// The age in milliseconds of the newest live block in a range that is not merged into a day block; nil if
-    /// there is none.
+    /// Milliseconds since the last block in a time range was stored; nil if the range has no block.
+    ///
+    /// Only live blocks that start in the range and have not been merged into a day block count.
     func ageOfLateBlocks(of tenant: TenantID, in range: TimeRange) async throws -> Int64?
 
     /// Makes the block's row refer to its object in the bucket, and deletes the block's bytes from the database.
@@ -65,10 +67,11 @@ package protocol ObjectCatalog: Sendable {
 
     // MARK: Moving back
 
-    /// Stops all moves, also those under way, or allows them again.
+    /// Sets ``BucketState/isMovedBack``: true stops all moves to the bucket, even running ones, and false allows them
+    /// again.
     func setMovedBack(_ isMovedBack: Bool) async throws
 
-    /// Live and retired blocks in the bucket, by key.
+    /// One page of the live and retired blocks in the bucket, sorted by object key.
     func movedBlocks(after key: String, limit: Int) async throws -> [BlockRecord]
 
     /// Stores the bytes of a moved block in the database; its object is then released.
@@ -97,10 +100,12 @@ package protocol ObjectCatalog: Sendable {
     ///   their latest ``AppliedRetention/time``.
     func appliedRetentions(onlyUndescribed: Bool) async throws -> [AppliedRetention]
 
-    /// Adds an applied retention if the database lacks it, and records that the bucket has it.
+    /// Records that the bucket has a copy of an applied retention, and adds that retention to the database if it is
+    /// missing.
     func addDescribed(_ applied: AppliedRetention) async throws
 
-    /// The live blocks in the bucket whose description is missing, or predates a deletion that was applied to them.
+    /// The live blocks in the bucket whose description object is missing, or predates a deletion that was applied to
+    /// them.
     func undescribedBlocks(limit: Int) async throws -> [BlockRecord]
 
     func noteDescribed(_ block: BlockRecord) async throws
@@ -128,10 +133,11 @@ package protocol ObjectCatalog: Sendable {
     /// Records that a sweep has seen these objects in the bucket.
     func note(_ keys: [String], in sweep: String) async throws
 
-    /// Returns the keys that were released more than `age` ago.
+    /// Marks for deletion those of `keys` that were released more than `age` ago, and returns them.
     ///
-    /// An upload that began more than `age` ago is released now, and can no longer finish. Its age does not count
-    /// towards the keeping time, because the upload may have finished in commits that a restore has lost.
+    /// An unfinished upload that began more than `age` ago is released now, and can no longer finish. Its key is
+    /// returned only after another `age` has passed, because the upload may have finished in commits that a restore has
+    /// lost.
     func condemn(
         _ keys: [String],
         releasedFor age: Duration,
@@ -141,7 +147,7 @@ package protocol ObjectCatalog: Sendable {
     /// Blocks whose objects this sweep has not seen.
     func blocks(unseenBy sweep: String, limit: Int) async throws -> [BlockRecord]
 
-    /// Records the result, and forgets released objects that have been gone for a week.
+    /// Records the result of a sweep, and forgets released objects that have been gone for a week.
     func finishSweep(_ sweep: String, with result: SweepResult) async throws
 
     // MARK: Checking
@@ -151,7 +157,7 @@ package protocol ObjectCatalog: Sendable {
 
     func noteChecked(_ block: BlockRecord, isDamaged: Bool) async throws
 
-    /// All blocks in the bucket, live or retired.
+    /// The number and total size of all blocks in the bucket, live or retired.
     func movedTotal() async throws -> BlockTotal
 
     // MARK: Recovering
@@ -220,7 +226,7 @@ package struct KnownObjects: Sendable {
 /// An object that the catalog no longer references.
 package struct RetiredObject: Sendable, Equatable {
     package var key: String
-    /// The object keys of the live blocks with the same tenant and an overlapping time range.
+    /// The object keys of the live blocks of the same tenant whose time ranges overlap that of the retired block.
     package var successors: [String]
 
     /// The largest number of successors that are recorded.
@@ -235,7 +241,8 @@ package struct RetiredObject: Sendable, Equatable {
 /// Objects in the bucket that the catalog has never known.
 package struct UnknownObjects: Sendable, Equatable {
     package var count = 0
-    /// The times in which queries may lack samples, or show deleted ones; nil if there are none.
+    /// The time range in which queries may lack samples, or show deleted samples, because of these objects; nil if no
+    /// time is affected.
     package var times: TimeRange?
 
     package init() {}

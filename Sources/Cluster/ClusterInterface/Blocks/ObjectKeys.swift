@@ -2,8 +2,8 @@ package import MetricsModel
 
 /// The keys of one store in its bucket; `docs/reference/formats/bucket.md` lists them.
 ///
-/// No key of a block is used twice. So an upload that appears late overwrites nothing, and the removal of an object cannot
-/// hit a later upload of the same block.
+/// Every upload of a block gets a new key. So an upload that completes late overwrites nothing, and deleting an object
+/// cannot remove a later upload of the same block.
 package struct ObjectKeys: Sendable, Equatable {
     /// The kind of object that a key names.
     package enum Kind: Sendable, Equatable {
@@ -13,21 +13,21 @@ package struct ObjectKeys: Sendable, Equatable {
         case description(String)
         /// The retirement mark of the block object with this key; it tells a recovery to skip the block.
         case retirement(String)
-        /// A deletion request, by its name.
+        /// A deletion request; the value is its ``SeriesDeletion/name``.
         case deletion(String)
-        /// A deletion request from a database that did not own the bucket, by the name of the deletion.
+        /// A deletion request from a database that did not own the bucket; the value is its ``SeriesDeletion/name``.
         case unconfirmed(String)
         /// An ``AppliedRetention``.
         case retention
-        /// A pointer to objects with this prefix, which a listing of the bucket may omit; see
-        /// ``ObjectKeys/pointer(to:)``.
+        /// An object that points to the objects with the given prefix, because a listing of the bucket may omit them;
+        /// see ``ObjectKeys/pointer(to:)``.
         case pointer(String)
         case probe
     }
 
     /// The prefix of all new keys.
     package let store: String
-    /// The key prefixes that this store used before, or has recovered.
+    /// The key prefixes that this store used before, and those of stores whose blocks it has recovered.
     package let formerStores: [String]
 
     /// The size of a sweep's name in bytes.
@@ -40,7 +40,7 @@ package struct ObjectKeys: Sendable, Equatable {
 
     package func owns(store name: String) -> Bool { name == store || formerStores.contains(name) }
 
-    /// The object that names the database which may change the store.
+    /// The key of the object that says which database may change this store's objects.
     package var ownerMark: String { store + "/owner.json" }
 
     package func probe(random: UInt64) -> String {
@@ -69,7 +69,7 @@ package struct ObjectKeys: Sendable, Equatable {
 
     package static func retirement(of key: String) -> String { key + ".retired" }
 
-    /// The object with the name of the newest sweep.
+    /// The key of the object that holds the name of the newest sweep.
     package var sweepMark: String { store + "/sweep" }
 
     package static func sweepName(random: UInt64) -> String { BlockID.hexadecimal(random) }
@@ -79,7 +79,9 @@ package struct ObjectKeys: Sendable, Equatable {
         bytes.allSatisfy(isHexadecimal) ? String(decoding: bytes, as: UTF8.self) : "unknown"
     }
 
-    /// Returns the key for one upload of a block; it includes the tenant and the day since 1970 only for readability.
+    /// Returns the key for one upload of a block.
+    ///
+    /// The key includes the tenant and the block's day, counted from 1970, only to make it easier for people to read.
     package func key(for block: BlockRecord, random: UInt64) -> String {
         // MinIO does not list keys below an existing object such as `sweepMark`, so avoid that folder name.
         let name = block.tenant.name == "sweep" ? "sweep_" : block.tenant.name
@@ -124,7 +126,7 @@ package struct ObjectKeys: Sendable, Equatable {
         }
     }
 
-    /// Parses the key of a block object; the tenant has `_` for each special character.
+    /// Parses the key of a block object; in the returned tenant name, `_` stands for each special character.
     package static func block(in key: String) -> (tenant: String, times: TimeRange, id: BlockID)? {
         let parts = key.split(separator: "/")
         guard parse(key)?.kind == .block, let day = Int64(parts[2]),

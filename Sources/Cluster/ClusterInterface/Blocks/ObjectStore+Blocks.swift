@@ -6,7 +6,7 @@ extension ObjectStore {
     /// The number of in-flight bytes at which a read starts no further request.
     private static var maximumInFlight: Int { 32 << 20 }
 
-    /// Ranges of blocks that are in this bucket, as ``BlockStore/read(_:)`` returns them.
+    /// Reads byte ranges of blocks that are in this bucket, and returns them in the form of ``BlockStore/read(_:)``.
     ///
     /// - Throws: ``ObjectStoreError``; ``StoreError/missing(_:)`` for a range outside of its block.
     package func read(_ wanted: [BlockRead], for tenant: TenantID?) async throws -> [[[UInt8]]] {

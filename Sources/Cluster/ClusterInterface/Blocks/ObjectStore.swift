@@ -10,9 +10,10 @@ package protocol ObjectStore: Sendable {
     /// Stores an object. If this throws, the object may still exist, or appear later.
     func put(_ bytes: [UInt8], as key: String) async throws
 
-    /// Exactly the bytes of a range that is not empty, in one request.
+    /// Reads exactly the bytes in `range`, which must not be empty, with one request.
     ///
-    /// - Parameter tenant: The tenant, by which waiting requests are scheduled fairly; nil for background work.
+    /// - Parameter tenant: The tenant for which the bytes are read; nil for background work. Waiting requests are
+    ///   scheduled fairly among tenants.
     func read(_ key: String, range: Range<Int>, for tenant: TenantID?) async throws -> [UInt8]
 
     /// All bytes of an object of at most 16 MiB, in one request.
@@ -27,7 +28,7 @@ package protocol ObjectStore: Sendable {
     func delete(_ keys: [String]) async throws
 }
 
-/// A page of the list of a bucket.
+/// One page of a bucket listing.
 package struct ObjectPage: Sendable, Equatable {
     package struct Object: Sendable, Equatable {
         package var key: String
@@ -64,7 +65,7 @@ package struct ObjectStoreError: Error, Equatable, CustomStringConvertible {
     }
 
     package var kind: Kind
-    /// ``ObjectStore/location``.
+    /// The ``ObjectStore/location`` of the bucket.
     package var location: String
     /// A description of the failure, which never contains a secret.
     package var cause: String

@@ -1,4 +1,4 @@
-/// Turns the wanted ranges of an object into few requests: neighbours are joined, and large ranges are cut.
+/// Plans few requests for the wanted byte ranges of an object, by joining nearby ranges and splitting large ranges.
 package enum RangeRequests {
     /// One range request, and the wanted ranges that it covers.
     package struct Request: Sendable, Equatable {
@@ -17,8 +17,9 @@ package enum RangeRequests {
 
     /// The maximum size in bytes of a request; several concurrent requests are faster than one larger request.
     package static let maximumSize = 8 << 20
-    /// The maximum gap in bytes between two ranges of one request; reading it takes a few milliseconds, and another
-    /// request takes tens.
+    /// The maximum gap in bytes between two ranges that are joined into one request.
+    ///
+    /// Reading such a gap takes a few milliseconds, while a separate request takes tens of milliseconds.
     package static let maximumGap = 256 << 10
 
     /// - Parameter ranges: The byte ranges, in any order; they may overlap or be empty.

@@ -35,7 +35,8 @@ public struct DeletionRules: Sendable {
     private init() { rules = [] }
 
     /// - Parameters:
-    ///   - deletions: May include processed deletions, which still apply to blocks that have not seen them.
+    ///   - deletions: The tenant's deletion requests. They may include processed requests, which still apply to blocks
+    ///     that have not seen them; see ``BlockRecord/deletionsSeen``.
     ///   - parse: Returns the matchers of a selector.
     public init(
         _ deletions: [SeriesDeletion],
@@ -68,7 +69,7 @@ public struct DeletionRules: Sendable {
         cutoffs?.latest ?? .min > range.start || rules.contains { Self.holds($0, place) }
     }
 
-    /// The time ranges in which a series' samples are hidden, ascending, with gaps between them.
+    /// The time ranges in which a series' samples are hidden; they are ascending, and neither overlap nor touch.
     public func hidden(of labels: Labels, in place: Place) -> [TimeRange] {
         var ranges: [TimeRange] = []
         for rule in rules where Self.holds(rule, place) && rule.means(labels) {
@@ -94,7 +95,7 @@ public struct DeletionRules: Sendable {
         }
     }
 
-    /// The deletions that concern a series in `place`, by number.
+    /// The number and time range of each deletion that applies to a series in `place`, sorted by number.
     public func orders(
         on labels: Labels,
         in place: Place

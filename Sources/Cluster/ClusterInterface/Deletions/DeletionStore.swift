@@ -13,22 +13,22 @@ public protocol DeletionStore: Sendable {
         in range: TimeRange
     ) async throws -> SeriesDeletion
 
-    /// The tenant's deletions that are not processed yet and overlap a range, by number.
+    /// The tenant's deletions that are not processed yet and overlap a range, sorted by number.
     func deletionsInForce(
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion]
 
-    /// The tenant's deletions that a query of a range needs before it knows the blocks, by number.
+    /// The deletions that a query of a time range needs before it has listed its blocks, sorted by number.
     ///
-    /// They are those of ``deletionsInForce(of:overlapping:)``, and the newest processed deletion that overlaps the range,
-    /// or a newer one.
+    /// The result has all of ``deletionsInForce(of:overlapping:)``. It also has the newest processed deletion that
+    /// overlaps the range, or else a processed deletion that is even newer.
     func latestDeletions(
         of tenant: TenantID,
         overlapping range: TimeRange
     ) async throws -> [SeriesDeletion]
 
-    /// All deletions of the tenant that overlap a range, processed ones included, by number.
+    /// All deletions of the tenant that overlap a range, processed ones included, sorted by number.
     func deletions(
         of tenant: TenantID,
         overlapping range: TimeRange
@@ -45,7 +45,7 @@ public protocol DeletionStore: Sendable {
     /// The tenant's newest deletions, processed ones included, newest first.
     func deletions(of tenant: TenantID, limit: Int) async throws -> [SeriesDeletion]
 
-    /// Tenants with deletions that are not processed yet, by name.
+    /// The tenants with deletions that are not processed yet, sorted by name.
     func tenantsWithDeletions() async throws -> [TenantID]
 
     /// Moves a deletion on to a later phase.
@@ -57,7 +57,8 @@ public protocol DeletionStore: Sendable {
     @discardableResult
     func advance(_ deletion: SeriesDeletion, to phase: SeriesDeletion.Phase) async throws -> Bool
 
-    /// The tenant's live blocks that overlap a range and have not seen a deletion, oldest first.
+    /// The tenant's live blocks that overlap a range and to which the deletion with the number `deletion` has not been
+    /// applied, oldest first.
     ///
     /// - Parameter limit: Largest number of rows in the result.
     func blocks(
@@ -72,10 +73,10 @@ public protocol DeletionStore: Sendable {
     /// - Parameters:
     ///   - children: The staged replacement blocks; empty if no samples are left, and the parent itself if no sample
     ///     was deleted from it.
-    ///   - seen: The newest deletion that was applied.
-    ///   - removed: The number of samples that each deletion removed, by number of the deletion.
-    /// - Throws: ``StoreError/leaseLost(_:)``, ``StoreError/notLive(_:)``, ``StoreError/missing(_:)``; then nothing
-    ///   has changed.
+    ///   - seen: The number of the newest deletion that was applied.
+    ///   - removed: The number of samples that each deletion removed, keyed by the deletion's number.
+    /// - Throws: ``StoreError/leaseLost(_:)``, ``StoreError/notLive(_:)``, ``StoreError/missing(_:)``; then nothing has
+    ///   changed.
     func rewrite(
         _ parent: BlockRecord,
         as children: [BlockRecord],

@@ -11,21 +11,22 @@ public struct SeriesDeletion: Sendable, Equatable, Codable {
         case ordered
         /// Flushed: all affected samples are in blocks, to which the deletion has yet to be applied.
         case stored
-        /// Processed: no live block has such samples.
+        /// Processed: no live block has any of the affected samples.
         case done
     }
 
     public var tenant: TenantID
-    /// Unique within the tenant and greater than 0; later requests have greater numbers.
+    /// The request's number, which is positive and unique within the tenant; later requests have greater numbers.
     public var number: Int64
-    /// PromQL selectors; it concerns series that match one of them, or all series if there are none.
+    /// The PromQL selectors; the request deletes from series that match any of them, or from all series if the list is
+    /// empty.
     public var selectors: [String]
     /// The time range to delete, in milliseconds.
     public var range: TimeRange
     public var phase: Phase
     /// The time of the request in milliseconds since the Unix epoch, by the store's clock.
     public var requestedAt: Int64
-    /// When it was processed; nil before.
+    /// The time at which the request reached ``Phase/done``; nil until then.
     public var finishedAt: Int64?
     /// Samples removed from blocks so far.
     public var removedSamples: Int

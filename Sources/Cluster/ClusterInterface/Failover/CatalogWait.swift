@@ -6,7 +6,7 @@
 struct CatalogWait {
     enum Verdict: Equatable {
         case usable
-        /// Ask again soon.
+        /// The check of the catalog is still running, so the caller should ask again soon.
         case checking
         /// This process has not found out yet whether commits were lost.
         case unknown
@@ -22,7 +22,7 @@ struct CatalogWait {
     /// The term of the last ``StoreStatus`` that this process has read.
     private var checkedTerm: String?
     private var waiting: [StoreStatus.Unchecked] = []
-    /// The ingesters whose last blocks a promoted standby may lack; queries proceed with a warning.
+    /// The ingesters whose last blocks may be missing because a standby was promoted; queries proceed with a warning.
     private(set) var doubtful: [String] = []
     /// The term in which the database refused the status query, for example because a grant is missing.
     private(set) var refusal: (term: String?, cause: String)?
@@ -37,7 +37,9 @@ struct CatalogWait {
         }
     }
 
-    /// Lets queries proceed with a warning, unless a status was already received for the term.
+    /// Records that the database refused the status query, so that queries proceed with a warning.
+    ///
+    /// It does nothing if a status was already received for the term.
     mutating func noteRefusal(in term: String?, cause: String) {
         if term != checkedTerm { refusal = (term, cause) }
     }
@@ -52,6 +54,6 @@ struct CatalogWait {
         return needed.isEmpty ? .usable : .incomplete(waitingFor: needed)
     }
 
-    /// Whether there is nothing to wait for.
+    /// Whether the status of `term` has been read, and queries have no ingester to wait for.
     func isSettled(in term: String) -> Bool { checkedTerm == term && waiting.isEmpty }
 }

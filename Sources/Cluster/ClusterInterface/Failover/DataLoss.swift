@@ -7,10 +7,11 @@ public struct DataLoss: Sendable, Hashable {
     public struct Cause: RawRepresentable, Sendable, Hashable {
         public let rawValue: String
 
-        /// Later versions may store causes that this one does not know.
+        /// Accepts any text, because later versions may store causes that this version does not know.
         public init(rawValue: String) { self.rawValue = rawValue }
 
-        /// A write quorum of logs were lost, damaged or replaced by older copies before their samples were in blocks.
+        /// The write-ahead logs of a write quorum of ingesters were lost, damaged or replaced by older copies before
+        /// their samples were in blocks.
         public static let logsLost = Cause(rawValue: "logs_lost")
         /// An operator removed ingesters from the ring before their samples were in blocks.
         public static let ingestersRemoved = Cause(rawValue: "ingesters_removed")
@@ -18,12 +19,12 @@ public struct DataLoss: Sendable, Hashable {
         public static let databaseWentBack = Cause(rawValue: "database_went_back")
         /// An operator gave up a block whose bytes were lost or damaged.
         public static let blockDropped = Cause(rawValue: "block_dropped")
-        /// The catalog has fewer rows than were written, as after an incomplete copy of the database.
+        /// The catalog has fewer rows than were written, for example after an incomplete copy of the database.
         package static let catalogIncomplete = Cause(rawValue: "catalog_incomplete")
         /// The bucket has blocks that the catalog lacks; the loss is deleted once a recovery has added them to the
         /// catalog.
         package static let objectsUnknown = Cause(rawValue: "objects_unknown")
-        /// A deletion ran again after the database went back, so it also removed samples written since its first run.
+        /// A deletion ran again after a database rollback, so it also removed samples written since its first run.
         package static let deletionRepeated = Cause(rawValue: "deletion_repeated")
         /// The database lost blocks of an import or backfill.
         package static let importLost = Cause(rawValue: "import_lost")
@@ -49,12 +50,12 @@ public struct DataLoss: Sendable, Hashable {
 
     /// The affected tenant; nil if any tenant may be affected.
     public var tenant: TenantID?
-    /// The times of the samples.
+    /// The time range of the samples that may be lost.
     public var range: TimeRange
     public var cause: Cause
-    /// The number by which operators acknowledge it; 0 until it is recorded.
+    /// The number by which operators acknowledge the loss; 0 until the loss is recorded.
     public var number: Int64 = 0
-    /// Whether an operator has taken note of it, so that it is not reported any more.
+    /// Whether an operator has acknowledged the loss, so that it is not reported any more.
     public var isAcknowledged = false
 
     public init(tenant: TenantID?, range: TimeRange, cause: Cause) {
@@ -91,7 +92,7 @@ public struct DataLoss: Sendable, Hashable {
         self.init(tenant: tenant, range: range, cause: .deletionRepeated)
     }
 
-    /// Whether a query of a tenant and a time range may lack samples because of it.
+    /// Whether a query of a tenant and a time range may lack samples because of this loss.
     public func affects(_ tenant: TenantID, in range: TimeRange) -> Bool {
         (self.tenant ?? tenant) == tenant && self.range.overlaps(range)
     }
@@ -118,14 +119,15 @@ public protocol DataLossStore: Sendable {
     /// of the same tenant and cause overlaps or touches the range, that loss is widened instead of adding a new one.
     func record(_ loss: DataLoss) async throws
 
-    /// The losses that no operator has acknowledged, by number.
+    /// The losses that no operator has acknowledged, sorted by number.
     func unacknowledgedLosses() async throws -> [DataLoss]
 }
 
 extension LogGap {
-    /// The gap in milliseconds since the Unix epoch, widened to whole seconds.
+    /// The time range of the gap in milliseconds since the Unix epoch, widened to whole seconds.
     ///
-    /// - Parameter margin: Added at both ends, because a sample's time differs a little from the time of its arrival.
+    /// - Parameter margin: The milliseconds to add at both ends, because a sample's timestamp differs a little from the
+    ///   time of its arrival.
     public func times(at wallClock: Int64, margin: Int64) -> TimeRange {
         TimeRange(
             start: max(0, wallClock - startAge - margin) / 1000 * 1000,

@@ -2,18 +2,18 @@
 ///
 /// Calls block the thread. Written data is on stable storage when the call returns.
 public protocol FlushArchive: Sendable {
-    /// Loads the blocks and notes that earlier runs saved.
+    /// Loads the list of blocks and the ``FlushNotes`` that earlier runs saved.
     func load() throws -> FlushArchiveContents
 
     func write(_ block: NewBlock, number: UInt64) throws
 
-    /// - Throws: Also if the bytes are damaged.
+    /// - Throws: If the block cannot be read, or if its bytes are damaged.
     func read(number: UInt64) throws -> NewBlock
 
     /// Removes a block if it exists.
     func remove(number: UInt64)
 
-    /// Replaces the notes.
+    /// Replaces the saved ``FlushNotes``.
     func save(_ notes: FlushNotes) throws
 
     /// Marks the saved notes as incomplete, because they do not record one of the flushes.
@@ -24,7 +24,7 @@ public protocol FlushArchive: Sendable {
 }
 
 extension FlushArchive {
-    /// Saves the notes again, which needs room on the disk.
+    /// By default, saves the notes again without ``FlushNotes/completeSince``, which needs free space on the disk.
     public func markNotesIncomplete() throws {
         var notes = try load().notes
         notes.completeSince = nil

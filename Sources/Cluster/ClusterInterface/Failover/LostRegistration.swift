@@ -1,4 +1,4 @@
-/// An ingester registration that the database has lost in a rollback.
+/// An ingester's registration on the ring, which the database has lost in a rollback.
 package struct LostRegistration: Sendable, Equatable {
     package var instance: String
     /// The last epoch that the instance is known to have had.
@@ -11,7 +11,7 @@ package struct LostRegistration: Sendable, Equatable {
     package var joinedAt: Int64
     /// When this process first saw the instance's last registration.
     ///
-    /// A database term whose progress is later than this time began after the registration was lost.
+    /// A database term whose ``StoreMark/progress`` is later than this time began after the registration was lost.
     package var seenAt: Int64
 
     /// The maximum difference between `joinedAt` or `seenAt` and the database's clock, in milliseconds.
@@ -32,12 +32,15 @@ package struct LostRegistration: Sendable, Equatable {
 ///
 /// Every call throws ``StoreError``.
 package protocol RegistrationHistory: Sendable {
-    /// The last epoch of each of the instances; one that has never registered is omitted.
+    /// The last epoch of each of the instances; an instance that has never registered is omitted.
     func epochs(of instances: [String]) async throws -> [String: Int64]
 
     /// The ingesters that queries wait for because commits were lost, sorted; the call changes nothing.
     func awaitedIngesters() async throws -> [String]
 
-    /// Raises the epochs, lists the awaited ingesters as unchecked, and notes that commits were lost.
+    /// Records that the database has lost these registrations, and therefore commits.
+    ///
+    /// The stored epoch of each instance is raised to at least ``LostRegistration/epoch``. Ingesters with
+    /// ``LostRegistration/isAwaited`` are listed as unchecked, so that queries wait for them.
     func noteLost(_ registrations: [LostRegistration]) async throws
 }

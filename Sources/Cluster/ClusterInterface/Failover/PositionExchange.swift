@@ -1,4 +1,4 @@
-/// Passes the position of the database, such as its timeline, from ingesters to their callers.
+/// Passes the replication position of the database, such as its PostgreSQL timeline, from ingesters to their callers.
 ///
 /// A process without a disk cannot tell a former primary server from the current one if only the former primary
 /// answers. Ingesters can tell them apart, so each of their responses includes the newest position that they know.

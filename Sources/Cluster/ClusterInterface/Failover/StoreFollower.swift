@@ -9,8 +9,8 @@ public final class StoreFollower: Sendable {
         public var status: StoreStatus
         /// Whether the last check found a new term; data that the process read earlier may then be outdated.
         public var isNewTerm = false
-        /// The mark that this process had seen but the database has not reached, which proves lost commits; otherwise
-        /// nil.
+        /// A mark that this process had seen but the database has not reached, which proves that commits were lost; nil
+        /// if there is none.
         public var lostMark: StoreMark?
         /// The ingesters that are no longer waited for; their time ranges are recorded as lost.
         public var givenUp: [StoreStatus.Unchecked] = []
@@ -33,7 +33,7 @@ public final class StoreFollower: Sendable {
     private let uptime: @Sendable () -> Int64
     private let state = Mutex(State())
 
-    /// How long a query waits before it asks again whether the check is done.
+    /// How long a query waits before it asks again whether the check of the catalog has finished.
     private static let pause = Duration.milliseconds(50)
     /// The maximum number of attempts of ``inCheckedTerm(sleep:_:)``.
     private static let maximumAttempts = 4
@@ -80,7 +80,8 @@ public final class StoreFollower: Sendable {
     /// It changes before queries may use the catalog again.
     public var revision: Int { state.withLock { $0.revision } }
 
-    /// The warning for answers that use a catalog which could not be checked; nil if it could.
+    /// The warning to add to query responses while the catalog cannot be checked for lost commits; nil if none is
+    /// needed.
     package var warning: String? {
         let wait = state.withLock { $0.wait }
         if let refusal = wait.refusal {
@@ -103,7 +104,7 @@ public final class StoreFollower: Sendable {
             return try await readStatus(isCheckedLocally: isCheckedLocally)
         } catch let error as StoreError {
             if case .unavailable = error, error.refusal == nil { throw error }
-            // The database is reachable and every check may fail like this, so let queries proceed with a warning.
+            // The database is reachable, so this error may recur in every check. Let queries proceed with a warning.
             let cause = error.refusal ?? "\(error)"
             state.withLock { $0.wait.noteRefusal(in: history.currentTerm, cause: cause) }
             throw error
@@ -204,8 +205,8 @@ public final class StoreFollower: Sendable {
     private func mustGiveUp(_ ingester: StoreStatus.Unchecked, at now: Int64) -> Bool {
         let isOverdue = now - ingester.since >= timeout
         if ingester.wentBack { return ingester.cannotTell || isOverdue }
-        // Keep an ingester with `isDoubtful` listed while it may still return, because it blocks no query and most
-        // failovers lose nothing.
+        // Keep an ingester with `isDoubtful` on the unchecked list while it may still return. It blocks no query, and
+        // most failovers lose nothing.
         return ingester.isDoubtful && (ingester.cannotTell || isOverdue && ingester.hasLeftRing)
     }
 

@@ -17,7 +17,7 @@ public protocol StoreHistory: Sendable {
     /// The first call that any process makes in a term records the term, and lists all ring members as unchecked.
     func status(advancing: StoreStatus.Advance) async throws -> StoreStatus
 
-    /// The progress of each term; a term that the database does not know is omitted.
+    /// The ``StoreMark/progress`` of each term; a term that the database does not know is omitted.
     func progress(ofTerms terms: [String]) async throws -> [String: Int64]
 
     /// Notes that commits were lost, so that queries wait for the unchecked ingesters.
@@ -26,10 +26,10 @@ public protocol StoreHistory: Sendable {
     /// numbers from the lost commits are not used again. Each call restarts the wait for the ingesters.
     func noteWentBack() async throws
 
-    /// Ends the wait for an ingester, unless the term is over.
+    /// Ends the wait of queries for an ingester's check of the catalog, unless `term` is no longer the current term.
     ///
-    /// - Parameter isComplete: Whether the database has all that the ingester has flushed. If not, the ingester stays
-    ///   on the list with `cannotTell` set.
+    /// - Parameter isComplete: Whether the database has all blocks that the ingester has flushed. If false, the
+    ///   ingester stays in ``StoreStatus/unchecked`` with `cannotTell` set.
     func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws
 
     /// The given blocks that are neither live nor retired.
@@ -40,7 +40,7 @@ public protocol StoreHistory: Sendable {
 
     /// Commits a lost deletion request again, with a new number and its original request time.
     ///
-    /// - Returns: false if the database has the request, or if an operator has restored the database since.
+    /// - Returns: false if the database already has the request, or if an operator has restored the database since.
     func orderAgain(_ deletion: SeriesDeletion) async throws -> Bool
 }
 
@@ -49,7 +49,9 @@ public protocol StoreHistory: Sendable {
 /// A database that has reached a mark contains everything that was committed in the same term before the mark was made.
 public struct StoreMark: Sendable, Equatable {
     public var term: String
-    /// A position that only grows within a term; about the database's time, in milliseconds since the Unix epoch.
+    /// The position within the term, which only grows.
+    ///
+    /// It is roughly the database's time, in milliseconds since the Unix epoch.
     public var progress: Int64
 
     public init(term: String, progress: Int64) {
@@ -67,10 +69,10 @@ public struct StoreMark: Sendable, Equatable {
 ///
 /// Times are by the database's clock, in milliseconds since the Unix epoch.
 public struct StoreStatus: Sendable, Equatable {
-    /// When a call advances the progress of the term.
+    /// Selects when ``StoreHistory/status(advancing:)`` advances the progress of the term.
     public enum Advance: Sendable {
         case never
-        /// If the progress is more than a second old.
+        /// The progress is advanced if it is more than a second old.
         case ifOld
         case always
     }
@@ -78,19 +80,20 @@ public struct StoreStatus: Sendable, Equatable {
     /// An ingester that has not yet compared what it flushed in earlier terms with the database.
     public struct Unchecked: Sendable, Equatable {
         public var instance: String
-        /// The times of the samples that it may have flushed after `reached`.
+        /// The time range of the samples that the ingester may have flushed after ``reached``.
         public var range: TimeRange
         /// The progress that the database had reached before the term in which the ingester was listed.
         public var reached: Int64
-        /// When it was listed, or when a process last noted that commits were lost.
+        /// When the ingester was listed as unchecked, or when a process last recorded that commits were lost.
         public var since: Int64
         /// Whether commits are known to be lost.
         public var wentBack: Bool
-        /// Whether it does not know what it has flushed, because its disk is new or damaged.
+        /// Whether the ingester does not know what it has flushed, because its disk is new or damaged.
         public var cannotTell: Bool
-        /// Whether a standby was promoted since its last check, so that commits may have been lost unnoticed.
+        /// Whether a standby was promoted since the ingester's last check, so that commits may have been lost
+        /// unnoticed.
         package var isDoubtful = false
-        /// Whether the ring no longer lists it.
+        /// Whether the ring no longer lists the ingester.
         package var hasLeftRing = false
 
         public init(
@@ -116,7 +119,7 @@ public struct StoreStatus: Sendable, Equatable {
     public var now: Int64
     /// When a process first noted that this term lacks commits of an earlier one; nil if none has.
     public var wentBackAt: Int64?
-    /// No deletion up to this number is pending, for any tenant.
+    /// A deletion number such that no deletion with this or a lower number is pending, for any tenant.
     public var deletionsSeen: Int64
     /// The unchecked ingesters, ordered by instance.
     public var unchecked: [Unchecked]

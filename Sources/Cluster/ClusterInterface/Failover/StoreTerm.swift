@@ -1,6 +1,7 @@
-/// The term of a store, for parts of a process that read only what has changed since a version.
+/// The current term of a store, for components that read only what has changed since a version of the store's data.
 ///
-/// After a change of term the store may have been rolled back, so they must read everything; see ``StoreHistory``.
+/// After a change of term the store may have been rolled back, so such components must read everything again; see
+/// ``StoreHistory``.
 package struct StoreTerm: Sendable {
     private let history: (any StoreHistory)?
 

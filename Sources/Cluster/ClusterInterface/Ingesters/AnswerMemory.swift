@@ -4,7 +4,7 @@
 /// caller sets a task-local ``Account``. In every method, heads and remote clients charge each piece of the response to
 /// that account.
 package enum AnswerMemory {
-    /// Counts some bytes, or throws an error that ends the call.
+    /// Charges a number of bytes to the caller, or throws an error that ends the call.
     package typealias Account = @Sendable (_ bytes: Int) throws -> Void
 
     @TaskLocal private static var current: Binding?

@@ -3,9 +3,9 @@ public import MetricsModel
 /// Series of one ingester or block with their labels, and how much data they have.
 public struct CountedSeries: Sendable, Equatable {
     public var columns: LabelColumns
-    /// Chunks of these series that overlap the requested range.
+    /// The number of chunks of these series that overlap the requested range.
     public var chunkCount: Int
-    /// The time range from the start of the first of these chunks to one past the end of the last; empty if unknown.
+    /// The time range from the start of the first counted chunk to one past the end of the last; empty if unknown.
     public var range: TimeRange
 
     public init(

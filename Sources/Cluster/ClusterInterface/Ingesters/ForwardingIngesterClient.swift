@@ -16,7 +16,7 @@ public enum IngesterCallKind: Sendable {
     case write
     /// A read whose response must contain all matching samples that the ingester accepted.
     case samples(SelectRequest)
-    /// Waits until samples are in the store.
+    /// A call that waits until the ingester's samples are in the store.
     case flush
     case other
 }

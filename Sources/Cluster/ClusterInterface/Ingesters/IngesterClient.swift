@@ -13,17 +13,17 @@ public protocol IngesterClient: Sendable {
     /// Chunks may extend beyond the range, may overlap, and may contain a sample twice.
     func select(_ request: SelectRequest) async throws -> [SelectedSeries]
 
-    /// The series of ``select(_:)`` in pages, all at once.
+    /// Returns the same series as ``select(_:)``, packed into pages and all in one response.
     ///
     /// - Returns: nil if the ingester is in another process.
     func pages(_ request: SelectRequest) async throws -> SeriesPages?
 
-    /// The series of ``select(_:)`` in the order of their fingerprints, in pieces.
+    /// Streams the same series as ``select(_:)`` in pieces, in the order of their fingerprints.
     ///
-    /// Each piece is made after `take` has returned for the one before, so neither end holds the whole response. When the
-    /// call returns, `take` has had all pieces.
+    /// Each piece is built only after `take` has returned for the previous piece, so neither side holds the whole
+    /// response. When the call returns, `take` has received all pieces.
     ///
-    /// - Parameter take: An error that it throws ends the call.
+    /// - Parameter take: Receives each piece. If it throws, the call ends.
     func streamSeries(
         _ request: SelectRequest,
         _ take: @escaping @Sendable (PackedSeries) async throws -> Void
@@ -33,7 +33,7 @@ public protocol IngesterClient: Sendable {
     ///
     /// Queries fall back to `select`, `pages` and `streamSeries` only if this call is unsupported.
     ///
-    /// - Parameter take: An error that it throws ends the call.
+    /// - Parameter take: Receives each piece. If it throws, the call ends.
     func read(
         _ read: ReplicaRead,
         _ take: @escaping @Sendable (ReplicaPiece) async throws -> Void
@@ -48,7 +48,7 @@ public protocol IngesterClient: Sendable {
     /// Values of one label over the series that match, sorted.
     func labelValues(_ name: String, _ request: SelectRequest) async throws -> [String]
 
-    /// Exemplars in the range of the series that match, series by series, sorted by labels.
+    /// The exemplars of the matching series within the time range, grouped by series and sorted by labels.
     func exemplars(_ request: SelectRequest) async throws -> [SelectedExemplars]
 
     /// The metadata of one metric or of all metrics; a metric has several entries if its senders disagree.
@@ -59,13 +59,15 @@ public protocol IngesterClient: Sendable {
     /// Returns once their blocks are committed, and the ingester would not flush them again after a crash.
     func storeSamples(of tenant: TenantID) async throws
 
-    /// Series with samples in the range, each once, in columns and in pieces of bounded size; for counting.
+    /// Returns the series with samples in the range, so that the caller can count them.
+    ///
+    /// Each series occurs once. The labels are stored in columns, and each element of the result has a bounded size.
     func countedSeries(_ request: SelectRequest) async throws -> [CountedSeries]
 
     /// Counts the series whose newest sample in the range is not a staleness marker.
     ///
-    /// - Parameter labels: The names of the labels that they are grouped by.
-    /// - Returns: nil if the ingester cannot answer that; ``select(_:)`` can.
+    /// - Parameter labels: The names of the labels that the series are grouped by.
+    /// - Returns: nil if the ingester cannot compute the counts; the caller then has to use ``select(_:)``.
     func groupCounts(_ request: SelectRequest, by labels: [String]) async throws -> [GroupCount]?
 
     /// The timestamp from which all samples that this ingester accepted for a tenant are still in its memory.
@@ -131,10 +133,11 @@ public protocol IngesterClient: Sendable {
 
     /// Statistics of the ingester's memory for each tenant, in any order.
     ///
-    /// - Parameter tenant: nil for all tenants.
+    /// - Parameter tenant: The only tenant to report on; nil for all tenants.
     func statistics(of tenant: TenantID?) async throws -> [TenantStatistics]
 
-    /// Why there is no connection to the ingester; nil if there is one, and until the first attempt has failed.
+    /// Why there is no connection to the ingester; nil while it is connected, and before any connection attempt has
+    /// failed.
     var unreachableCause: String? { get }
 }
 
@@ -221,7 +224,7 @@ extension IngesterClient {
     /// Returns `Int64.max` by default, which means that no time range is known to be completely in memory.
     public func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64 { .max }
 
-    /// By default an ingester knows nothing of the ring.
+    /// By default, calls ``wholeSince(_:departure:)``, which suits an ingester that knows nothing about the ring.
     public func wholeSince(
         _ tenant: TenantID,
         departure: Int64,
@@ -249,7 +252,7 @@ extension IngesterClient {
 /// Selects series of a tenant in a time range.
 public struct SelectRequest: Sendable, Equatable {
     public var tenant: TenantID
-    /// A series must pass all of them; without matchers, every series is selected.
+    /// The matchers, all of which a series must pass; without matchers, every series is selected.
     public var matchers: [LabelMatcher]
     public var range: TimeRange
     /// The query shards whose series are needed; only ``IngesterClient/read(_:_:)`` omits the other series.
@@ -310,7 +313,7 @@ public enum IngesterError: Error, Equatable, CustomStringConvertible {
     case notAcceptingReads(state: String)
     /// The ingester cannot write samples to disk.
     case storageFailed(String)
-    /// More than `limit` of something would be in memory.
+    /// The ingester would have to keep more than `limit` in memory of the resource that `what` names.
     case overloaded(what: String, limit: Int)
     /// The request is invalid; a retry cannot succeed.
     case invalidRequest(String)

@@ -40,7 +40,7 @@ public struct ReadSet: Sendable {
     /// An ingester to ask.
     public struct Member: Sendable {
         public var instance: String
-        /// The number of its failure domain; see `HashRing.failureDomain`.
+        /// The number that identifies the ingester's failure domain; see `HashRing.failureDomain`.
         public var domain: UInt32
         public var client: any IngesterClient
         /// The ingester's zone; empty if it has none.
@@ -69,10 +69,10 @@ public struct ReadSet: Sendable {
     /// The number of failure domains that may be missing: the write quorum minus one, so that at least one copy of each
     /// acknowledged sample is read.
     public var tolerated: Int
-    /// The time after which no ingester has left the ring, except those in this set, in milliseconds since the Unix
-    /// epoch.
+    /// A time after which every ingester that has left the ring is still part of this read set.
     ///
-    /// An ingester that leaves has flushed all its samples. The value is `Int64.min` if ingesters never leave.
+    /// It is in milliseconds since the Unix epoch, or `Int64.min` if ingesters never leave. An ingester that leaves has
+    /// flushed all its samples.
     public var knownSince: Int64
 
     public init(

@@ -20,10 +20,10 @@ public struct IngesterIdentity: Sendable, Hashable {
         self.init(cluster: member.cluster, instance: member.instance, logID: member.logID)
     }
 
-    /// Why the ingester with this identity must refuse a call; nil if the call is for it.
+    /// Why the ingester with this identity must refuse a call addressed to `called`; nil if it may answer.
     ///
-    /// An ingester that has not registered yet does not know its cluster. It answers reads that name its log, so
-    /// that it can restart while the database is unavailable.
+    /// An ingester that has not registered yet does not know its cluster. It still answers reads that carry its log ID,
+    /// so that it can restart while the database is unavailable.
     public func mismatch(with called: IngesterIdentity, isWrite: Bool) -> String? {
         guard called.instance == instance else {
             return "the ingester at this address is \"\(instance)\", not \"\(called.instance)\""

@@ -115,11 +115,11 @@ public struct PackedSeries: Sendable, Equatable {
         close(other.fingerprints[index])
     }
 
-    /// Merges items of one series into one, with some of their chunks.
+    /// Appends one item that combines the given chunks, which may come from several items of the same series.
     ///
     /// - Parameters:
-    ///   - labels: An item with the labels.
-    ///   - chunks: In any order.
+    ///   - labels: The item from which the labels and the fingerprint are copied.
+    ///   - chunks: The chunks to copy, in any order.
     public mutating func append(
         labels: (series: PackedSeries, index: Int),
         chunks: [(series: PackedSeries, chunk: Chunk)]
@@ -239,7 +239,7 @@ public enum PackedSeriesError: Error, Equatable, CustomStringConvertible {
     /// Counts and sizes contradict each other.
     case inconsistentColumns
     case notAscending(Fingerprint, after: Fingerprint)
-    /// The item with this number ends within its labels.
+    /// The item at this index is truncated in the middle of its labels.
     case damagedItem(Int)
     case damagedChunk(offset: Int)
     case invalidLabels(LabelsError)

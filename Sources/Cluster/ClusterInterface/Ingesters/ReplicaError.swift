@@ -28,7 +28,8 @@ public enum ReplicaFailure: String, Sendable, CaseIterable {
 }
 
 extension IngesterError: ReplicaError {
-    /// The phrase by which an ingester of any version reports that only the writing tenant is out of memory.
+    /// The phrase in an error message by which an ingester of any version reports that the writing tenant has used up
+    /// its share of memory, while the ingester as a whole has not.
     package static let shareOfMemory = "its share of ingester.maxMemory"
 
     public var failure: ReplicaFailure {

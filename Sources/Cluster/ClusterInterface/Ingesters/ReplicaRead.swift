@@ -14,7 +14,7 @@ public struct ReplicaRead: Sendable, Equatable {
         case labelValues(String)
     }
 
-    /// Selects the series that are sent in addition to their digests.
+    /// Selects which series are sent in full, in addition to their digests.
     public enum Detail: Sendable, Equatable {
         case all
         case digestsOnly
@@ -22,7 +22,7 @@ public struct ReplicaRead: Sendable, Equatable {
         case only([Fingerprint])
     }
 
-    /// How long after a flush responses still report that it removed samples from memory, in milliseconds.
+    /// How long after a flush the responses still report that samples have left memory, in milliseconds.
     public static let flushNoticeTime: Int64 = 10_000
 
     public var request: SelectRequest
@@ -57,7 +57,10 @@ public enum ReplicaReadEnd: Sendable, Equatable {
 
 /// A part of the answer to a ``ReplicaRead``.
 public enum ReplicaPiece: Sendable, Equatable {
-    /// The series of a digest may be in this piece or in later ones. A series may come more than once.
+    /// Digests of some series, and packed series.
+    ///
+    /// The series that belongs to a digest may arrive in this piece or in a later piece. A series may arrive more than
+    /// once.
     case series(SeriesDigests, PackedSeries)
     case newest(NewestSamples)
     case texts([String])
@@ -97,9 +100,9 @@ public struct SeriesDigests: Sendable, Equatable {
     }
 }
 
-/// The newest float of some series in a time range, for counting.
+/// The timestamp and group of the newest float sample that each series has in a time range, used to count series.
 public struct NewestSamples: Sendable, Equatable {
-    /// The group of a series whose newest float is a staleness marker.
+    /// The value in ``groups`` for a series whose newest float is a staleness marker.
     public static let stale = UInt32.max
 
     /// The labels of each group.

@@ -1,14 +1,17 @@
 public import MetricsModel
 
-/// The write-ahead log, which makes samples durable before they are acknowledged: numbered segments with records.
+/// The write-ahead log, which makes samples durable before they are acknowledged.
 ///
-/// The target `WriteAheadLog` encodes the records. They name series by references that are valid within one segment, so the
-/// caller says for which segment it encoded a record.
+/// It consists of numbered segments that hold records. The target `WriteAheadLog` encodes the records. A record names
+/// its series by references that are valid only within one segment, so the caller says for which segment it encoded the
+/// record.
 public protocol SampleLog: Sendable {
     /// The segment that gets new records; numbers only grow.
     var currentSegment: UInt64 { get }
 
-    /// Whether the disk keeps up; ask before accepting a request, since appending never fails.
+    /// Whether the disk keeps up with the queued records.
+    ///
+    /// Check this before accepting a request, because appending never fails.
     var hasRoom: Bool { get }
 
     /// Why the log accepts no records until ``restart()``; nil if it does.
@@ -39,18 +42,20 @@ public protocol SampleLog: Sendable {
     /// Deletes all segments with smaller numbers, but never the current one.
     func removeSegments(below segment: UInt64)
 
-    /// Notes on stable storage, apart from the segments, that the older records of a tenant must not be replayed.
+    /// Records durably, outside of the segments, that a tenant's older records must not be replayed.
     ///
-    /// It blocks the thread.
+    /// The call blocks the thread.
     func trim(_ tenant: TenantID, to trim: TenantTrim) throws
 
     /// The trims that earlier runs of the ingester have saved with ``trim(_:to:)``.
     var earlierTrims: [TenantID: TenantTrim] { get }
 
-    /// Starts again after a failure with a new segment, and deletes all others; without a failure it does nothing.
+    /// Resumes writing after a failure: starts a new segment and deletes all other segments.
     ///
-    /// Call it only when everything in memory is flushed: a head may have samples whose records were never written, and
-    /// would acknowledge them when the sender retries.
+    /// It does nothing if the log has not failed.
+    ///
+    /// Call it only when everything in memory is flushed. Otherwise a head may have samples whose records were never
+    /// written, and would acknowledge them when the sender retries.
     ///
     /// - Throws: If the new segment cannot be created; the log then stays as it is.
     func restart() throws

@@ -68,7 +68,7 @@ extension PackedSeries {
 }
 
 extension SelectedSeries {
-    /// The size of its item in ``PackedSeries``, bytes.
+    /// The size of this series as an item of ``PackedSeries``, in bytes.
     public var packedSize: Int {
         chunks.reduce(labels.key.count + PackedSeries.leastItemSize) {
             $0 + PackedSeries.chunkHeaderSize + $1.bytes.count

@@ -3,9 +3,9 @@ public import MetricsModel
 
 /// The series that an ingester, or several together, have for a query.
 public struct SeriesPages: Sendable {
-    /// The items of each page are in order of their fingerprints, and were checked or made in this process.
+    /// The pages; the items of each are sorted by fingerprint, and were either validated or packed in this process.
     public private(set) var pages: [PackedSeries] = []
-    /// Samples in all pages; histograms are counted separately.
+    /// The number of float samples in all pages; histograms are counted separately.
     public private(set) var floatCount = 0
     public private(set) var histogramCount = 0
 

@@ -39,9 +39,9 @@ public struct TenantStatistics: Sendable, Equatable {
 
 /// The statistics of all ingesters together; each copy of a series counts.
 public struct ClusterStatistics: Sendable, Equatable {
-    /// Tenants with series in memory, those with the most first.
+    /// The tenants with series in memory, in descending order of their series count.
     public var tenants: [TenantStatistics]
-    /// The names of ingesters that did not answer, sorted; their numbers are missing.
+    /// The sorted names of the ingesters that did not answer, and whose statistics are therefore not included.
     public var missing: [String]
     /// Whether the ingesters that have answered hold a copy of every series.
     package var hasAllTenants = true

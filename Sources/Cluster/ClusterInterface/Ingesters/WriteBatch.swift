@@ -20,16 +20,16 @@ public struct WriteBatch: Sendable, Equatable {
     ///
     /// Empty if no float has one.
     public var startTimestamps: [Int64] = []
-    /// Empty if no row has histograms.
+    /// For each row, the end index of its histograms in ``histograms``; empty if no row has histograms.
     public var histogramEnds: [UInt32] = []
     public var histograms = HistogramColumns()
-    /// Empty if no row has exemplars.
+    /// For each row, the end index of its exemplars in ``exemplars``; empty if no row has exemplars.
     public var exemplarEnds: [UInt32] = []
     /// Exemplars of one row are in the order in which the client sent them.
     public var exemplars: [Exemplar] = []
     /// Metadata of metrics that this ingester owns on the ring; independent of the rows.
     public var metadata: [MetricMetadata] = []
-    /// False for samples that Engram has made itself, such as results of rules.
+    /// Whether a client sent the samples; false if Engram produced them itself, such as the results of rules.
     public var isFromClient = true
     /// If set, the batch undoes a write: its samples are removed instead of stored.
     ///
@@ -41,7 +41,7 @@ public struct WriteBatch: Sendable, Equatable {
 
     public var rowCount: Int { fingerprints.count }
 
-    /// Floats and histograms.
+    /// The number of float and histogram samples.
     public var sampleCount: Int { timestamps.count + histograms.timestamps.count }
 
     public func keyRange(ofRow row: Int) -> Range<Int> {
@@ -111,11 +111,14 @@ public struct WriteBatch: Sendable, Equatable {
 ///
 /// Everything not listed here is on stable storage, or as durable as `ingester.walSync` makes it.
 public struct WriteAnswer: Sendable, Equatable {
-    /// Rows of unknown series without a key; nothing of them is stored, so send them again with keys.
+    /// The rows that came without a key although the ingester does not know their series.
+    ///
+    /// Nothing from these rows is stored, so send them again with their keys.
     public var unknownRows: [UInt32]
     /// Samples, exemplars and metadata that were refused; a retry cannot succeed.
     public var refusals: [Refusal]
-    /// Lets the caller withdraw samples of this write; nil if the ingester runs an earlier version.
+    /// A random number with which the caller can withdraw the samples of this write; nil if the ingester runs an
+    /// earlier version.
     package var receipt: UInt64?
 
     /// Compares two responses, ignoring their receipts, which are random.
@@ -130,7 +133,7 @@ public struct WriteAnswer: Sendable, Equatable {
 
     /// One refused sample, exemplar or metadata entry.
     public struct Refusal: Sendable, Equatable {
-        /// ``noRow`` for metadata.
+        /// The row of the batch that the refused entry belongs to; ``noRow`` for metadata.
         public var row: UInt32
         /// The sample's number in the batch, see ``WriteBatch``.
         public var sample: UInt32

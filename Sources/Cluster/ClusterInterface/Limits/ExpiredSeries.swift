@@ -4,7 +4,7 @@ package import MetricsModel
 /// The series that a retention policy no longer keeps at some time.
 package struct ExpiredSeries: Sendable {
     private let rules: ArraySlice<RetentionRule>
-    /// Whether the series of each rule are expired; the last entry is for series that match no rule.
+    /// For each rule, whether its series are expired; the extra last entry is for series that match no rule.
     private let isExpired: [Bool]
 
     init(rules: [RetentionRule], isExpired: [Bool]) {
@@ -30,9 +30,9 @@ package struct ExpiredSeries: Sendable {
         return RetentionPolicy.digest(of: lines.joined())
     }
 
-    /// The label pages of a block that may have such series, in the order of the block.
+    /// The label pages of a block that may contain expired series, in the order of the block.
     ///
-    /// - Parameter selector: Only series that match it count.
+    /// - Parameter selector: Matchers that restrict the search; only expired series that match them count.
     package func labelPages(
         in directory: BlockDirectory,
         matching selector: [LabelMatcher] = []

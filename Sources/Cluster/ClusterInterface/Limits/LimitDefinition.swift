@@ -18,7 +18,7 @@ public struct LimitDefinition: Sendable {
     /// The property that holds the limit, with the values that it may have.
     public enum Value: Sendable {
         case number(Property<Int>, ClosedRange<Int>)
-        /// Kept in milliseconds.
+        /// A duration, which the property holds in milliseconds.
         case duration(Property<Int64>, ClosedRange<Duration>)
         case boolean(Property<Bool>)
         /// Two words, one of which stands for false and one for true.
@@ -45,7 +45,7 @@ public struct LimitDefinition: Sendable {
 
     /// The key in the section `limits` of the configuration, such as `lateWindow`.
     public let name: String
-    /// The name in the store and in answers of the API: that of Cortex or Mimir, if they have the limit.
+    /// The limit's name in the store and in API responses, which is Cortex's or Mimir's name if they have the limit.
     public let externalName: String
     /// All names that overrides files and the API accept: `lateWindow`, `late_window`, `out_of_order_time_window`.
     public let names: [String]
@@ -58,7 +58,7 @@ public struct LimitDefinition: Sendable {
     public let isUnlimitedAtZero: Bool
     /// Whether a negative value, which means "none" in Cortex and Mimir, is read as 0.
     public let isNoneBelowZero: Bool
-    /// Whether each ingester applies the whole limit to what it has in memory.
+    /// Whether the limit is per ingester, so that each ingester applies the full value to the data in its memory.
     public let isForEachIngester: Bool
     /// Whether a word-list value may have at most one word.
     package let takesOneWord: Bool

@@ -6,7 +6,7 @@ internal import Synchronization
 /// A change replaces all limits at once. A running request keeps the limits that it has read, so no request sees a
 /// mixture.
 public final class LimitsTable: Sendable {
-    /// Limits at one time.
+    /// The limits of all tenants at one moment.
     private struct Snapshot {
         var defaults: TenantLimits
         var overrides: [TenantID: TenantLimits]
@@ -22,7 +22,7 @@ public final class LimitsTable: Sendable {
         public var defaults: TenantLimits
     }
 
-    /// - Parameter defaults: For tenants that have no limits of their own.
+    /// - Parameter defaults: The limits for tenants that have no overrides.
     public init(
         defaults: TenantLimits = TenantLimits(),
         overrides: [TenantID: TenantLimits] = [:]
@@ -50,7 +50,7 @@ public final class LimitsTable: Sendable {
         let (former, defaults) = snapshot.withLock { ($0.overrides, $0.defaults) }
         let change = Change(former: former, coming: overrides, defaults: defaults)
         for observer in observers.withLock({ $0 }) { observer(change) }
-        // The old dictionary is freed after the lock is released.
+        // Return the old dictionary, so that it is freed only after the lock is released.
         _ = snapshot.withLock { snapshot in
             let old = snapshot.overrides
             snapshot.overrides = overrides

@@ -23,9 +23,9 @@ public struct QueryRejection: Sendable, Equatable {
 /// Times are milliseconds.
 public struct QueryTraits: Sendable {
     public var kind = QueryRule.Kind.instant
-    /// The query, or the selectors of a request without one.
+    /// The text of the query; for a request without a query, the text of its selectors.
     public var text = ""
-    /// From the first to the last time of samples that the query reads; nil if it reads none.
+    /// The time range of the samples that the query reads; nil if it reads none.
     public var range: TimeRange?
     /// The step; nil if the query has none.
     public var step: Int64?
@@ -38,9 +38,9 @@ public struct QueryTraits: Sendable {
     public init() {}
 }
 
-/// Conditions on a query, all of which must hold, and what happens then.
+/// A set of conditions on a query, and the action to take if all of them hold.
 ///
-/// Conditions that are empty do not count. Times are milliseconds.
+/// Empty conditions are ignored. Times are in milliseconds.
 public struct QueryRule: Sendable, Equatable {
     /// What happens to a query.
     public enum Action: String, Sendable, CaseIterable {
@@ -73,7 +73,7 @@ public struct QueryRule: Sendable, Equatable {
     /// The minimum and maximum step of a range query; ignored for other queries.
     public var step = Bounds()
 
-    /// Two durations; 0 is no bound.
+    /// A pair of durations that bound a range; 0 means no bound.
     public struct Bounds: Sendable, Equatable {
         public var first: Int64 = 0
         public var second: Int64 = 0
@@ -109,7 +109,7 @@ public struct QueryRule: Sendable, Equatable {
         return self.step.contain(step) && matchesAll(query)
     }
 
-    /// Compares everything but the step.
+    /// Whether a query meets all conditions of the rule, ignoring the condition on the step.
     private func matchesAll(_ query: QueryTraits) -> Bool {
         !isEmpty && (kind == nil || kind == query.kind)
             && (text?.isFound(in: query.text) ?? true)

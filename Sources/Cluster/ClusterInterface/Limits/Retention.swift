@@ -5,7 +5,7 @@ public struct Retention: Sendable {
     /// Keeps everything for ever.
     public static let forever = Retention(now: { 0 }, of: { _ in 0 })
 
-    /// Milliseconds since the Unix epoch.
+    /// Returns the current time in milliseconds since the Unix epoch.
     package let now: @Sendable () -> Int64
     /// The policy of a tenant; nil while it is not known, and then nothing is hidden or removed.
     package let policy: @Sendable (TenantID) -> RetentionPolicy?

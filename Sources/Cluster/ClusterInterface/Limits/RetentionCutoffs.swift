@@ -1,6 +1,7 @@
 package import MetricsModel
 
-/// A ``RetentionPolicy`` at one moment: for each series the cutoff, the time of the oldest sample that is kept.
+/// The cutoffs of a ``RetentionPolicy`` at one moment; a series' cutoff is the time before which its samples have
+/// expired.
 package struct RetentionCutoffs: Sendable {
     private let rules: [RetentionRule]
     /// The cutoff of each rule, followed by the cutoff for series that match no rule; `Int64.min` keeps everything.
@@ -14,7 +15,7 @@ package struct RetentionCutoffs: Sendable {
     /// The latest cutoff; all series keep their samples from this time on.
     package var latest: Int64 { times.max() ?? .min }
 
-    /// The index in ``times`` of the rule that decides for a series.
+    /// The index in ``times`` of the first rule that matches a series; the last index if no rule matches.
     package func rule(of labels: Labels) -> Int {
         rules.firstIndex { $0.matchers.allMatch(labels) } ?? rules.count
     }
@@ -31,7 +32,8 @@ package struct RetentionCutoffs: Sendable {
         ExpiredSeries(rules: rules, isExpired: times.map { $0 > time })
     }
 
-    /// The parts of a range between the cutoffs, oldest first; the same series are expired throughout each.
+    /// Splits a time range at the cutoffs, oldest part first, so that the set of expired series is constant within each
+    /// part.
     package func spans(of range: TimeRange) -> [TimeRange] { Self.spans(of: range, cutAt: times) }
 
     package static func spans(of range: TimeRange, cutAt times: [Int64]) -> [TimeRange] {

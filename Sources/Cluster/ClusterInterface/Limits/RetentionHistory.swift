@@ -28,7 +28,7 @@ package struct RetentionHistory: Sendable {
         package let until: Int64
     }
 
-    /// Oldest first; empty if the tenant keeps everything.
+    /// The recorded policies, oldest first; empty if the tenant keeps everything.
     package private(set) var entries: [Entry]
     /// The store's time when the entries were read, in milliseconds since the Unix epoch.
     package let now: Int64
@@ -40,12 +40,12 @@ package struct RetentionHistory: Sendable {
         self.now = now
     }
 
-    /// Whether this is the policy that was recorded last.
+    /// Whether `policy` is the policy that was recorded last.
     package func ends(with policy: RetentionPolicy) -> Bool {
         (entries.last?.text ?? RetentionPolicy.forever.text).hasSameBytes(as: policy.text)
     }
 
-    /// Whether `policy` was replaced by another policy within its change delay.
+    /// Whether another policy replaced `policy` less than its ``RetentionPolicy/changeDelay`` ago.
     package func hasReplaced(_ policy: RetentionPolicy) -> Bool {
         entries.contains { entry in
             entry.text.hasSameBytes(as: policy.text)
@@ -68,9 +68,9 @@ package struct RetentionHistory: Sendable {
         return RetentionHistory(entries: isUnlimited ? [] : earlier + [current], now: now)
     }
 
-    /// The replaced policies that keep samples which the current one would remove, oldest first.
+    /// The replaced policies that still keep samples which the current policy would remove, oldest first.
     ///
-    /// - Precondition: The history ends with the policy.
+    /// - Precondition: `policy` is the last entry of the history.
     package func holdingBack(
         _ policy: RetentionPolicy,
         parse: @Sendable (String) throws -> [LabelMatcher]

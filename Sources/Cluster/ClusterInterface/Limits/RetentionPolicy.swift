@@ -5,7 +5,7 @@ package struct RetentionRule: Sendable, Equatable {
     /// The selector in canonical PromQL form, which has no line breaks.
     package let selector: String
     package let matchers: [LabelMatcher]
-    /// Milliseconds; 0 keeps the series for ever.
+    /// The retention period in milliseconds; 0 keeps the series for ever.
     package var period: Int64
 
     package init(selector: String, matchers: [LabelMatcher], period: Int64) {
@@ -21,7 +21,7 @@ package struct RetentionPolicy: Sendable, Equatable {
     package typealias Parse = @Sendable (String) throws -> [LabelMatcher]
 
     package var rules: [RetentionRule]
-    /// For series that match no rule, in milliseconds; 0 keeps them for ever.
+    /// The retention period for series that match no rule, in milliseconds; 0 keeps them for ever.
     package var period: Int64
     /// How long the policy has to be in force before compaction removes samples according to it, in milliseconds.
     package var changeDelay: Int64
@@ -34,7 +34,7 @@ package struct RetentionPolicy: Sendable, Equatable {
         self.changeDelay = changeDelay
     }
 
-    /// The period after which no series has samples; 0 if some are kept for ever.
+    /// The longest retention period of any series, in milliseconds; 0 if some series are kept for ever.
     package var longestPeriod: Int64 {
         rules.reduce(period) { $0 == 0 || $1.period == 0 ? 0 : max($0, $1.period) }
     }
@@ -62,7 +62,7 @@ package struct RetentionPolicy: Sendable, Equatable {
         )
     }
 
-    /// Whether some series may be kept for less time than by another policy.
+    /// Whether this policy may keep some series for a shorter time than `other` does.
     ///
     /// Different selectors are assumed to have series in common.
     package func mayRemoveMore(than other: RetentionPolicy) -> Bool {
@@ -112,7 +112,7 @@ extension RetentionPolicy {
     /// A hash of the policy, which is the same in all processes.
     package var digest: Int64 { Self.digest(of: text) }
 
-    /// Hashes the text of a policy; the result is never 0, which means no digest.
+    /// Hashes the text of a policy; the result is never 0, because 0 stands for the absence of a digest.
     static func digest(of text: String) -> Int64 {
         var text = text
         let fingerprint = text.withUTF8 {

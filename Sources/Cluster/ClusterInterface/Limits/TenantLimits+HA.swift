@@ -1,5 +1,5 @@
 extension TenantLimits {
-    /// HA deduplication of Prometheus servers.
+    /// The limits that configure HA deduplication of Prometheus servers.
     static let haLimits: [LimitDefinition] = [
         LimitDefinition(
             "acceptHaSamples",

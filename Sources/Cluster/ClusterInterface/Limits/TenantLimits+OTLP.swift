@@ -1,6 +1,6 @@
 /// How the metrics of OpenTelemetry become series; the defaults are those of Prometheus.
 package struct OTLPLimits: Sendable, Equatable {
-    /// The name of the translation strategy, as at most one element; if empty, ``addsSuffixes`` selects it.
+    /// A list that holds the name of the translation strategy; if it is empty, ``addsSuffixes`` selects the strategy.
     package var translationStrategy: [String] = []
     package var addsSuffixes = true
     package var promotedResourceAttributes: [String] = []

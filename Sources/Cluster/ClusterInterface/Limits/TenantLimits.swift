@@ -105,7 +105,7 @@ public struct TenantLimits: Sendable, Equatable {
     public var maxRuleGroups = 0
     /// The maximum number of rules per group; 0 is no limit.
     public var maxRulesPerRuleGroup = 0
-    /// Labels that the tenant's alerts get unless they have them.
+    /// Labels that are added to the tenant's alerts, unless an alert already has a label with the same name.
     public var externalLabels = Labels.empty
     /// The shortest interval of a rule group.
     public var minRuleEvaluationIntervalMilliseconds: Int64 = 0

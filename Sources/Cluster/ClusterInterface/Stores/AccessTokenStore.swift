@@ -4,9 +4,9 @@ public import MetricsModel
 ///
 /// Every call throws ``StoreError``.
 public protocol AccessTokenStore: Sendable {
-    /// All tokens, oldest first; nil if none was created or revoked since a version.
+    /// All tokens, oldest first; nil if no token was created or revoked since `version`.
     ///
-    /// - Parameter version: nil reads the tokens in any case.
+    /// - Parameter version: The ``AccessTokenList/version`` that the caller already has; nil to always read the tokens.
     func accessTokens(changedSince version: Int64?) async throws -> AccessTokenList?
 
     /// Adds a token.
@@ -27,7 +27,7 @@ public protocol AccessTokenStore: Sendable {
 
 /// All access tokens at one time.
 public struct AccessTokenList: Sendable, Equatable {
-    /// Changes with every token that is created or revoked.
+    /// The version of the list, which changes whenever a token is created or revoked.
     public var version: Int64
     public var tokens: [AccessTokenRow]
 

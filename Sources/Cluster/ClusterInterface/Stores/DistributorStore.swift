@@ -1,8 +1,9 @@
-/// The running distributors, which share the limits of the whole cluster; heartbeats are by the store's clock.
+/// The store's list of running distributors, which divide the cluster-wide limits among themselves.
 ///
-/// A distributor keeps no data, so any unique name will do. Every call throws ``StoreError``.
+/// Heartbeats are timed by the store's clock. A distributor keeps no data, so any unique name will do. Every call
+/// throws ``StoreError``.
 public protocol DistributorStore: Sendable {
-    /// Records a heartbeat, and forgets distributors without one within the timeout.
+    /// Records a distributor's heartbeat, and removes the distributors that have sent no heartbeat within `timeout`.
     ///
     /// - Returns: The number of running distributors, including this one.
     func beat(distributor: String, timeout: Duration) async throws -> Int

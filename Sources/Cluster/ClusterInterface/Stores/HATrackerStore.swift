@@ -5,9 +5,9 @@ public import MetricsModel
 /// Ages are by the store's clock, so the distributors' clocks may differ. Every call throws
 /// ``StoreError``.
 public protocol HATrackerStore: Sendable {
-    /// Rows of all tenants, by tenant and cluster.
+    /// The rows of all tenants, sorted by tenant and cluster.
     ///
-    /// - Parameter span: Only rows that were written within this time; nil for all.
+    /// - Parameter span: How recently a row must have been written to be included; nil for all rows.
     func haElections(changedWithin span: Duration?) async throws -> [HAElectionRow]
 
     /// Writes a row if its version is still the expected one.

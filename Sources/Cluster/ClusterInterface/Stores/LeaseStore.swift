@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// Leases, each of which lets one process do one thing; they expire by the store's clock.
+/// The storage of leases; a lease gives one process the exclusive right to do a job, and expires by the store's clock.
 ///
 /// A holder that was paused for long may not notice that its lease has expired. Its changes therefore carry the lease's
 /// epoch, which the store checks in the same transaction. Every call throws ``StoreError``.
@@ -8,7 +8,7 @@ public protocol LeaseStore: Sendable {
     /// Acquires a lease that nobody holds, or that has expired.
     ///
     /// - Parameters:
-    ///   - name: Unique within the tenant; not empty.
+    ///   - name: The name of the lease, which is unique within the tenant and not empty.
     ///   - holder: The name of the holder, shown to operators.
     /// - Returns: nil if the lease is held, even by the same holder.
     func acquireLease(

@@ -4,13 +4,13 @@ public import MetricsModel
 ///
 /// Each change adds a row, and a tenant's newest row is in force. Every call throws ``StoreError``.
 public protocol OverridesStore: Sendable {
-    /// The newest row of each tenant, by version.
+    /// The newest row of each tenant, sorted by version.
     ///
-    /// Versions ascend in the order in which changes are committed, so a caller that asks for the rows after the last one
-    /// that it has seen misses none.
+    /// Versions ascend in the order in which changes are committed. So a caller misses no change if it asks for the
+    /// rows after the last version that it has seen.
     ///
     /// - Parameters:
-    ///   - version: Only rows after this one; 0 for all.
+    ///   - version: Only rows with a greater version are returned; 0 for all rows.
     ///   - limit: Largest number of rows in the result.
     func tenantOverrides(
         changedAfter version: Int64,
@@ -21,7 +21,7 @@ public protocol OverridesStore: Sendable {
     /// A tenant's rows, newest first.
     ///
     /// - Parameters:
-    ///   - version: Only rows up to this one; nil for all.
+    ///   - version: The highest version to return; nil for all rows.
     ///   - limit: Largest number of rows in the result.
     func tenantOverrides(
         of tenant: TenantID,
@@ -30,7 +30,7 @@ public protocol OverridesStore: Sendable {
     ) async throws
         -> [TenantOverridesRow]
 
-    /// Adds a row if the tenant's newest one is still the expected one.
+    /// Adds a row if the tenant's newest row still has the ``TenantOverridesChange/expectedVersion``.
     ///
     /// - Returns: The row as written; nil if another change came first.
     func write(_ change: TenantOverridesChange) async throws -> TenantOverridesRow?
@@ -39,7 +39,7 @@ public protocol OverridesStore: Sendable {
 /// One change of a tenant's limits, as stored.
 public struct TenantOverridesRow: Sendable, Equatable, Codable {
     public var tenant: TenantID
-    /// Above 0, and greater than the version of every row written before for any tenant.
+    /// The row's version, which is positive and greater than that of every earlier row of any tenant.
     public var version: Int64
     /// A JSON object with all limits that the tenant has from this version on, by name.
     public var document: String

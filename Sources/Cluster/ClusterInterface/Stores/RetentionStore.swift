@@ -6,10 +6,15 @@ package import MetricsModel
 package protocol RetentionStore: Sendable {
     func history(of tenant: TenantID) async throws -> RetentionHistory
 
-    /// Commits ``RetentionHistory/recording(_:)``; calls for one tenant take effect one after the other.
+    /// Records `policy` as the tenant's current policy, as ``RetentionHistory/recording(_:)`` does, and returns the new
+    /// history.
+    ///
+    /// Concurrent calls for one tenant take effect one after the other.
     func record(_ policy: RetentionPolicy, of tenant: TenantID) async throws -> RetentionHistory
 
-    /// Records that a policy is about to remove series; the latest time of each policy is kept for ever.
+    /// Records that a policy is about to remove series.
+    ///
+    /// For each policy, the store keeps the latest ``AppliedRetention/time`` for ever.
     func add(_ applied: AppliedRetention) async throws
 
     func appliedRetentions(of tenant: TenantID) async throws -> [AppliedRetention]
@@ -17,7 +22,7 @@ package protocol RetentionStore: Sendable {
     /// When the last recovery from the bucket ended, in milliseconds since the Unix epoch; 0 if there was none.
     func lastRecovery() async throws -> Int64
 
-    /// One page of the deletion requests that a recovery has found in the bucket, by ``SeriesDeletion/name``.
+    /// One page of the deletion requests that a recovery has found in the bucket, sorted by ``SeriesDeletion/name``.
     ///
     /// They are no longer applied, and ``DeletionStore`` does not list them.
     func recoveredDeletions(
@@ -30,7 +35,7 @@ package protocol RetentionStore: Sendable {
     /// The tenant's live blocks whose last sample is in a range, oldest first.
     ///
     /// - Parameters:
-    ///   - digests: Blocks that are marked with one of these are omitted; not empty.
+    ///   - digests: The marks of the blocks to omit; see ``mark(_:of:with:)``. The list must not be empty.
     ///   - limit: Largest number of rows in the result.
     func blocks(
         of tenant: TenantID,
@@ -54,7 +59,7 @@ package protocol RetentionStore: Sendable {
     /// Tenants without such blocks are omitted.
     ///
     /// - Parameters:
-    ///   - last: Only tenants after this one; nil starts with the first.
+    ///   - last: The last tenant of the previous page; nil for the first page.
     ///   - limit: Largest number of tenants in the result.
     func usage(
         startingIn range: TimeRange,
@@ -75,7 +80,7 @@ package struct AppliedRetention: Sendable, Equatable {
         (self.tenant, self.text, self.time) = (tenant, text, time)
     }
 
-    /// Its name in the bucket, which does not depend on the time.
+    /// The name of this record in the bucket, which is a hash of the policy and does not depend on ``time``.
     package var name: String { BlockID(of: Array(text.utf8), tenant: tenant).description }
 
     package var digest: Int64 { RetentionPolicy.digest(of: text) }

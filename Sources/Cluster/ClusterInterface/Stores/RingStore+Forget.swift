@@ -4,9 +4,9 @@ extension RingStore {
     /// Removes a dead ingester from the ring.
     ///
     /// - Parameters:
-    ///   - heartbeatTimeout: An ingester without a heartbeat for longer is dead, in milliseconds.
-    ///   - force: Removes it even if samples are missing until it comes back.
-    /// - Returns: Why samples may be missing now; nil if other ingesters or the store have all of them.
+    ///   - heartbeatTimeout: The milliseconds without a heartbeat after which an ingester counts as dead.
+    ///   - force: Whether to remove the ingester even if samples will then be missing until it comes back.
+    /// - Returns: The reason why samples may be missing now; nil if other ingesters or the store have all of them.
     /// - Throws: ``ForgetRefusal`` and ``StoreError``.
     public func forget(
         _ instance: String,
@@ -22,7 +22,8 @@ extension RingStore {
         ) { _ in }
     }
 
-    /// Removes a dead ingester; if that may lose all acknowledged copies of some samples, the closure is called first.
+    /// Removes a dead ingester from the ring, and first calls `onLoss` if that may lose all acknowledged copies of some
+    /// samples.
     public func forget(
         _ instance: String,
         heartbeatTimeout: Int64,

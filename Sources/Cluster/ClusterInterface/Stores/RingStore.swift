@@ -12,7 +12,8 @@ public protocol RingStore: Sendable {
     /// - Returns: The row as it is now, with the epoch that this process has to use from now on.
     func register(_ member: RingMember) async throws -> RingMember
 
-    /// Records a heartbeat, and sets state, tokens, gap and deletions seen, if the row still has the same epoch.
+    /// Records a heartbeat, and copies the member's state, tokens, log gap and `deletionsSeen` to its row, if the row
+    /// still has the same epoch.
     ///
     /// Tokens are chosen once in an epoch: they change only while the member is ``MemberState/pending``.
     ///
@@ -26,10 +27,11 @@ public protocol RingStore: Sendable {
     /// it has missed if it returns.
     func unregister(_ member: RingMember) async throws
 
-    /// All rows, by instance.
+    /// The rows of all members, sorted by instance name.
     func members() async throws -> [RingMember]
 
-    /// The rows of the members that are not steady (see ``RingChanges``), by instance, and a summary of the others.
+    /// The rows of the members that are not steady (see ``RingChanges``), sorted by instance, and a summary of the
+    /// steady members.
     func changes(_ request: RingChanges.Request) async throws -> RingChanges
 }
 

@@ -4,17 +4,17 @@ public import MetricsModel
 ///
 /// Each change of a group adds a row, and the newest row is in force. Every call throws ``StoreError``.
 public protocol RuleStore: LeaseStore {
-    /// The newest row of each group of all tenants, by version; deleted groups are included.
+    /// The newest row of each group of all tenants, sorted by version; deleted groups are included.
     ///
-    /// Versions ascend in the order in which changes are committed, so a caller that asks for the rows after the last one
-    /// that it has seen misses none.
+    /// Versions ascend in the order in which changes are committed. So a caller misses no change if it asks for the
+    /// rows after the last version that it has seen.
     ///
     /// - Parameters:
-    ///   - version: Only rows after this one; 0 for all.
+    ///   - version: Only rows with a greater version are returned; 0 for all rows.
     ///   - limit: Largest number of rows in the result.
     func ruleGroups(changedAfter version: Int64, limit: Int) async throws -> [RuleGroupRow]
 
-    /// The groups of a tenant that are in force, by namespace and name.
+    /// The groups of a tenant that are in force, sorted by namespace and name.
     func ruleGroups(of tenant: TenantID) async throws -> [RuleGroupRow]
 
     /// All rows of one group, newest first.
@@ -23,9 +23,10 @@ public protocol RuleStore: LeaseStore {
     /// Creates, replaces or deletes groups of one tenant in one transaction.
     ///
     /// - Parameters:
-    ///   - documents: By namespace and name; an empty document deletes the group.
-    ///   - maximumCount: The maximum number of groups that the tenant may have afterwards; 0 for no limit. Changes
-    ///     that add no group are always possible.
+    ///   - documents: The new YAML document of each group, which is identified by namespace and name. An empty document
+    ///     deletes the group.
+    ///   - maximumCount: The maximum number of groups that the tenant may have afterwards; 0 for no limit. Changes that
+    ///     add no group are always possible.
     /// - Returns: The number of groups that the tenant has afterwards.
     /// - Throws: ``RuleGroupLimitReached``, in which case nothing was changed.
     @discardableResult
@@ -41,7 +42,7 @@ public protocol RuleStore: LeaseStore {
     /// - Parameter tenant: nil for the groups of all tenants.
     func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow]
 
-    /// The smallest states of all tenants whose documents together fit into `totalSize` bytes.
+    /// Reads as many saved states of all tenants as fit into `totalSize` bytes, and prefers the smallest documents.
     func ruleStates(totalSize: Int) async throws -> [RuleStateRow]
 
     /// Replaces the saved evaluation state of a group.
@@ -57,7 +58,8 @@ public protocol RuleStore: LeaseStore {
 
     /// Extends leases of one process, counted from now, and reads the ``RuleLeases`` of all processes.
     ///
-    /// - Returns: The leases that are held, by name. If one of `leases` is missing, another process has acquired it since.
+    /// - Returns: The leases that any process holds, sorted by name. If one of `leases` is missing from the result,
+    ///   another process has acquired it since.
     func renewRuleLeases(_ leases: [Lease], lasting: Duration) async throws -> [Lease]
 }
 
@@ -73,7 +75,7 @@ public enum RuleLeases {
 /// Identifies a rule group.
 public struct RuleGroupKey: Sendable, Hashable, Codable {
     public var tenant: TenantID
-    /// The name of its file, or the namespace in the API.
+    /// The name of the group's rule file, or the group's namespace in the API.
     public var namespace: String
     public var name: String
 
@@ -99,7 +101,7 @@ public struct RuleGroupKey: Sendable, Hashable, Codable {
 /// One version of a rule group.
 public struct RuleGroupRow: Sendable, Equatable, Codable {
     public var key: RuleGroupKey
-    /// Above 0, and greater than the version of every row written before for any tenant.
+    /// The row's version, which is positive and greater than that of every earlier row of any tenant.
     public var version: Int64
     /// The group as YAML; empty if it was deleted.
     public var document: String
