@@ -9,7 +9,7 @@ public protocol WorkerPool: Sendable {
 
     /// Runs the work on one of the pool's threads, and does not wait for it.
     ///
-    /// - Parameter work: Gets false if the pool has been stopped.
+    /// - Parameter work: The work to run; its argument is false if the pool has been stopped.
     func submit(_ work: @escaping @Sendable (_ mayRun: Bool) -> Void)
 }
 

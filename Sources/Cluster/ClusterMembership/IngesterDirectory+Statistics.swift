@@ -2,9 +2,9 @@ package import ClusterInterface
 package import MetricsModel
 
 extension IngesterDirectory {
-    /// Asks every ingester what it has in memory, and adds the numbers up.
+    /// Asks every ingester for statistics of its memory, and adds them up.
     ///
-    /// - Parameter tenant: nil for all tenants.
+    /// - Parameter tenant: The only tenant to report on; nil for all tenants.
     package func statistics(of tenant: TenantID?) async -> ClusterStatistics {
         let readers = readers()
         var missing = readers.missing.map(\.instance)

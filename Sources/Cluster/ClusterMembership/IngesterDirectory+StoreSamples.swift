@@ -5,7 +5,8 @@ package import MetricsModel
 extension IngesterDirectory {
     /// Makes every ingester that may have samples of a tenant flush them.
     ///
-    /// - Parameter ring: The ring in the store; the directory may have an older copy.
+    /// - Parameter ring: The store from which the current ring is read, because this directory may have an outdated
+    ///   copy.
     /// - Throws: If an ingester cannot be asked or does not flush, because it may still have samples.
     package func storeSamples(of tenant: TenantID, on ring: any RingStore) async throws {
         let known = readers()
@@ -15,8 +16,8 @@ extension IngesterDirectory {
             throw IngesterError.notAcceptingReads(state: "missing: \(list)")
         }
         for member in readers.members { try await member.client.storeSamples(of: tenant) }
-        // Read the ring last, to find ingesters that were not asked. One that joins after this read either has no older
-        // samples, or learns which deletions it has missed.
+        // Read the ring last, to find ingesters that were not asked to flush. An ingester that joins after this read
+        // either has no older samples, or learns which deletions it has missed.
         let names = known.instances
         let unknown = try await ring.members().filter {
             $0.mayHoldSamples && !names.contains($0.instance)

@@ -1,7 +1,7 @@
 package import ClusterInterface
 package import HashRing
 
-/// The ingesters that were seen on the ring, also those that have left.
+/// The ingesters that this process has seen on the ring, including those that have left.
 ///
 /// An instance gets a higher epoch with each registration. So if the database has a lower epoch than this process has
 /// seen, the database was rolled back. It may then lack the blocks of an ingester that its ring does not list.
@@ -43,7 +43,8 @@ package struct KnownIngesters: Sendable, Equatable {
         }
     }
 
-    /// One line for each instance: first epoch, last epoch, both times, log and name.
+    /// The serialized form, with one line per instance: first epoch, last epoch, `joinedAt`, `seenAt`, log ID and
+    /// instance name.
     package var text: String {
         entries.sorted { $0.key < $1.key }.map { instance, entry in
             "\(entry.firstEpoch) \(entry.lastEpoch) \(entry.joinedAt) \(entry.seenAt) "
@@ -77,7 +78,7 @@ package struct KnownIngesters: Sendable, Equatable {
         for (instance, _) in departed.dropLast(Self.maximumDeparted) { entries[instance] = nil }
     }
 
-    /// The registrations that a database lacks, by instance.
+    /// The registrations that this process has seen but that a database lacks, sorted by instance.
     ///
     /// - Parameters:
     ///   - epochs: The epochs that the database has for ``instances``.

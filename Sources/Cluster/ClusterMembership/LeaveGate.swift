@@ -98,7 +98,7 @@ package struct LeaveGate: Sendable {
             leave()
             await waitUntilMarked()
         }
-        // If this fails, the lease ends by itself.
+        // If the release fails, the lease expires by itself.
         try? await store.releaseLease(lease)
         return obstacle?.description
     }
@@ -112,7 +112,7 @@ package struct LeaveGate: Sendable {
         )
     }
 
-    /// Returns when the ring no longer has this ingester as active, or when the lease has ended.
+    /// Waits until the ring no longer lists this ingester as active, or until the lease has expired.
     private func waitUntilMarked() async {
         let end = clock.uptime + Self.leaseDuration.milliseconds
         while clock.uptime < end, (try? await clock.sleep(pause / 10)) != nil {

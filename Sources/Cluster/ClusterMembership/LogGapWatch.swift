@@ -7,11 +7,11 @@ internal import Synchronization
 package final class LogGapWatch: CallAdmission {
     /// An event for the caller to persist, log or count.
     package enum Event: Sendable {
-        /// The disk has to remember whether the log is complete.
+        /// The log has become complete or incomplete, and the caller has to record that on the disk.
         case logChanged(isComplete: Bool)
         /// The ingester lacks samples that it accepted in this time range.
         case gapOpened(TimeRange)
-        /// The other ingesters have stored their copies.
+        /// The gap is closed, because the other ingesters have flushed their copies of the missing samples.
         case gapClosed
         case lossRecorded(DataLoss)
         /// Recording the loss failed; it is retried after the next read of the ring.
@@ -96,7 +96,8 @@ package final class LogGapWatch: CallAdmission {
 
     package func admit(_ request: SelectRequest) throws(IngesterError) {
         let (now, repair) = (clock.uptime, state.withLock { $0.repair })
-        // Treat earlier samples as missing until the log is compared with the ring, because it may be an older copy.
+        // Until the log has been compared with the ring, it may be an outdated copy. So treat the samples from before
+        // it was opened as missing.
         let unchecked = repair.knowsPredecessor ? nil : now - openedAt
         guard let age = repair.lastMissingAge(at: now) ?? unchecked else { return }
         // Samples may be this far ahead of the clock.
@@ -110,7 +111,7 @@ package final class LogGapWatch: CallAdmission {
         )
     }
 
-    /// Call it if the replay has skipped parts of the log, or if the log turns out to be an older copy.
+    /// Records that the replay has skipped parts of the log, or that the log has turned out to be an outdated copy.
     package func noteDamage() { change { $0.noteDamage() } }
 
     /// Accepts a new snapshot of the ring, and returns immediately.
@@ -123,7 +124,7 @@ package final class LogGapWatch: CallAdmission {
 
     /// Returns whether writes may be accepted before the ingester has registered, and prepares for them if so.
     ///
-    /// That is the case if the last known ring sends writes to this log at this address.
+    /// Writes may be accepted if the last known ring already sends writes to this address and lists the same log ID.
     func resume(at address: String) -> Bool {
         state.withLock { state in
             guard let row = state.row, row.state.takesWrites, row.address == address,
@@ -165,7 +166,7 @@ package final class LogGapWatch: CallAdmission {
         return row
     }
 
-    /// Acts on readings of the ring until the task is cancelled.
+    /// Processes each new snapshot of the ring, flushing or recording losses as needed, until the task is cancelled.
     func run(for participant: any RingParticipant) async {
         for await (members, byZone) in readings {
             let (now, wallClock, age) = (clock.uptime, clock.wallClock, participant.unstoredAge)
@@ -182,7 +183,7 @@ package final class LogGapWatch: CallAdmission {
     /// Throws ``NameInUse`` while another process may still be running under this ingester's name.
     private func claim(_ row: RingMember, at address: String, now: Int64) throws(NameInUse) {
         let refusal = state.withLock { state -> NameInUse? in
-            // Compare the address too, because a fresh copy of a disk has the same log as its original.
+            // Compare the address too, because a fresh copy of a disk has the same log ID as its original.
             guard state.repair.namesOtherLog(row) || row.address != address,
                 !state.claim.isGone(row, at: now)
             else { return nil }
@@ -206,7 +207,8 @@ package final class LogGapWatch: CallAdmission {
         }
     }
 
-    /// Changes the state, and reports what is different afterwards.
+    /// Applies `body` to the ``GapRepair`` state, and sends an event if the log's completeness has changed or a gap has
+    /// opened or closed.
     private func change<Value: Sendable>(_ body: (inout GapRepair) -> Value) -> Value {
         let (before, value, after) = state.withLock { state in
             let before = state.repair

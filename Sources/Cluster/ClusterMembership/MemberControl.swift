@@ -5,7 +5,7 @@ package final class MemberControl: Sendable {
     private struct State {
         var wantsReadOnly: Bool
         var wantsStop = false
-        /// Whether it has stored everything and left the ring; nil while it is still on the ring.
+        /// Whether the ingester has flushed everything and left the ring; nil while it is still on the ring.
         var hasLeft: Bool?
         var waiters: [CheckedContinuation<Bool, Never>] = []
     }

@@ -7,7 +7,7 @@ package final class MemberLifecycle: Sendable {
         case event(RingMembership.Event)
         /// Some time has passed.
         case tick
-        /// The store has a heartbeat with this state.
+        /// A heartbeat with this member state has been written to the store.
         case announced(MemberState)
         /// The ``LeaveGate`` has allowed the ingester to leave.
         case spared
@@ -58,11 +58,11 @@ package final class MemberLifecycle: Sendable {
     private static let gapPauses = 60
 
     /// - Parameters:
-    ///   - gate: nil if the ingester leaves at once.
+    ///   - gate: The gate that delays the ingester's shutdown; nil if the ingester leaves at once.
     ///   - propagationDelay: See ``MembershipSettings/propagationDelay``.
     ///   - storeTimeout: If there is no gate and the store has been unavailable for this long, a stopping ingester
     ///     exits without finishing its flush.
-    ///   - beforeRegistering: If it throws, the registration is tried again later.
+    ///   - beforeRegistering: Runs before the ingester registers. If it throws, the registration is tried again later.
     ///   - tick: How often to check for requests of an operator and for a full disk.
     package init(
         _ membership: RingMembership,
@@ -98,15 +98,17 @@ package final class MemberLifecycle: Sendable {
     /// An ingester that still replays its log ends at once, and keeps the log for the next start.
     package func stop() { feed.yield(.event(.stopRequested)) }
 
-    /// Registers the ingester, and returns when it has left the ring or another process has its identity.
+    /// Registers the ingester, and returns when it has left the ring or another process has taken over its identity.
     ///
     /// Call it only once.
     ///
-    /// - Throws: `CancellationError` if the task is cancelled or the process is over; an error if it stops without a flush.
+    /// - Throws: `CancellationError` if the task is cancelled or the process has ended; `StoppedWithoutFlush` if the
+    ///   ingester stops without finishing its flush.
     package func run() async throws -> RingMembership.StopReason {
         defer { control.noteEnd(hasLeft: false) }
         let (storeCalls, storeFeed) = AsyncStream.makeStream(of: RingMembership.Effect.self)
-        // A discarding group, because results of finished tasks would stay in memory as long as the process runs.
+        // Use a discarding group, because an ordinary group would keep the results of finished tasks in memory for as
+        // long as the process runs.
         return try await withThrowingDiscardingTaskGroup { group in
             defer {
                 storeFeed.finish()
@@ -137,8 +139,8 @@ package final class MemberLifecycle: Sendable {
                         let phase = runState.membership.phase
                         switch effect {
                         case .serve(let reads, let writes):
-                            // Done here and not in a task: when the next effect starts a flush, writes must already be
-                            // refused.
+                            // Call this directly and not in a task, because writes must already be refused when the
+                            // next effect starts a flush.
                             participant.serve(reads: reads, writes: writes, phase: phase)
                             runState.takesReads = reads
                         case .setDeletionsSeen(let number): participant.setDeletionsSeen(number)
@@ -169,8 +171,8 @@ package final class MemberLifecycle: Sendable {
         case .storeFailed:
             let since = runState.failingSince ?? clock.uptime
             runState.failingSince = since
-            // With a gate, keep waiting: a pod would restart with a new address, which peers cannot learn without
-            // the store.
+            // If there is a leave gate, keep waiting instead of exiting: the pod would restart with a new address,
+            // which other processes cannot learn while the store is down.
             guard let storeTimeout, gate == nil, runState.membership.phase == .flushing,
                 !control.wantsStop,
                 !gaps.waitsForName, clock.uptime - since >= storeTimeout.milliseconds
@@ -223,7 +225,8 @@ package final class MemberLifecycle: Sendable {
                 runState.membership.wantsResume = true
                 events.append(.ticked)
             }
-            // Only after the replay: samples in the log must be stored before the ingester leaves.
+            // Act on a stop request only after the replay, because the samples in the log must be flushed before the
+            // ingester leaves.
             if control.wantsStop, runState.takesReads { events.append(.stopRequested) }
             return events + [.ticked]
         }
@@ -290,7 +293,8 @@ package final class MemberLifecycle: Sendable {
         } catch {
             let event: RingMembership.Event =
                 switch error {
-                // No other process has the identity: the store was restored to a time before this process registered.
+                // The store has a lower epoch, so no other process has taken over the identity. Instead, the store was
+                // restored to a time before this process registered.
                 case StoreError.fenced(_, let epoch) where epoch < member.epoch: .forgotten
                 case StoreError.fenced: .fenced
                 case let use as NameInUse where use.isCopy: .fenced

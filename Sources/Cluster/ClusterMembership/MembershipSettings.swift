@@ -7,7 +7,7 @@ package struct MembershipSettings: Sendable {
     package var replicationFactor = 3
     /// Time between two heartbeats of a member.
     package var heartbeatInterval = Duration.seconds(5)
-    /// A member without a heartbeat for longer counts as dead.
+    /// The time without a heartbeat after which a member counts as dead.
     ///
     /// The default of twelve heartbeat intervals outlasts a failover of the database. The timeout need not be short,
     /// because broken connections reveal sooner that an ingester has stopped.
@@ -32,7 +32,7 @@ package struct MembershipSettings: Sendable {
         )
     }
 
-    /// When an ingester calls the store, and how long it waits for the others to read the ring.
+    /// The intervals at which an ingester calls the store, and how long it waits for other processes to read the ring.
     package var timing: RingMembership.Timing {
         var timing = RingMembership.Timing()
         timing.heartbeatMilliseconds = heartbeatInterval.milliseconds

@@ -1,6 +1,6 @@
 internal import HashRing
 
-/// Another process has the name of this ingester, and may be alive.
+/// The error thrown when another process is registered under this ingester's name and may still be alive.
 package struct NameInUse: Error, CustomStringConvertible {
     let holder: RingMember
     /// Whether the other process is alive and has the same log, so that this process runs on a copy of its disk.

@@ -40,7 +40,8 @@ package struct ObservedRing: Sendable {
     /// For older departures, only the time of the latest one is kept.
     private static let departuresRemembered = 200
 
-    /// - Parameter lag: The maximum lag between processes in learning of a change of ring or limits, in milliseconds.
+    /// - Parameter lag: How much later than another process a process may learn of a change to the ring or the limits,
+    ///   in milliseconds.
     package init(settings: MembershipSettings, lag: Int64) {
         heartbeatTimeout = settings.heartbeatTimeout.milliseconds
         quorum = Quorum(replicationFactor: settings.replicationFactor)
@@ -67,7 +68,8 @@ package struct ObservedRing: Sendable {
         )
     }
 
-    /// Records what an earlier run knew about the ring's past.
+    /// Restores what an earlier run saved about the ring's history: the time of the last departure, and whether
+    /// replicas were counted by zone.
     mutating func takePast(of copy: RingCopy, wallClock: Int64) {
         departures.add([], others: copy.lastDeparture, at: wallClock)
         if copy.countsByZone == false { zones.update([], hasZones: false, at: 0) }
@@ -131,7 +133,7 @@ package struct ObservedRing: Sendable {
     /// The members that may have samples of any tenant.
     package var allReaders: ReadSet { readers?.all ?? .unread }
 
-    /// Whether copies in one zone count as one.
+    /// Whether several replicas in the same zone count as a single replica.
     var countsByZone: Bool { zones.countsByZone }
 
     package var failureMargin: FailureMargin {

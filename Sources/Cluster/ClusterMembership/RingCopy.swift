@@ -17,7 +17,9 @@ struct RingCopy: Codable, Equatable {
     }
 
     private let all: [Member]
-    /// The settings at the time of saving; a process with other settings cannot validate them, and ignores the copy.
+    /// The settings at the time of saving.
+    ///
+    /// A process with different settings ignores the copy, because it cannot validate its settings against the ring.
     let settings: SharedSettings
     /// See `ReadSet.knownSince`.
     let lastDeparture: Int64
@@ -45,7 +47,8 @@ struct RingCopy: Codable, Equatable {
         countsByZone = ring.countsByZone
     }
 
-    /// - Parameter heartbeatTimeout: In milliseconds; silent members get a heartbeat age just above it.
+    /// - Parameter heartbeatTimeout: The heartbeat timeout in milliseconds. Members that were saved as silent get a
+    ///   heartbeat age just above it.
     func members(heartbeatTimeout: Int64) -> [RingMember] {
         all.map { saved in
             var member = RingMember(

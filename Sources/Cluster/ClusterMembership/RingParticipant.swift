@@ -2,10 +2,10 @@ package import HashRing
 
 /// The operations that ``MemberLifecycle`` needs from an ingester.
 package protocol RingParticipant: Sendable {
-    /// The age of the oldest sample that may be in no block, in milliseconds since it was received; nil if not known.
+    /// Milliseconds since the arrival of the oldest sample that may not be in a block yet; nil if that is not known.
     var unstoredAge: Int64? { get }
 
-    /// Whether some sample may be in no block.
+    /// Whether any sample may not be in a block yet.
     var hasUnstoredSamples: Bool { get }
 
     /// Whether writes cannot be made durable, for example because the disk is full.
@@ -13,7 +13,7 @@ package protocol RingParticipant: Sendable {
 
     /// Sets which requests are accepted from now on.
     ///
-    /// - Parameter phase: The reason, for operators.
+    /// - Parameter phase: The ingester's lifecycle phase, which is shown to operators as the reason.
     func serve(reads: Bool, writes: Bool, phase: RingMembership.Phase)
 
     /// Called once, when all processes have had time to learn that the ingester has started.
@@ -29,7 +29,7 @@ package protocol RingParticipant: Sendable {
 
     /// Flushes everything that is in memory at the time of the call.
     ///
-    /// - Returns: Whether all of this is in blocks.
+    /// - Returns: Whether all of those samples are now in blocks.
     func flushAll() async -> Bool
 
     /// Called if the store refused a call or did not answer.

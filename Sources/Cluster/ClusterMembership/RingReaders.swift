@@ -11,7 +11,7 @@ struct RingReaders: Sendable {
     }
 
     private let ring: HashRing
-    /// The readers, by position in the ring's list of members; nil for members without samples.
+    /// One entry for each ring member, in the order of the ring's member list; nil for a member that holds no samples.
     private let readers: [Reader?]
     private let tolerated: Int
     /// How far back a query has to look for former members of tenant shards.

@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Keeps one process' copy of the ring up to date, and says which ingesters a query has to ask.
 ///
-/// Reads its changes from the store at a regular interval. While the store is unavailable, the last copy is used.
+/// It polls the store for changes to the ring. While the store is unavailable, the last copy is used.
 package final class RingWatch: IngesterDirectory {
     /// Something that has happened, for logs, metrics and the code that writes to ingesters.
     package enum Event: Sendable {
@@ -26,7 +26,7 @@ package final class RingWatch: IngesterDirectory {
         var ring: HashRing
         var members: [ShownMember] = []
         var readers: RingReaders?
-        /// The time of the last read; nil before the first read.
+        /// The uptime at the last read of the ring; nil before the first read.
         var readAt: Int64?
     }
 
@@ -36,7 +36,7 @@ package final class RingWatch: IngesterDirectory {
         var begunReadings = 0
         /// The sequence number of the read that ``observed`` is from.
         var takenReading = 0
-        /// The uptime at which that read began; nil before the first one.
+        /// The uptime at which the read numbered ``takenReading`` began; nil before the first read.
         var begunAt: Int64?
         /// Whether this process's poll and heartbeat timing has yet to be checked against the settings of an ingester.
         var checksTiming = false
@@ -60,8 +60,9 @@ package final class RingWatch: IngesterDirectory {
     private static let limitsPause = Duration.milliseconds(100)
 
     /// - Parameters:
-    ///   - departed: Returns the members that have left and are not back; their ages tell when they left. Without it,
-    ///     any number of members may have left just before the first read, or during a pause between two reads.
+    ///   - departed: Returns the members that have left the ring and have not returned; their heartbeat ages tell when
+    ///     they left. If it is nil, the watch assumes that any number of members may have left just before the first
+    ///     read, or during a pause between two reads.
     ///   - client: Returns the client of a member.
     package init(
         store: any RingStore,
@@ -101,14 +102,14 @@ package final class RingWatch: IngesterDirectory {
         }
     }
 
-    /// Calls the body for each event from now on.
+    /// Calls `body` for each event from now on.
     ///
-    /// It must return soon, and must not read the ring again.
+    /// `body` must return quickly, and must not read the ring again.
     package func observe(_ body: @escaping @Sendable (Event) -> Void) {
         observers.withLock { $0.append(body) }
     }
 
-    /// Why this process must not use the ring; nil if its settings fit.
+    /// The mismatch of settings that forbids this process to use the ring; nil if its settings agree with the ring's.
     package var conflict: SharedSettings.Conflict? { work.withLock { $0.conflict } }
 
     /// Makes the watch also compare its intervals with those of the first ingesters that it sees.
@@ -117,7 +118,8 @@ package final class RingWatch: IngesterDirectory {
     /// serve.
     package func checkTiming() { work.withLock { $0.checksTiming = true } }
 
-    /// Saves each change of the ring, and begins with the saved ring if the store is unavailable.
+    /// Makes the watch save each change of the ring to `copies`, and start from the saved ring if the store is
+    /// unavailable.
     package func keep(in copies: (any StoreCopies)?) { work.withLock { $0.copies = copies } }
 
     /// Reads the ring until the task is cancelled, or until there is a ``conflict``.
@@ -195,8 +197,8 @@ package final class RingWatch: IngesterDirectory {
         let departedBefore = copy == nil ? await departedMembers() : []
         let members = try await members(since: isWhole ? nil : copy)
         try checkSettings(against: members)
-        // A new member accepts writes only after the propagation delay. So it can join, take writes and leave unnoticed
-        // only if two reads are further apart than that.
+        // A new member accepts writes only after the propagation delay. So it can join, accept writes and leave
+        // unnoticed only if two reads of the ring are further apart than that delay.
         let mayHaveMissed =
             copy.map { clock.uptime - $0.begunAt > settings.propagationDelay.milliseconds } ?? true
         let departedAfter = mayHaveMissed ? await departedMembers() : []

@@ -16,7 +16,7 @@ package struct ShardRounds {
     /// Milliseconds between two rounds.
     private let interval: Int64
     private var announcedAt: Int64?
-    /// The digest in the store, and the number of rounds since it was written.
+    /// The digest of shard sizes that this process has written to the store, and the number of rounds since then.
     private var lease: (digest: String, age: Int)?
     private var differingRounds = 0
     /// The number of rounds that must still succeed after a store outage before ``trustedUntil`` advances again.
@@ -35,7 +35,7 @@ package struct ShardRounds {
         lease.map { $0.digest != digest || $0.age >= Self.leaseRounds / 2 } ?? true
     }
 
-    /// - Parameter differs: Whether another process has other sizes; nil if the store is unavailable.
+    /// - Parameter differs: Whether another process uses different shard sizes; nil if the store is unavailable.
     package mutating func record(_ digest: String, differs: Bool?, during time: ClosedRange<Int64>)
     {
         guard let differs else {

@@ -20,13 +20,15 @@ package final class TenantShards: Sendable {
     private let areUnannounced = Atomic(false)
     /// The time in milliseconds for which writes keep using the old shard size after queries have adopted a new one.
     private let delay: Int64
-    /// The maximum lag between processes in learning of a change of ring or limits, in milliseconds.
+    /// How much later than another process a process may learn of a change to the ring or the limits, in milliseconds.
     let lag: Int64
     private let replicationFactor: Int
 
-    /// After this many reads of the overrides file and the store, all processes of a cluster must know a changed limit.
+    /// The number of reloads of the limits (from the overrides file and the store) within which all processes of a
+    /// cluster must have learned of a changed limit.
     private static let reloads = 12
-    /// After this many reads of the ring, all processes that reach the store must know a change of it.
+    /// The number of polls of the ring within which all processes that can reach the store must have learned of a
+    /// change to the ring.
     private static let polls = 12
 
     /// - Parameter isRead: Returns whether the limits have been read. Shard sizes from before the first read are not
@@ -46,7 +48,7 @@ package final class TenantShards: Sendable {
         limits.observe { [weak self] in self?.note($0) }
     }
 
-    /// Whether the limits with the sizes have been read.
+    /// Whether the tenants' limits, which contain the shard sizes, have been read.
     package var areKnown: Bool { isRead() }
 
     /// Whether writes may use these shard sizes.
@@ -60,7 +62,7 @@ package final class TenantShards: Sendable {
     /// Sets the uptime after which queries go to all ingesters, as a process with other sizes may write by then.
     package func trust(until time: Int64) { trustedUntil.store(time, ordering: .relaxed) }
 
-    /// A hash of the sizes of all tenants.
+    /// A hash of the shard sizes of all tenants.
     package var digest: String {
         let usual = limits.defaults.ingestionTenantShardSize
         var hash: UInt64 = 0
@@ -97,13 +99,13 @@ package final class TenantShards: Sendable {
         return sizes.withLock { $0.size(of: tenant.name, at: time, now: present) }
     }
 
-    /// The members that a tenant's series are written to; nil for all.
+    /// The indexes of the ring members that a tenant's series are written to; nil for all members.
     package func writers(of tenant: TenantID, on ring: HashRing) -> [Int]? {
         ShuffleShard(tenant: tenant.name, size: writtenSize(of: tenant))
             .writers(of: ring, replicationFactor: replicationFactor)
     }
 
-    /// The members that may have samples of a tenant that are in no block; nil for all.
+    /// The indexes of the ring members that may have unflushed samples of a tenant; nil for all members.
     func readers(
         of tenant: TenantID,
         on ring: HashRing,
@@ -122,7 +124,7 @@ package final class TenantShards: Sendable {
         )
     }
 
-    /// Forgets sizes that were in force only before a time, unless writes may still use them.
+    /// Forgets the shard sizes that went out of force before `time`, unless writes may still use them.
     func forget(before time: Int64) {
         let time = min(time, clock.uptime - delay)
         sizes.withLock { $0.forget(before: time) }

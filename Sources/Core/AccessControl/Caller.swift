@@ -11,7 +11,8 @@ package struct Caller: Sendable, Equatable {
         /// The name that means ``all`` in a list of tenant names.
         static let allName = "*"
 
-        /// The tenants without duplicates: an identity provider may shorten two groups to the same name.
+        /// The same tenants without duplicates, which occur if an identity provider shortens two group names to the
+        /// same name.
         fileprivate var distinct: Tenants {
             guard case .only(let tenants) = self else { return self }
             var seen: Set<TenantID> = []
@@ -47,11 +48,11 @@ package struct Caller: Sendable, Equatable {
         guard scopes.contains(scope) else { throw .missingScope(scope) }
     }
 
-    /// The tenants of a request.
+    /// Determines the tenants of a request, and checks that the caller may use them.
     ///
     /// - Parameters:
     ///   - named: The tenants that the request names. If there are none, the request is for all tenants of the caller.
-    ///   - isSingle: Whether the request must be for one tenant.
+    ///   - isSingle: Whether the request must be for exactly one tenant.
     package func tenants(
         named: [TenantID],
         isSingle: Bool

@@ -3,7 +3,7 @@ internal import Glibc
 /// A range of addresses such as `10.0.0.0/8` or `fd00::/8`, or a single one.
 package struct IPNetwork: Sendable, Equatable, CustomStringConvertible {
     package let description: String
-    /// 4 or 16 bytes.
+    /// The address, as 4 bytes for IPv4 or 16 bytes for IPv6.
     private let address: [UInt8]
     /// The prefix length in bits.
     private let length: Int

@@ -3,7 +3,8 @@ internal import JSONCoding
 extension JSON {
     /// Returns the member at a dot-separated path.
     ///
-    /// A name may have dots itself: Kubernetes has the claim `namespace` in `kubernetes.io`.
+    /// A member's name may itself contain dots. For example, Kubernetes nests the claim `namespace` in a member named
+    /// `kubernetes.io`.
     func member(at path: Substring) -> JSON? {
         if let member = self[String(path)] { return member }
         for dot in path.indices where path[dot] == "." {

@@ -3,7 +3,7 @@ internal import MetricsModel
 
 /// The rules for accepting JSON Web Tokens and for mapping their claims to permissions.
 package struct JWTPolicy: Sendable, Equatable {
-    /// The required `iss`, or ``wildcard``; while it is empty, every token is refused.
+    /// The required value of the `iss` claim, or ``wildcard``; if it is empty, every token is refused.
     package var issuer = ""
     /// The accepted values of `aud`; ``wildcard`` accepts any, and while the list is empty, every token is refused.
     package var audiences: [String] = []

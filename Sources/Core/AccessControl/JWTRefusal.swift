@@ -1,7 +1,7 @@
 /// Why a JSON Web Token is not valid; the description never quotes the token.
 package enum JWTRefusal: Error, Equatable, CustomStringConvertible {
     case tooLong
-    /// The part is not Base64, not JSON or not an object.
+    /// This part of the token is not valid Base64, or does not hold a JSON object.
     case malformed(Part)
     /// The algorithm is not a supported public-key algorithm.
     case algorithm

@@ -1,11 +1,11 @@
 /// A kind of request that a caller may send.
 package enum Scope: String, Sendable, CaseIterable {
-    /// Sends samples.
+    /// Allows writing samples.
     case write
-    /// Queries samples, and shows limits and refused series.
+    /// Allows querying samples, and viewing limits and refused series.
     case read
-    /// Shows and changes recording and alerting rules.
+    /// Allows viewing and changing recording and alerting rules.
     case rules
-    /// Operates processes, and changes or deletes the data and settings of tenants.
+    /// Allows operating processes, and changing or deleting the data and settings of tenants.
     case admin
 }

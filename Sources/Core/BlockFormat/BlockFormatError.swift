@@ -7,7 +7,7 @@ public enum BlockFormatError: Error, Equatable, Sendable {
     case notABlock(found: [UInt8])
     /// The version is not supported.
     case unsupportedVersion(found: UInt8)
-    /// The caller supplied `found` bytes for a page with `expected` bytes, or the wrong number of ranges.
+    /// The caller supplied the wrong number of bytes for a page, or the wrong number of byte ranges.
     case suppliedSizeMismatch(BlockLocation, expected: Int, found: Int)
     case checksumMismatch(BlockLocation, expected: UInt64, found: UInt64)
     /// zstd cannot decompress the bytes; `code` is its `ZSTD_ErrorCode`.
@@ -26,7 +26,7 @@ public enum BlockFormatError: Error, Equatable, Sendable {
     case damagedValue(BlockLocation, StoredBytesError)
     /// The page of a column was not supplied, or the block has no such column.
     case missingColumn(BlockSection, column: Int)
-    /// The chunks of a row have `count` fewer histograms than its table says.
+    /// The histogram chunks of a row hold `count` fewer histograms than its label table says.
     case missingHistograms(row: Int, count: Int)
     /// The caller cancelled reading.
     case cancelled

@@ -39,7 +39,7 @@ public struct BlockSeries: Sendable {
 
     public var histogramCount: Int { others.histogramCount }
 
-    /// The number of columns and chunks with its samples.
+    /// The number of value columns and histogram chunks that hold the series' samples.
     public var chunkCount: Int { valueColumns.count + histogramChunks.count }
 
     /// The series' row in the block, which is also its index in the result of ``BlockDirectory/digests(in:)``.
@@ -51,16 +51,17 @@ public struct BlockSeries: Sendable {
     /// Whether all its samples are floats without start timestamps.
     public var isPlain: Bool { startColumns.isEmpty && histogramCount == 0 }
 
-    /// The columns with its timestamps, by number in the block.
+    /// The block-wide numbers of the columns that hold the series' timestamps.
     var timestampColumns: Range<Int> { floats.timestampColumns }
 
-    /// The columns with its values, by number in the block.
+    /// The block-wide numbers of the columns that hold the series' values.
     var valueColumns: Range<Int> { floats.valueColumns }
 
-    /// The columns with start timestamps of its floats, by number in the block; empty if all are unknown.
+    /// The block-wide numbers of the columns that hold the start timestamps of the series' floats; empty if no float
+    /// has one.
     var startColumns: Range<Int> { others.startColumns }
 
-    /// The chunks with its histograms, by number in the block.
+    /// The block-wide numbers of the chunks that hold the series' histograms.
     var histogramChunks: Range<Int> { others.histogramChunks }
 
     private var others: OtherSampleSummary {
@@ -68,7 +69,7 @@ public struct BlockSeries: Sendable {
     }
 }
 
-/// The columns with the floats of a series, by number in the block.
+/// The block-wide numbers of the columns that hold a series' floats.
 ///
 /// Unlike ``BlockSeries`` it holds no references, so concurrent readers do not contend on reference counts.
 public struct FloatPosition: Sendable {

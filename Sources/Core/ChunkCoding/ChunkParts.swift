@@ -12,7 +12,7 @@ internal import MetricsModel
 struct ChunkParts {
     let count: Int
     let timestamps: Range<Int>
-    /// Empty if no sample has a start timestamp.
+    /// The byte range of the start timestamp column; empty if no sample has a start timestamp.
     let starts: Range<Int>
     let samples: Range<Int>
 

@@ -103,7 +103,7 @@ public struct ChunkView {
         }
     }
 
-    /// Compares the first and last timestamp with the chunk's fields.
+    /// Throws unless the first and last decoded timestamps equal ``minTime`` and ``maxTime``.
     func checkTimes(_ timestamps: [Int64], from first: Int) throws(ChunkError) {
         try check(.minTime, expected: minTime, found: timestamps[first])
         try check(.maxTime, expected: maxTime, found: timestamps[timestamps.count - 1])

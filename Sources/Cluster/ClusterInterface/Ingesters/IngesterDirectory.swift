@@ -69,10 +69,10 @@ public struct ReadSet: Sendable {
     /// The number of failure domains that may be missing: the write quorum minus one, so that at least one copy of each
     /// acknowledged sample is read.
     public var tolerated: Int
-    /// A time after which every ingester that has left the ring is still part of this read set.
+    /// The last time at which an ingester that is not in this set may have left the ring, in milliseconds since the
+    /// Unix epoch.
     ///
-    /// It is in milliseconds since the Unix epoch, or `Int64.min` if ingesters never leave. An ingester that leaves has
-    /// flushed all its samples.
+    /// An ingester that leaves has flushed all its samples. The value is `Int64.min` if ingesters never leave.
     public var knownSince: Int64
 
     public init(

@@ -50,7 +50,8 @@ public struct BlockDirectory: Sendable {
         self = try DirectoryCoding.decode(bytes)
     }
 
-    /// Reads the size of header and directory from a block's first bytes, without validation; 0 if there are too few.
+    /// Reads the combined size of the header and directory from a block's first bytes, without validation; 0 if `bytes`
+    /// is too short.
     package static func size(ofBlockBeginning bytes: [UInt8]) -> Int {
         guard bytes.count >= BlockLayout.headerSize else { return 0 }
         let stored = bytes[8..<12].reversed().reduce(0) { $0 << 8 | Int($1) }
@@ -174,9 +175,9 @@ public struct BlockDirectory: Sendable {
 public struct BlockSectionSize: Sendable, Equatable {
     public let section: BlockSection
     public let pageCount: Int
-    /// The number of rows, columns or chunks; for the directory, of metrics.
+    /// The number of rows, columns or chunks in the section; for the directory, the number of metrics.
     public let itemCount: Int
-    /// Bytes in the body.
+    /// The number of bytes that the section takes in the block's body.
     public let storedSize: Int
     /// Bytes before compression; nil for the directory.
     public let size: Int?

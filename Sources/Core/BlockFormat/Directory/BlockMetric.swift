@@ -17,7 +17,7 @@ public struct BlockMetric: Sendable, Hashable {
     public struct LabelUse: Sendable, Hashable {
         /// Index into ``BlockDirectory/labelNames``.
         public let name: Int
-        /// How many different values the metric's series have for it.
+        /// The number of distinct values that the label has among the metric's series.
         public let cardinality: Int
 
         public init(name: Int, cardinality: Int) {

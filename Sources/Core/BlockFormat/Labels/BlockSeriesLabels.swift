@@ -1,6 +1,7 @@
 public import MetricsModel
 
-/// Builds the labels of many series; for neighbours in a block this is much quicker than ``BlockSeries/labels``.
+/// Builds the labels of many series, much faster than ``BlockSeries/labels`` if consecutive series are neighbours in
+/// the block.
 public struct BlockSeriesLabels {
     private var keys: RowKeys?
 

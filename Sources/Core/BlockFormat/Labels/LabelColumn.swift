@@ -6,7 +6,7 @@ struct LabelColumn: Sendable {
     let name: Int
     /// The page that contains values and indexes.
     private let bytes: [UInt8]
-    /// The positions of the distinct values, which are ascending.
+    /// The byte range in ``bytes`` of each distinct value; the values are sorted in ascending order.
     private let values: [Range<Int>]
     private let indexes: Indexes
 

@@ -29,7 +29,8 @@ extension LabelColumns {
         let place = table.columns.firstIndex {
             Labels.metricName.utf8.lexicographicallyPrecedes(table.labelNames[$0.name])
         }
-        // Maps column and value index to the label's number in the piece; an entry is set on first use.
+        // For each column and value index, the label's number in the resulting `LabelColumns`; an entry is set on first
+        // use.
         var numbers = table.columns.map { [UInt32?](repeating: nil, count: $0.valueCount + 1) }
         var labels: [UInt32] = []
         for one in series {

@@ -17,7 +17,7 @@ struct LabelSymbols: Sendable {
     let names: [[UInt8]]
     private let indexes: [[UInt8]: Int]
     private var values: [Values]
-    /// Approximate number of bytes of the known values in memory.
+    /// The approximate memory in bytes of the label values collected so far.
     var size: Int { values.reduce(0) { $0 + $1.size } }
     /// For each label of the previous series, the index of its name; -1 for `__name__`.
     private var previousNames: [Int] = []
@@ -101,7 +101,7 @@ struct LabelSymbols: Sendable {
         bytes.count == other.count && bytes.withUnsafeBufferPointer { compareBytes($0, other) == 0 }
     }
 
-    /// The values of one name.
+    /// The distinct values of one label name, numbered in order of first appearance.
     private struct Values: Sendable {
         private(set) var list: [[UInt8]] = []
         private var indexes: [[UInt8]: Int] = [:]
@@ -117,7 +117,7 @@ struct LabelSymbols: Sendable {
                 last = list.count
                 indexes[bytes] = last
                 list.append(bytes)
-                // The bytes are shared by a list and a dictionary.
+                // Count the bytes only once, because the list and the dictionary share them.
                 size += bytes.count + 96
             }
             return last

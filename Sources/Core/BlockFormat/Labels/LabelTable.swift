@@ -5,9 +5,9 @@ internal import Synchronization
 final class LabelTable: Sendable {
     /// Index into ``BlockDirectory/metrics``.
     let metric: Int
-    /// Number in the block of the first row.
+    /// The block-wide row number of the table's first row.
     let firstRow: Int
-    /// The number of floats in each row; can be 0 only since version 2.
+    /// The number of floats in each row, which can be 0 only in blocks of version 2 or later.
     let floatCounts: [Int]
     /// First timestamp column of each row.
     let timestampColumns: [Int]
@@ -36,8 +36,10 @@ final class LabelTable: Sendable {
     /// Reads a table, including its label columns.
     ///
     /// - Parameters:
-    ///   - reader: Positioned at the start of the table; advanced to its end.
-    ///   - place: The table's first row, columns and histogram chunk in the block; advanced to the next table.
+    ///   - reader: The page's reader, positioned at the start of the table. The call advances it to the end of the
+    ///     table.
+    ///   - place: The block-wide numbers of the table's first row, first columns and first histogram chunk. The call
+    ///     advances them to the next table.
     init(
         _ reader: inout PageReader,
         place: inout Place,
@@ -243,7 +245,7 @@ final class LabelTable: Sendable {
         }
     }
 
-    /// The position in the block at which the rows and values of the next table begin.
+    /// The block-wide numbers of the row, columns and histogram chunk at which the next table begins.
     struct Place {
         var row: Int
         var valueColumn: Int
@@ -255,6 +257,6 @@ final class LabelTable: Sendable {
 /// A matcher of a label other than `__name__`, with the index of its name in the block.
 struct LabelTest: Sendable {
     let matcher: LabelMatcher
-    /// Nil if no series of the block has the label.
+    /// The index of the matcher's label name in the block; nil if no series of the block has the label.
     let name: Int?
 }

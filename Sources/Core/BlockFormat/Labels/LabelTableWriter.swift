@@ -33,7 +33,8 @@ enum LabelTableWriter {
 
     /// A table with no more cells than this is never sparse.
     private static let smallTableCells = 1 << 14
-    /// A larger table is sparse if it has more cells than this for each label.
+    /// A table with more than ``smallTableCells`` cells is sparse if it has more than this many cells per label of its
+    /// series.
     private static let cellsPerLabel = 32
 
     /// Encodes the rows as one table.
@@ -80,8 +81,9 @@ enum LabelTableWriter {
         return table + rest
     }
 
-    /// Appends one column: its distinct values, then for each row the index of its value, counted from 1; 0
-    /// means none.
+    /// Appends one label column: its distinct values, followed by the index of each row's value.
+    ///
+    /// The indexes count from 1; 0 means that the row does not have the label.
     ///
     /// - Parameter values: The value of each row as numbered by `symbols`; -1 if it has none.
     private static func append(
@@ -143,9 +145,7 @@ struct LabelPageWriter {
 
     init(version: UInt8) { self.version = version }
 
-    /// Appends a table.
-    ///
-    /// It is divided if it is sparse, or does not fit into one page.
+    /// Appends the rows as a table, or as several tables if a single one would be sparse or would not fit into a page.
     mutating func append(
         _ rows: ArraySlice<LabelTableWriter.Row>,
         metric: Int,
@@ -195,7 +195,7 @@ struct LabelPageWriter {
         (tableCount, rowCount, columns) = (0, 0, ColumnCounts())
     }
 
-    /// How many columns some rows have in each section.
+    /// The number of value columns, start timestamp columns and histogram chunks that a set of rows has.
     private struct ColumnCounts {
         private(set) var values = 0
         private(set) var starts = 0

@@ -1,14 +1,16 @@
 /// Describes the histograms and start timestamps of one row of a label table.
 struct OtherSampleSummary: Sendable {
-    /// The columns with start timestamps of its floats, by number in the block; empty if all are unknown.
+    /// The block-wide numbers of the columns that hold the start timestamps of the row's floats; empty if no float has
+    /// one.
     var startColumns = 0..<0
     var histogramCount = 0
-    /// The chunks with its histograms, by number in the block.
+    /// The block-wide numbers of the chunks that hold the row's histograms.
     var histogramChunks = 0..<0
 
     /// Reads each row's start timestamp flag, histogram count and histogram chunk count.
     ///
-    /// - Parameter place: The table's first start column and histogram chunk; advanced to the next table.
+    /// - Parameter place: The block-wide numbers of the table's first start timestamp column and first histogram chunk.
+    ///   The call advances them to the next table.
     /// - Returns: An empty array if all rows have only plain floats, which saves memory.
     static func read(
         _ fields: inout PageReader,

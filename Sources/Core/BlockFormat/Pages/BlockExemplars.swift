@@ -4,9 +4,9 @@ public import MetricsModel
 ///
 /// It does no IO itself.
 ///
-/// While ``neededPages`` is not empty, fetch these pages and pass them to ``supply(_:)``. The index of the
-/// block's exemplars comes first, then the pages with exemplars of the series and times, a few at a time. Only
-/// exemplars that are wanted are kept in memory.
+/// While ``neededPages`` is not empty, fetch these pages and pass them to ``supply(_:)``. It first asks for the index
+/// of the block's exemplars. It then asks, a few at a time, for the pages that cover the wanted series and time range.
+/// Only the wanted exemplars are kept in memory.
 public struct BlockExemplars: Sendable {
     /// How far an exemplar may lie before the first or after the last sample of its block, in milliseconds.
     public static let maximumDistance: Int64 = 7_200_000
@@ -68,9 +68,9 @@ public struct BlockExemplars: Sendable {
     /// The byte ranges of the body to supply next, ascending; empty when the search is complete.
     public var need: [Range<Int>] { neededPages.map(\.range) }
 
-    /// Continues the search.
+    /// Continues the search with the bytes that ``need`` asked for.
     ///
-    /// After an error nothing has changed.
+    /// If it throws, the search is unchanged.
     ///
     /// - Parameter bytes: The bytes of ``need``, in the same order. Not trusted.
     public mutating func supply(_ bytes: [[UInt8]]) throws(BlockFormatError) {

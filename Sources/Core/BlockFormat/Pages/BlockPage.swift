@@ -9,7 +9,8 @@ struct BlockPage: Sendable, Hashable {
     let size: Int
     /// XXH3-64 of the stored bytes.
     let checksum: UInt64
-    /// The rows (labels, digests) or columns (timestamps, values) in the page, by their number in the section.
+    /// The section-wide numbers of the page's items: rows in a page of labels or digests, columns in a page of
+    /// timestamps or values.
     let items: Range<Int>
     /// Whether the page holds the timestamps or values of summaries; if so, its items are rows.
     var isSummary = false

@@ -4,7 +4,7 @@ internal import ChunkCoding
 struct ColumnPage: Sendable {
     private let bytes: [UInt8]
     private let page: BlockPage
-    /// The start of each column, and finally the end of the last one.
+    /// The offset at which each column starts, followed by the offset at which the last column ends.
     private let bounds: [Int]
 
     init(
@@ -31,7 +31,7 @@ struct ColumnPage: Sendable {
     /// The numbers of the columns in this page.
     var items: Range<Int> { page.items }
 
-    /// Calls the body with the bounds of the columns and the bytes.
+    /// Calls the body with pointers to ``bounds`` and to the page's bytes.
     func withPointers<Result>(
         _ body: (UnsafeBufferPointer<Int>, UnsafeBufferPointer<UInt8>) -> Result
     ) -> Result {

@@ -99,7 +99,7 @@ struct ExemplarPageWriter {
     }
 }
 
-/// The rows and times in a page of exemplars.
+/// The range of rows and the range of timestamps that a page of exemplars covers.
 struct ExemplarPageBounds: Sendable {
     private(set) var rows = 0...0
     private(set) var times: ClosedRange<Int64> = 0...0

@@ -62,7 +62,7 @@ extension BlockDirectory {
         metadataPages.map { NeededPage(page: $0) }
     }
 
-    /// The entries in open pages: one for each metric, in order of name.
+    /// The metadata entries in the given opened pages, one for each metric, sorted by metric name.
     public func metadata(in pages: [OpenPage]) -> [MetricMetadata] {
         pages.flatMap { page in
             guard case .metadata(let entries) = page.content else { return [MetricMetadata]() }
@@ -70,18 +70,19 @@ extension BlockDirectory {
         }
     }
 
-    /// Verifies, opens and reads the bytes of ``metadataPagesNeeded``, in the same order.
+    /// Verifies, decompresses and decodes the pages of ``metadataPagesNeeded``.
     ///
-    /// - Parameter bytes: Not trusted.
+    /// - Parameter bytes: The stored bytes of each page, in the same order. Not trusted.
     public func metadata(in bytes: [[UInt8]]) throws(BlockFormatError) -> [MetricMetadata] {
         metadata(in: try metadataPagesNeeded.open(bytes, directory: self))
     }
 }
 
 extension MetricMetadata {
-    /// The metadata of several blocks in order of name; for each metric the entry of the newest block.
+    /// Merges the metadata of several blocks, keeping the newest block's entry for each metric, and sorts it by metric
+    /// name.
     ///
-    /// - Parameter blocks: In ascending order of time.
+    /// - Parameter blocks: The metadata of each block, oldest block first.
     public static func merge(_ blocks: some Sequence<[MetricMetadata]>) -> [MetricMetadata] {
         var newest: [ByteString: MetricMetadata] = [:]
         for block in blocks {

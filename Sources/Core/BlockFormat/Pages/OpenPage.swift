@@ -23,7 +23,8 @@ public struct OpenPage: Sendable {
         if case .labels = content { true } else { false }
     }
 
-    /// Approximate number of bytes in memory, including a cache entry, which can be larger than a small page.
+    /// The approximate memory in bytes, including the overhead of a cache entry, which can exceed the content of a
+    /// small page.
     public var size: Int { 384 + contentSize }
 
     private var contentSize: Int {

@@ -10,7 +10,7 @@ struct PageReader {
     private let page: Int
     /// Bytes read so far.
     private(set) var offset: Int
-    /// Where reading ends.
+    /// The offset in the page at which reading ends.
     private let end: Int
 
     init(_ bytes: [UInt8], section: BlockSection, page: Int) {
@@ -95,7 +95,7 @@ struct PageReader {
         return offset..<(offset + size)
     }
 
-    /// Reads a size, skips as many bytes, and returns their position.
+    /// Reads a size, skips that many bytes, and returns their range.
     mutating func sized(_ field: BlockFormatError.Field) throws(BlockFormatError) -> Range<Int> {
         let start = location
         let size = try varint()

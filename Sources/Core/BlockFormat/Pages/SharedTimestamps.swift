@@ -20,7 +20,7 @@ struct SharedTimestamps: @unchecked Sendable {
     private var buffers: [UnsafeBufferPointer<Int64>] = []
     /// The lowest column number in use.
     private var first = 0
-    /// Bytes of all timestamps that are kept.
+    /// The total size of the decoded timestamps in bytes.
     private(set) var size = 0
 
     /// The maximum total size of the decoded timestamps, in bytes.
@@ -57,7 +57,8 @@ struct SharedTimestamps: @unchecked Sendable {
     ///
     /// A column that cannot be decoded is omitted; the error appears when a series is read.
     ///
-    /// - Parameter decode: Appends a column with the given number of timestamps, or nothing if it is not worth keeping.
+    /// - Parameter decode: Decodes `count` timestamps of a column into `target`. It leaves `target` empty if the column
+    ///   is not worth caching.
     mutating func decode(
         _ decode: (_ column: Int, _ count: Int, _ target: inout [Int64]) throws(BlockFormatError)
             -> Void
@@ -75,7 +76,8 @@ struct SharedTimestamps: @unchecked Sendable {
         buffers = decoded.map { times in times.withUnsafeBufferPointer { $0 } }
     }
 
-    /// A column with the given number of timestamps; nil if it is not kept.
+    /// The decoded timestamps of a column; nil if the column was not decoded in advance, or does not have `count`
+    /// timestamps.
     func column(_ column: Int, count: Int) -> UnsafeBufferPointer<Int64>? {
         let index = column - first
         guard index >= 0, index < buffers.count, buffers[index].count == count else { return nil }

@@ -41,7 +41,7 @@ package struct BlockCount: Sendable {
     ///
     /// - Parameters:
     ///   - pages: The selection's ``BlockSelection/neededPages(_:)``.
-    ///   - range: Shorter than 2³¹ milliseconds.
+    ///   - range: The time range in which to look for samples; it must be shorter than 2³¹ milliseconds.
     package static func parts(
         of selection: BlockSelection,
         _ pages: [NeededPage],
@@ -83,7 +83,7 @@ package struct BlockCount: Sendable {
         }
     }
 
-    /// Uses the pages of ``neededPages``, in the same order.
+    /// Continues the count with the opened pages of ``neededPages``, which must be in the same order.
     package mutating func supply(_ open: [OpenPage]) throws(BlockFormatError) {
         switch phase {
         case .labels: select(open)

@@ -34,7 +34,7 @@ public struct BlockLabelQuery: Sendable {
     /// Whether ``keepFirst(_:)`` has dropped any names or values.
     package private(set) var isCutOff = false
 
-    /// - Parameter matchers: A series must pass all of them. Without matchers all series match.
+    /// - Parameter matchers: The matchers, all of which a series must pass. Without matchers all series match.
     public init(_ question: Question, directory: BlockDirectory, matchers: [LabelMatcher]) {
         self.question = question
         self.directory = directory
@@ -76,9 +76,9 @@ public struct BlockLabelQuery: Sendable {
         }
     }
 
-    /// Reads label pages.
+    /// Decodes the label pages that ``need`` asked for, and collects their names or values.
     ///
-    /// After an error nothing has changed.
+    /// If it throws, the query is unchanged.
     ///
     /// - Parameter bytes: The bytes of ``need``, in the same order. Not trusted.
     public mutating func supply(_ bytes: [[UInt8]]) throws(BlockFormatError) {

@@ -19,8 +19,8 @@ public struct BlockQuery: Sendable {
     /// Begins a query.
     ///
     /// - Parameters:
-    ///   - matchers: A series must pass all of them. Without matchers all series match.
-    ///   - seed: The seed of the block's tenant.
+    ///   - matchers: The matchers, all of which a series must pass. Without matchers all series match.
+    ///   - seed: The fingerprint seed of the block's tenant.
     public init(directory: BlockDirectory, matchers: [LabelMatcher], seed: TenantSeed) {
         self.directory = directory
         selection = BlockSelection(directory: directory, matchers: matchers, seed: seed)
@@ -32,9 +32,9 @@ public struct BlockQuery: Sendable {
     /// The selected series, in the order of the block; empty until the first round is complete.
     public var series: [BlockSeries] { selection.series }
 
-    /// Continues the query.
+    /// Continues the query with the bytes that ``need`` asked for.
     ///
-    /// After an error nothing has changed.
+    /// If it throws, the query is unchanged.
     ///
     /// - Parameter bytes: The bytes of ``need``, in the same order. Not trusted.
     public mutating func supply(_ bytes: [[UInt8]]) throws(BlockFormatError) {

@@ -7,7 +7,7 @@ extension BlockSamples {
     ///
     /// After an error the columns may be inconsistent and must be discarded.
     ///
-    /// - Parameter started: The series, if its start timestamps are needed.
+    /// - Parameter started: The series that `floats` belongs to, if its start timestamps are needed; otherwise nil.
     package func summarize(
         _ floats: FloatPosition,
         withStartsOf started: BlockSeries?,

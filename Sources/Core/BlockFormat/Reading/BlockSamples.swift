@@ -119,9 +119,9 @@ public struct BlockSamples: Sendable {
     /// The byte ranges of the body to supply, ascending; empty once they have been supplied.
     public var need: [Range<Int>] { neededPages.map(\.range) }
 
-    /// Opens pages.
+    /// Verifies and decompresses the pages that ``need`` asked for.
     ///
-    /// After an error nothing has changed.
+    /// If it throws, the reader is unchanged.
     ///
     /// - Parameter bytes: The bytes of ``need``, in the same order. Not trusted.
     public mutating func supply(_ bytes: [[UInt8]]) throws(BlockFormatError) {
@@ -129,7 +129,7 @@ public struct BlockSamples: Sendable {
         supply(try neededPages.open(bytes, directory: directory))
     }
 
-    /// Uses the pages of ``neededPages``, in the same order.
+    /// Takes the opened pages of ``neededPages``, which must be in the same order.
     public mutating func supply(_ open: [OpenPage]) {
         for page in open {
             guard case .columns(let columns) = page.content else { continue }
@@ -151,7 +151,7 @@ public struct BlockSamples: Sendable {
         isDone = true
     }
 
-    /// Size of the decoded timestamps that several series have in common.
+    /// The size in bytes of the decoded timestamps that several series have in common.
     public var sharedSize: Int { shared.size }
 
     /// Appends a series' floats to both arrays.
@@ -241,10 +241,10 @@ public struct BlockSamples: Sendable {
     /// Decodes a series within a memory limit, because a few stored bytes can expand to megabytes of samples.
     ///
     /// - Parameters:
-    ///   - range: Histograms outside of it are omitted; nil keeps all.
+    ///   - range: The time range outside of which histograms are dropped; nil keeps all histograms.
     ///   - mayGrow: Called with the size in bytes of the floats before they are decoded, and of each histogram chunk
     ///     after it is decoded. If it returns false, the call throws ``BlockFormatError/cancelled``.
-    ///   - kept: The times around which histograms are needed; nil for all.
+    ///   - kept: The times around which histograms are needed; nil if all histograms are needed.
     /// - Returns: The position and length of each run of histograms that was omitted because of `kept`.
     @discardableResult
     package func decode(

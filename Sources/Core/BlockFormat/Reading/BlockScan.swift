@@ -45,7 +45,7 @@ public struct BlockScan: Sendable {
         self.seed = seed
     }
 
-    /// The pages to supply before ``current`` can be read; also empty at the end.
+    /// The pages to supply before ``current`` can be read; empty if none are needed, or if the scan has ended.
     public var neededPages: [NeededPage] {
         if index < series.count {
             if let pages = readExemplars?.neededPages, !pages.isEmpty { return pages }
@@ -83,11 +83,11 @@ public struct BlockScan: Sendable {
         return own == others ? labels < otherLabels : own.lexicographicallyPrecedes(others)
     }
 
-    /// Supplies the bytes of ``neededPages``, in the same order.
+    /// Supplies the bytes of ``neededPages``.
     ///
-    /// After an error nothing has changed.
+    /// If it throws, the scan is unchanged.
     ///
-    /// - Parameter stored: Not trusted.
+    /// - Parameter stored: The stored bytes of each page, in the same order. Not trusted.
     public mutating func supply(_ stored: [[UInt8]]) throws(BlockFormatError) {
         let needed = neededPages
         guard !needed.isEmpty else { return }

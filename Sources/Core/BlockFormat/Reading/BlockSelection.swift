@@ -20,13 +20,13 @@ public struct BlockSelection: Sendable {
     /// Begins a selection.
     ///
     /// - Parameters:
-    ///   - matchers: A series must pass all of them. Without matchers all series match.
-    ///   - seed: The seed of the block's tenant.
+    ///   - matchers: The matchers, all of which a series must pass. Without matchers all series match.
+    ///   - seed: The fingerprint seed of the block's tenant.
     public init(directory: BlockDirectory, matchers: [LabelMatcher], seed: TenantSeed) {
         self.init(directory: directory, matchers: matchers, seed: seed, shards: .all)
     }
 
-    /// Begins a selection that omits the series of other shards.
+    /// Begins a selection that includes only the series of the given query shards.
     public init(
         directory: BlockDirectory,
         matchers: [LabelMatcher],
@@ -46,7 +46,8 @@ public struct BlockSelection: Sendable {
 
     /// The pages to supply, without those in which no series can match.
     ///
-    /// - Parameter filter: Returns the filter of a page; nil if the page has to be read.
+    /// - Parameter filter: Returns the Bloom filter of a page, or nil if there is none, in which case the page is
+    ///   included.
     public func neededPages(_ filter: (NeededPage) -> LabelPageFilter?) -> [NeededPage] {
         plan.narrow(neededPages, filter)
     }
@@ -79,9 +80,9 @@ public struct BlockSelection: Sendable {
         }
     }
 
-    /// Reads label pages.
+    /// Decodes the label pages that ``need`` asked for, and selects the matching series.
     ///
-    /// After an error nothing has changed.
+    /// If it throws, the selection is unchanged.
     ///
     /// - Parameter bytes: The bytes of ``need``, in the same order. Not trusted.
     public mutating func supply(_ bytes: [[UInt8]]) throws(BlockFormatError) {

@@ -6,7 +6,8 @@ struct SelectionPlan: Sendable {
     let metrics: [Int]
     /// The matchers of labels other than `__name__`, which must be applied to the label tables.
     let tests: [LabelTest]
-    /// The accepted values of each test that has a fixed list of values; they are checked against page filters.
+    /// The accepted values of each matcher in ``tests`` that accepts only a fixed list; they are looked up in the
+    /// pages' Bloom filters.
     private let wanted: [WantedValues]
 
     init(_ matchers: [LabelMatcher], directory: BlockDirectory) {
@@ -25,9 +26,9 @@ struct SelectionPlan: Sendable {
         wanted = tests.compactMap(WantedValues.init)
     }
 
-    /// The pages with labels that can pass the tests.
+    /// Drops the label pages whose Bloom filter shows that none of their series can pass ``tests``.
     ///
-    /// - Parameter filter: Returns the filter of a page; nil if the page has to be read.
+    /// - Parameter filter: Returns the Bloom filter of a page, or nil if there is none, in which case the page stays.
     func narrow(
         _ pages: [NeededPage],
         _ filter: (NeededPage) -> LabelPageFilter?
@@ -44,7 +45,7 @@ struct SelectionPlan: Sendable {
         var pages: [BlockPage] = []
         for index in metrics {
             let holding = directory.labelPages.holding(directory.metrics[index].rows)
-            // Neighbouring metrics share pages, and both lists are ascending.
+            // Neighbouring metrics can share a page, so skip the pages that are already in the ascending list.
             let next = (pages.last?.index ?? -1) + 1
             pages.append(contentsOf: holding.drop { $0.index < next })
         }

@@ -40,7 +40,7 @@ package struct BlockSummaries: Sendable {
             .flatMap { $0.holding(ascending: rows) }.map { NeededPage(page: $0) }
     }
 
-    /// Uses the pages of ``neededPages``, in the same order.
+    /// Takes the opened pages of ``neededPages``, which must be in the same order.
     package mutating func supply(_ open: [OpenPage]) {
         for page in open {
             if case .summaryTimes(let page) = page.content { times.append(page) }
@@ -48,9 +48,9 @@ package struct BlockSummaries: Sendable {
         }
     }
 
-    /// The summary of a series; nil if it has none, or if a query cannot use it.
+    /// The location of a series' summary; nil if the series has none, or if the query cannot use it.
     ///
-    /// - Parameter slot: The longest slot that the query can use.
+    /// - Parameter slot: The longest summary period, such as an hour or a day, that the query can use.
     package func position(
         of series: BlockSeries,
         slot: SummarySlot,
@@ -86,7 +86,7 @@ package struct BlockSummaries: Sendable {
         )
     }
 
-    /// Appends the kept samples.
+    /// Appends the samples that a series' summary keeps to `columns`.
     package func decode(
         _ position: Position,
         into columns: inout SampleColumns
@@ -96,7 +96,8 @@ package struct BlockSummaries: Sendable {
         columns.fillStarts()
     }
 
-    /// Appends the kept samples, and a summary of the omitted samples for the query function.
+    /// Appends the samples that a series' summary keeps, and what the query function needs to know about the omitted
+    /// samples.
     package func decode(
         _ position: Position,
         _ fact: SummaryFact,

@@ -6,10 +6,10 @@ struct ColumnSummarizer {
     /// The information that the query function needs about omitted samples; nil if it needs none.
     let fact: SummaryFact?
     let addsUp: Bool
-    /// The indexes of the samples to keep; see ``KeptTimes/find(in:into:)``.
+    /// The index ranges of the samples to keep; see ``KeptTimes/find(in:into:)``.
     let kept: UnsafeBufferPointer<Range<Int>>
 
-    /// The replacement for the samples between two kept samples.
+    /// What replaces a run of omitted samples between two kept samples.
     private struct Replacement {
         /// The value of a single sample that replaces the run: its sum, minimum or maximum; nil if none is needed.
         var value: Double?
@@ -19,7 +19,7 @@ struct ColumnSummarizer {
     /// If a run cannot be omitted as a whole, it is split into pieces of this length, which are omitted if possible.
     private static let pieceLength = 128
 
-    /// Appends the kept samples.
+    /// Decodes a value column, appends the samples to keep, and records the runs of other samples in `omitted`.
     ///
     /// - Parameter known: The timestamps of the column; nil if the caller has already appended them to `timestamps`.
     func summarize(
@@ -60,9 +60,10 @@ struct ColumnSummarizer {
         values.removeLast(values.count - timestamps.count)
     }
 
-    /// Moves the samples that stay to the front, and returns their number.
+    /// Moves the samples that are not omitted to the front of the buffers, and returns their number.
     ///
-    /// - Parameter values: nil if every run may be omitted, and only the kept values were decoded.
+    /// - Parameter values: All values of the column; nil if only the kept values were decoded, because every run
+    ///   between them may be omitted.
     private func compact(
         _ all: ColumnTimes,
         into times: UnsafeMutableBufferPointer<Int64>,
@@ -106,7 +107,7 @@ struct ColumnSummarizer {
         return written
     }
 
-    /// The replacement for a run of samples; nil if the samples have to stay.
+    /// The replacement for a run of samples; nil if the run cannot be omitted.
     private func replacement(
         of run: Range<Int>,
         in values: UnsafeMutableBufferPointer<Double>?

@@ -5,7 +5,7 @@ struct ColumnTimes {
     private var first: Int64 = 0
     private var step: Int64 = 0
 
-    /// - Parameter list: Not empty; it has to outlive this value.
+    /// - Parameter list: The timestamps, at least one. The buffer has to outlive this value.
     init(_ list: UnsafeBufferPointer<Int64>) { (count, self.list) = (list.count, list.baseAddress) }
 
     init(from first: Int64, every step: Int64, count: Int) {

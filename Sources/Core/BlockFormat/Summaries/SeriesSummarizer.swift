@@ -28,7 +28,8 @@ struct SeriesSummarizer: Sendable {
     /// anyway. Keeping both values for series with longer intervals would enlarge their summaries by half.
     private static let longestPair: Int64 = 40_000
 
-    /// - Parameter withValues: false if only ``times`` are needed, which tell when the series is present.
+    /// - Parameter withValues: Whether to encode ``values`` too. If false, only ``times`` is encoded, which tells when
+    ///   the series is present.
     mutating func summarize(_ samples: SampleColumns, withValues: Bool = true) {
         times.removeAll(keepingCapacity: true)
         values.removeAll(keepingCapacity: true)
@@ -49,7 +50,8 @@ struct SeriesSummarizer: Sendable {
         if values.isEmpty { values.append(SummaryLayout.Kind.absent.rawValue) }
     }
 
-    /// The shortest slot that holds at least 36 samples at the series' median sample interval; a day if there is none.
+    /// The shortest summary period that holds at least 36 samples at the series' median sample interval; a day if none
+    /// does.
     private static func slot(of timestamps: UnsafeBufferPointer<Int64>) -> SummarySlot {
         SummarySlot.allCases.first { slot in
             let longest = Int64(slot.rawValue) * 100_000

@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// The constants of summaries, which `docs/reference/formats/block.md` describes.
 enum SummaryLayout {
-    /// The first byte of each page of times; the pages of values have the same version.
+    /// The format version of summaries, which is stored as the first byte of each timestamp page and also applies to
+    /// the value pages.
     static let version: UInt8 = 1
     /// The numbers of the two sections in the directory.
     ///
@@ -17,12 +18,12 @@ enum SummaryLayout {
     /// The maximum number of kept samples per summary; a series that needs more gets no summary.
     static let maximumKeptCount = 2048
 
-    /// The first byte of the values of a row.
+    /// The kind of a row's summary, which is stored as the first byte of its values.
     enum Kind: UInt8 {
         case absent = 0
         /// Values never decrease from one kept sample through the omitted samples to the next; none is NaN or -0.
         case rising = 1
-        /// Resets, minima and maxima of the omitted samples are stored.
+        /// The values are arbitrary, so the resets, minima and maxima of the omitted samples are stored.
         case any = 2
     }
 }
@@ -38,7 +39,7 @@ struct OmittedFacts {
     private(set) var minimum: Double
     private(set) var maximum: Double
 
-    /// - Parameter values: A kept sample, at least one that is omitted, and the next kept one.
+    /// - Parameter values: The values of a kept sample, of one or more omitted samples, and of the next kept sample.
     init(_ values: Slice<UnsafeBufferPointer<Double>>) {
         let (first, last) = (values.startIndex, values.endIndex - 1)
         let values = values.base

@@ -6,12 +6,12 @@ internal import MetricsModel
 final class SummaryTimesPage: @unchecked Sendable {
     /// The rows of the block that this page covers.
     let items: Range<Int>
-    /// For each row, its index in `lists` plus one; 0 if it has no summary.
+    /// For each row, the index in `lists` of its summary's timestamps, plus one; 0 if the row has no summary.
     private let numbers: [Int32]
     private let lists: [SummaryTimes]
     private let content: Content
 
-    /// The concatenated contents of all lists.
+    /// The elements of all ``lists``, concatenated into shared arrays.
     private struct Content {
         var timestamps: [Int64] = []
         var omitted: [OmittedSamples] = []
@@ -27,7 +27,7 @@ final class SummaryTimesPage: @unchecked Sendable {
         let ends: (timestamps: Int, omitted: Int, markers: Int)
     }
 
-    /// - Parameter stored: Not trusted.
+    /// - Parameter stored: The stored bytes of the page. Not trusted.
     init(
         _ page: BlockPage,
         stored: [UInt8],
@@ -74,7 +74,9 @@ final class SummaryTimesPage: @unchecked Sendable {
             + MemoryLayout<OmittedSamples>.stride * content.omitted.capacity
     }
 
-    /// The summary times of a row; nil if the row has no summary; valid as long as this page.
+    /// The timestamps of a row's summary; nil if the row has no summary.
+    ///
+    /// The result is valid only as long as this page exists.
     func times(ofRow row: Int) -> SummaryTimes? {
         let number = Int(numbers[row - items.lowerBound])
         return number == 0 ? nil : lists[number - 1]

@@ -35,9 +35,9 @@ struct SummaryWriter {
         if openValues.pages.entries.count == sampleCounts.count { sampleCounts.append(0) }
     }
 
-    /// Adds a row to a block that gets no pages of values.
+    /// Adds the summary timestamps of a row, for a block that stores no summary values.
     ///
-    /// - Parameter list: ``SeriesSummarizer/times``.
+    /// - Parameter list: The encoded timestamps, from ``SeriesSummarizer/times``.
     mutating func append(
         times list: [UInt8],
         with compressor: borrowing PageCompressor

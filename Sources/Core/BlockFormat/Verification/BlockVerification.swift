@@ -76,7 +76,7 @@ public struct BlockVerification: Sendable {
         }
     }
 
-    /// Checks some bytes.
+    /// Checks the bytes that ``need`` asked for.
     ///
     /// - Parameter supplies: One for each range of ``need``, in the same order. Not trusted.
     public mutating func supply(_ supplies: [Supply]) {
@@ -98,9 +98,9 @@ public struct BlockVerification: Sendable {
 
     private enum Phase: Sendable {
         case directory
-        /// A page of labels, and the digests of its rows.
+        /// Checking the label page with this number, and the digests of its rows.
         case labels(Int)
-        /// The samples of the rows of a page of labels.
+        /// Checking the samples of the rows of the label page with this number.
         case samples(Int, [BlockSeries], [Int: SeriesDigest])
         /// Pages that no series uses; the associated value is the index in `allPages` at which the next step begins.
         case rest(Int)

@@ -15,7 +15,7 @@ struct RowVerification: Sendable {
     private var rowCount = 0
     private var minTime = Int64.max
     private var maxTime = Int64.min
-    /// The number of columns in all rows so far, by section.
+    /// The number of value columns, start timestamp columns and histogram chunks in all rows checked so far.
     private var valueColumns = 0
     private var startColumns = 0
     private var histogramChunks = 0

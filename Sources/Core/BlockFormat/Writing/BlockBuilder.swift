@@ -7,7 +7,7 @@ public struct BlockBuilder: Sendable {
     private var encoder: SeriesEncoder
     private var series: [PendingSeries] = []
     private var summarizer = SeriesSummarizer()
-    /// The times of the summary of each series, in the order in which they were added.
+    /// The encoded summary timestamps of each series, in the order in which the series were added.
     private var summaryTimes = ColumnArena()
     /// The metadata by metric; the newest entry wins if a metric is added several times.
     private var metadata: [MetricMetadata] = []
@@ -42,10 +42,10 @@ public struct BlockBuilder: Sendable {
     ///
     /// Series may come in any order, each of them once.
     ///
-    /// - Parameter exemplars: Ascending and without duplicates. Their times must be in
+    /// - Parameter exemplars: The series' exemplars, in ascending order and without duplicates. Their times must be in
     ///   ``BlockExemplars/times(around:)``.
-    /// - Precondition: There is at least one sample; timestamps of each kind strictly increase and are in
-    ///   ``range``; histograms and exemplars are storable.
+    /// - Precondition: There is at least one sample; timestamps of each kind strictly increase and are in ``range``;
+    ///   histograms and exemplars are storable.
     public mutating func add(
         labels: Labels,
         fingerprint: Fingerprint,
@@ -121,10 +121,12 @@ struct PendingSeries: Sendable {
     let metric: [UInt8]
     let digest: SeriesDigest
     let floatCount: Int
-    /// The index of the first timestamp column in its arena; the fields below also refer to arenas, not to the block.
+    /// The index of the series' first timestamp column in its ``ColumnArena``.
+    ///
+    /// The indexes in the fields below also refer to the builder's arenas, not to the finished block.
     let firstTimestampColumn: Int
     let firstValueColumn: Int
-    /// Nil if no sample has a start timestamp.
+    /// The index of the series' first start timestamp column; nil if no sample has a start timestamp.
     let firstStartColumn: Int?
     let histogramChunks: Range<Int>
     let exemplars: [Exemplar]

@@ -181,9 +181,7 @@ struct BlockLayoutPass {
         try summaries.finish(blockSize: storedSize - summaries.storedSize, with: compressor)
     }
 
-    /// Writes a list of timestamps the first time it is used.
-    ///
-    /// Returns its first column in the block.
+    /// Writes a list of timestamps unless it was written before, and returns the block-wide number of its first column.
     private mutating func place(
         _ firstColumn: Int,
         count: Int,
@@ -259,7 +257,7 @@ struct BlockLayoutPass {
         var sampleCount = 0
         /// Rows that are not written yet.
         var rows: [LabelTableWriter.Row] = []
-        /// Size of the labels of these rows.
+        /// The total size of the labels in ``rows``.
         var pendingSize = 0
         /// The distinct values of each label name, for the directory.
         var values: [Int: MetricValues] = [:]

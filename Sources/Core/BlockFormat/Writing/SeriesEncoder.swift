@@ -105,9 +105,8 @@ struct SeriesEncoder: Sendable {
         }
     }
 
-    /// Stores a list of timestamps unless it is known.
-    ///
-    /// Returns its first column.
+    /// Encodes a list of timestamps unless an equal list was encoded before, and returns the number of its first
+    /// column.
     private mutating func addTimestamps(_ timestamps: [Int64]) -> Int {
         let hash = timestamps.withUnsafeBytes {
             engram_xxh3_128_with_seed($0.baseAddress, $0.count, 0)

@@ -36,7 +36,7 @@ public struct SortedBlockBuilder: ~Copyable, Sendable {
     ///
     /// - Parameters:
     ///   - labelNames: All label names that the series have.
-    ///   - version: A version of the format that can hold their samples.
+    ///   - version: A version of the block format that can hold the samples of all series.
     package init(
         range: TimeRange,
         labelNames: some Sequence<[UInt8]>,
