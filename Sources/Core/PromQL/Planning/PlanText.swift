@@ -67,7 +67,7 @@ struct PlanText {
         return "samples from \(seconds(range.start)) to \(seconds(range.end - 1))"
     }
 
-    /// Nil if all labels are needed.
+    /// Describes the labels that are needed; nil if all labels are needed.
     private static func text(_ labels: NeededLabels) -> String? {
         switch labels {
         case .all: nil

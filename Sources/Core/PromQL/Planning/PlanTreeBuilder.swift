@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Describes the nodes of a plan.
+/// Builds the description of each node of a plan.
 ///
 /// It follows the same rules as the evaluation.
 struct PlanTreeBuilder {
@@ -222,7 +222,7 @@ extension Expression {
         }
     }
 
-    /// Whether elements lose their names in this operation.
+    /// Whether elements lose their metric names in this operation.
     fileprivate var dropsNames: Bool {
         switch self {
         case .binary(let node): !node.operation.isComparison || node.returnsBool

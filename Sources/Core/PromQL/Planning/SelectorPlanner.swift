@@ -173,7 +173,8 @@ struct SelectorPlanner {
 }
 
 extension Subquery {
-    /// The steps of the subquery for all steps of the outer grid together.
+    /// The steps at which the subquery's inner expression is evaluated, covering its windows at all steps of the outer
+    /// grid.
     func innerGrid(over grid: StepGrid, defaultStep: Int64) -> StepGrid? {
         StepGrid(
             multiplesOf: step > 0 ? step : defaultStep,

@@ -5,7 +5,7 @@ internal import MetricsModel
 /// An aggregation qualifies if each element of its operand comes from one series of a single selector, and no other
 /// part of the query uses that selector.
 package struct ShardedAggregations: Sendable {
-    /// The one selector of an aggregation.
+    /// The only selector that a sharded aggregation reads.
     struct Operand {
         let index: Int
         /// Whether the elements lose their metric names, so that elements of different metrics could get equal labels.

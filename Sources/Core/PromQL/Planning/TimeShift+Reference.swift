@@ -1,5 +1,6 @@
 extension TimeShift {
-    /// The time of the data for a step, in milliseconds.
+    /// The time in milliseconds at which a selector reads data for the step at `time`, after `@` and `offset` are
+    /// applied.
     ///
     /// - Precondition: Durations, `start()` and `end()` are resolved.
     func reference(at time: Int64) -> Int64 {

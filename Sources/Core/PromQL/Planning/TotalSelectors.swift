@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Finds the selectors whose samples the query treats as running totals.
 ///
-/// A series of deltas gives misleading results there: steady growth appears flat.
+/// If such a selector reads a series of deltas, the results are misleading: steady growth appears flat.
 struct TotalSelectors {
     private(set) var positions: Set<SourceRange> = []
     /// The selectors whose sample values reach the query's result; a recording rule would store them as running totals.

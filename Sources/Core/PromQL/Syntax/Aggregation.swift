@@ -1,11 +1,11 @@
-/// An aggregation of an instant vector in groups of labels.
+/// An aggregation of an instant vector, whose elements are grouped by their labels.
 public struct Aggregation: Sendable {
     public var operation: AggregationOperator
     /// The instant vector to aggregate.
     public var expression: Expression
-    /// The first argument.
+    /// The parameter before the aggregated expression, such as `k` in `topk(k, v)`.
     ///
-    /// It exists exactly if ``AggregationOperator/parameterType`` is not nil.
+    /// It is set if and only if ``AggregationOperator/parameterType`` is not nil.
     public var parameter: Expression?
     /// The labels of the `by` or `without` clause, in the order of the text.
     public var grouping: [String]

@@ -3,9 +3,9 @@ public struct VectorMatching: Sendable {
     public var cardinality: Cardinality
     /// The labels of the `on` or `ignoring` clause, in the order of the text.
     public var labels: [String]
-    /// Whether only ``labels`` are compared.
+    /// Whether only ``labels`` are compared, as with `on`.
     ///
-    /// Otherwise all labels except these and the name are compared.
+    /// Otherwise all labels except ``labels`` and the metric name are compared.
     public var isOn: Bool
     /// Labels that `group_left` or `group_right` copies from the "one" side to the result.
     public var include: [String]

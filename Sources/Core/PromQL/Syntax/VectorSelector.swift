@@ -6,7 +6,7 @@ public struct VectorSelector: Sendable {
     public var name: String
     /// All matchers in the order of the text.
     ///
-    /// The one for ``name``, if it is set, comes last.
+    /// If ``name`` is set, the matcher for that metric name comes last.
     public var matchers: [LabelMatcher]
     public var shift: TimeShift
     public var edges: WindowEdges

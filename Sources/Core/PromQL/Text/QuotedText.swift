@@ -53,7 +53,7 @@ package enum QuotedText {
         escapingReplacementCharacter(in: quote(bytes: bytes))
     }
 
-    /// `{a="x", "b.c"="y"}`.
+    /// Formats a label set, for example as `{a="x", "b.c"="y"}`.
     static func labels(_ labels: Labels) -> String {
         let pairs = labels.pairs.map { name, value in labelName(name) + "=" + quote(value) }
         return "{" + pairs.joined(separator: ", ") + "}"
@@ -76,9 +76,9 @@ package enum QuotedText {
         return result
     }
 
-    /// A character as `U+0041 'A'`.
+    /// Formats a character as in `U+0041 'A'`.
     ///
-    /// The second part is omitted if it is not printable.
+    /// The quoted character is omitted if it is not printable.
     static func codePoint(_ scalar: Unicode.Scalar) -> String {
         let number = "U+" + hexadecimal(scalar.value, width: 4).uppercased()
         return isPrintable(scalar) ? "\(number) '\(scalar)'" : number

@@ -1,17 +1,19 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Counts events, then checks in earlier samples which series are really new, and counts again if necessary.
+/// Counts events, checks in earlier samples whether the series that seemed new really are, and counts again if
+/// necessary.
 ///
-/// The second count also reads the samples that the first one lacked; see ``TrafficCounts/missedCutoffs``.
+/// The second count also reads samples that block summaries omitted from the first count; see
+/// ``TrafficCounts/missedCutoffs``.
 struct BirthCheck {
     let storage: any TrafficStorage
     /// The selectors of the series that are counted.
     let sources: [[LabelMatcher]]
-    /// The selectors that determine the length of an extended lookback, which reaches back until it includes samples of
-    /// them.
+    /// The selectors that determine the length of an extended lookback.
     ///
-    /// Nil if counting with an extended lookback would be too slow.
+    /// The lookback is extended until it includes samples that match these selectors. The value is nil if counting with
+    /// an extended lookback would be too slow.
     let lookbackSources: [[LabelMatcher]]?
     /// The warning for a target that is scraped again after a long gap.
     let unscraped: ByteString
@@ -76,7 +78,8 @@ struct BirthCheck {
 
     /// Finds the targets and series that seemed new in `counts` but may have samples before the lookback.
     ///
-    /// - Returns: In `targets`, the times at which such targets reappear; in `series`, such series by their labels.
+    /// - Returns: `targets` has the times at which such targets reappear, and `series` has such series, keyed by their
+    ///   labels.
     private func returns(
         in counts: TrafficCounts
     ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return], isComplete: Bool) {

@@ -2,8 +2,9 @@ internal import MetricsModel
 
 /// Decides whether the first value of a series counts as new events.
 ///
-/// A proxy creates a series with its first event, so the first value is new if the target was scraped before. But a
-/// target that is scraped for the first time, or under new labels, may have been counting for weeks.
+/// A service mesh proxy creates a series when its first event happens. The first value therefore consists of new events
+/// if the target was already being scraped. But a target that is scraped for the first time, or under new labels, may
+/// have been counting for weeks.
 struct Births {
     private struct Target {
         /// The times at which the target was already being scraped.
@@ -13,7 +14,8 @@ struct Births {
         var interval: Int64?
         var series: [Lifetime] = []
         var hiddenResets: HiddenResets?
-        /// The highest value with which new series can plausibly appear while the target is being scraped.
+        /// The highest sum of first values that is plausible for series that appear together while the target is
+        /// already being scraped.
         var highestBirth = 0.0
         var end = Int64.min
         /// The timestamps at which series of the target begin with a first value that counts as new events.
@@ -25,8 +27,8 @@ struct Births {
     ///
     /// This limits how far back samples must be read, and how many hours of a ``Recording`` a late sample can change.
     static let longestGap = Slots.day
-    /// How many events the first values of series may contain beyond what their later rate explains, and still count as
-    /// new.
+    /// The number of events by which the first values of series may exceed what their later rate explains, and still
+    /// count as new events.
     ///
     /// `young` applies to a new pod, `watched` to a pod that was already being scraped, and `job` to a short job.
     private static let burst = (young: 10.0, watched: 10_000.0, job: 100_000.0)
@@ -71,7 +73,8 @@ struct Births {
     /// Whether a series begins more than ``CounterReading/longestPause`` after the earliest sample of any target.
     func beginsLate(_ life: Lifetime) -> Bool { life.start - start > CounterReading.longestPause }
 
-    /// The gaps of a series whose events are not counted; see ``longestGap``.
+    /// The gaps of a series whose events are not counted, because its target was not scraped for too long; see
+    /// ``longestGap``.
     func uncountedGaps(of life: Lifetime, on target: Labels) -> [ClosedRange<Int64>] {
         life.interruptions.filter { !$0.isReset && $0.after > 0 }.map(\.span).filter { gap in
             let (first, last) = (
@@ -82,7 +85,7 @@ struct Births {
         }
     }
 
-    /// The ends of the gaps in which a series was reset long before its next scrape.
+    /// The end times of those gaps in a series during which its counter was reset long before the next scrape.
     ///
     /// The target was evidently running without being scraped, and its events before the reset are lost.
     func unscrapedRestarts(of life: Lifetime, on target: Labels) -> [Int64] {
@@ -93,7 +96,8 @@ struct Births {
         }.map(\.span.upperBound)
     }
 
-    /// Whether a first value is clearly too high to have been counted at `rate` since a recent start of the process.
+    /// Whether a counter's first value is clearly too high for a process that has just started and counts events at
+    /// `rate`.
     ///
     /// - Parameter rate: The rate after the first value, in events per millisecond.
     static func isBurst(_ value: Double, followedBy rate: Double, interval: Int64) -> Bool {
@@ -105,8 +109,8 @@ struct Births {
     /// Call ``finish(scrapes:)`` first.
     func hiddenResets(of target: Labels) -> HiddenResets? { targets[target]?.hiddenResets }
 
-    /// Whether the target's first values are low enough to have been counted, at the rate that follows them, since a
-    /// recent start of its process.
+    /// Whether the target's first values are low enough for a process that has just started, given the rate at which
+    /// they grow afterwards.
     ///
     /// The allowance in `burst` is not applied.
     func hasJustStarted(_ target: Labels) -> Bool { targets[target]?.hasJustStarted == true }
@@ -118,7 +122,7 @@ struct Births {
         targets[target]?.newAt.contains(time) == true
     }
 
-    /// - Parameter scrapes: See ``CountingTimes/scrapes``.
+    /// - Parameter scrapes: The times of successful scrapes, by target; see ``CountingTimes/scrapes``.
     mutating func finish(scrapes: [Labels: [Int64]]) {
         for index in Array(targets.indices) {
             var target = targets.values[index]
@@ -140,9 +144,9 @@ struct Births {
 
     /// Returns the times of the target's first scrapes if its process has just started; otherwise an empty array.
     ///
-    /// A process has just started if the sum of its first values is at most the number of events that it counts, at the
-    /// rate after them, in two scrape intervals plus a minute, plus the allowance in `burst`. `excess` is the amount by
-    /// which the sum exceeds that number without the allowance.
+    /// The expected sum of the first values is the number of events in two scrape intervals plus a minute, at the rate
+    /// that follows these values. `excess` is the amount by which the actual sum exceeds the expected sum. The process
+    /// has just started if `excess` is at most the allowance in `burst`.
     private func firstScrapes(of target: Target) -> (times: [Int64], excess: Double) {
         let (start, interval) = (
             target.series.lazy.map(\.start).min() ?? 0, target.interval ?? Slots.minute

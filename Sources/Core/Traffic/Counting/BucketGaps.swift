@@ -8,7 +8,7 @@ struct BucketGaps {
     private let life: Lifetime
     private let times: CountingTimes
     private let memory: MemoryAccount
-    /// The samples of the histogram's total; they are read only if a bucket has a gap.
+    /// The samples of the histogram's total count, which is its last bucket; they are read only if a bucket has a gap.
     private var total: CounterReading?
 
     /// - Parameter life: The lifetime of the histogram's total.
@@ -27,16 +27,16 @@ struct BucketGaps {
     /// Whether a bucket with samples in `span` begins earlier or ends later than the total.
     func isLongerThanTotal(_ span: ClosedRange<Int64>) -> Bool { isShorter(life.span, than: span) }
 
-    /// Whether a staleness marker has ended a bucket's series while the total continues.
+    /// Whether a staleness marker has ended a bucket's series while the histogram's total continues.
     ///
-    /// The count then need not wait for more samples of that bucket.
+    /// Counting then need not wait for more samples of that bucket.
     func hasEnded(_ bucket: CounterReading) -> Bool {
         guard let last = bucket.points.last?.time else { return false }
         return last < times.slots.range.upperBound && last < bucket.lastMarker
             && bucket.lastMarker <= life.span.upperBound
     }
 
-    /// Whether a warning is needed because the count ends early and omits `lag`.
+    /// Whether a warning is needed because counting stops early and leaves out the time span `lag`.
     ///
     /// - Parameter lag: The time span at the end for which only some of the buckets have samples.
     func isUnusualCutoff(_ lag: ClosedRange<Int64>) -> Bool {
@@ -70,9 +70,10 @@ struct BucketGaps {
         return false
     }
 
-    /// Whether `span` begins later or ends earlier than `other`.
+    /// Whether `span` begins later or ends earlier than `other`, by more than a tolerance.
     ///
-    /// The tolerance is larger before the counted range, and while samples may still be in transit.
+    /// The tolerance is normally one and a half scrape intervals. It is ``CounterReading/longestPause`` for a start
+    /// before the counted range, and for an end whose samples may still be in transit.
     private func isShorter(_ span: ClosedRange<Int64>, than other: ClosedRange<Int64>) -> Bool {
         let (range, pause) = (times.slots.range, CounterReading.longestPause)
         let scrape = life.interval.map { $0 * 3 / 2 } ?? pause
@@ -84,7 +85,7 @@ struct BucketGaps {
             && earlyEnd > (times.mayBeInTransit(other.upperBound) ? pause : scrape)
     }
 
-    /// Whether the total has no pause within `span`.
+    /// Whether the histogram's total has no gap longer than ``CounterReading/longestPause`` within `span`.
     ///
     /// This is decided from the total's lifetime, because a block summary may omit its samples in that span.
     private func isInOneRun(_ span: ClosedRange<Int64>) -> Bool {

@@ -80,7 +80,7 @@ struct CounterReading {
         for index in points.indices { points[index].value = Double(index + 1) }
     }
 
-    /// Whether the point begins the series, or follows a pause.
+    /// Whether the point begins the series, or follows a gap longer than ``longestPause``.
     func beginsRun(_ index: Int) -> Bool {
         index == 0
             || points[index].time - points[index - 1].time > Self.longestPause

@@ -5,14 +5,16 @@ struct CountingTimes: Sendable {
     let slots: Slots
     /// The time intervals (cells) in which the counts of different reporters are compared.
     ///
-    /// A reporter is a proxy that reports a request. The first cell covers the lookback before the slots.
+    /// A reporter is a service mesh proxy that counts a request in its metrics. The first cell covers the lookback
+    /// before the slots.
     let cells: Slots
     /// The time range of the samples to read.
     ///
-    /// It begins before the slots, to show which series are new, and ends after them, to reveal other reporters.
+    /// It begins before the slots, to show which series are new. It ends after them, to find other proxies that report
+    /// the same requests.
     let samples: TimeRange
     private let now: Int64
-    /// The series that are known to continue from before ``samples``.
+    /// The series that look new but are known to have existed before the time range ``samples``, keyed by their labels.
     var returns: [Labels: NewSeries.Return] = [:]
     /// The deletions and retention cutoffs that may have removed samples of the counted series.
     var removals = Removals()
@@ -21,7 +23,8 @@ struct CountingTimes: Sendable {
     /// Further times around which block summaries must keep samples; see ``TrafficCounts/missedCutoffs``.
     var cutoffs: Set<Int64> = []
 
-    /// A count reads samples at most this many milliseconds before its range; beyond that, it reads only the index.
+    /// The maximum time in milliseconds before the counted range from which samples are read; for earlier times, only
+    /// the index is read.
     static let longestLookback = 32 * Slots.day
     /// For how many milliseconds after its timestamp a sample can affect the recorded counts.
     ///
@@ -29,12 +32,13 @@ struct CountingTimes: Sendable {
     static let longestEffect = longestLookback + Births.longestGap + 2 * Slots.hour
 
     /// - Parameters:
-    ///   - lookback: Milliseconds.
-    ///   - now: See ``TrafficStorage/now``.
+    ///   - lookback: How many milliseconds before the first slot to begin reading samples.
+    ///   - now: The time up to which samples are expected to exist; see ``TrafficStorage/now``.
     init(_ slots: Slots, lookback: Int64 = 2 * CounterReading.longestPause, now: Int64) {
         self.now = now
         let range = slots.range
-        // In long ranges, reporters are compared hour by hour, because blocks have hourly summaries.
+        // In long ranges, the counts of different proxies are compared hour by hour, because blocks have hourly
+        // summaries.
         let isCoarse =
             range.length > 6 * Slots.hour && range.length / Int64(slots.count) > 20 * Slots.minute
         let edges = Slots(range, length: isCoarse ? Slots.hour : 5 * Slots.minute).edges

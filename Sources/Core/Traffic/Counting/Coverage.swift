@@ -41,7 +41,7 @@ struct Coverage: Sendable {
 
     func overlaps(_ span: ClosedRange<Int64>) -> Bool { !overlapping(span).isEmpty }
 
-    /// The covered milliseconds of a span.
+    /// The number of milliseconds within `span` that are covered.
     func length(within span: ClosedRange<Int64>) -> Int64 {
         overlapping(span).reduce(0) { $0 + $1.clamped(to: span).length }
     }

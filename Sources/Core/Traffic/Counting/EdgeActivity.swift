@@ -1,8 +1,9 @@
 /// The events that reporters have seen on one edge (a caller and a callee), for each cell (an interval of time).
 ///
-/// A reporter is a proxy that reports a request. Reporters are ordered by rank, such as source before destination. A
-/// later reporter normally reports the same requests as an earlier one, plus failed attempts that were retried. Any
-/// further events come from callers whose own proxy is missing or not scraped, and are counted too.
+/// A reporter is a service mesh proxy that counts a request in its metrics. Reporters are ordered by rank, such as the
+/// caller's proxy before the callee's; "earlier" and "later" refer to this order. A later reporter normally reports the
+/// same requests as an earlier one, plus failed attempts that were retried. Any further events come from callers whose
+/// own proxy is missing or not scraped, and are counted too.
 struct EdgeActivity {
     private struct Events {
         var all = 0.0
@@ -22,9 +23,12 @@ struct EdgeActivity {
 
     /// For each cell, the events of the samples whose timestamps lie in that cell.
     private var exact: [Events]
-    /// For each cell, the maximum number of these events that a reporter with other scrape times could assign to it.
+    /// For each cell, the maximum number of events that a reporter with other scrape times could assign to the cell, if
+    /// it saw the same events.
     private var possible: [Events]
-    /// For each cell, the index of the earliest cell from which it may contain events, because scrapes were missed.
+    /// For each cell, the index of the earliest cell in which its events may really have happened.
+    ///
+    /// This is an earlier cell if scrapes were missed, because the next sample then includes the events of the gap.
     private var origins: [Int]
 
     init(_ cells: Slots) {
@@ -32,7 +36,7 @@ struct EdgeActivity {
         (possible, origins) = (exact, Array(exact.indices))
     }
 
-    /// - Parameter reach: The longest scrape interval of the edge's reporters.
+    /// - Parameter reach: The longest scrape interval of the edge's reporters, in milliseconds.
     mutating func add(
         _ amount: Double,
         isFailure: Bool,
@@ -55,7 +59,7 @@ struct EdgeActivity {
         }
     }
 
-    /// Adds the events of a later reporter, multiplied in each cell by that cell's entry in `shares`.
+    /// Adds the events of a reporter that ranks later, multiplied in each cell by that cell's entry in `shares`.
     ///
     /// If `shares` is nil, all events are added.
     mutating func add(_ other: EdgeActivity, shares: [Double]?) {

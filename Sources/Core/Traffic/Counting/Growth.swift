@@ -12,7 +12,7 @@ struct Growth {
         /// The events happened after this time.
         let start: Int64
         var weight = 1.0
-        /// nil if all events of `point` are new.
+        /// The sample from which the increase is measured; nil if the whole value of `point` counts as new events.
         var base: Point?
         var point: Point
     }
@@ -23,7 +23,7 @@ struct Growth {
     let form: StoredMetric.Form
     /// The scrape interval in milliseconds.
     let interval: Int64
-    /// Whether the first value counts; see ``Births``.
+    /// Whether the series' first value counts as new events; see ``Births``.
     let isBorn: Bool
     /// The fraction of the first value that counts if ``isBorn`` is set.
     private let newShare: Double
@@ -36,21 +36,23 @@ struct Growth {
     /// Whether a reset is unclear because no other series shows that the target was scraped.
     private(set) var hasVanishedTarget = false
     private var hiddenResets: HiddenResets?
-    /// The fraction of the counter's events that counts in each cell; nil if all events count.
+    /// For each time interval in `cells`, the fraction of the counter's events that is counted; nil if all events are
+    /// counted.
     var shares: (cells: Slots, values: [Double])?
-    /// Later samples are ignored.
+    /// The time in milliseconds after which samples are ignored.
     var end = Int64.max
     /// The timestamps of the samples whose increase is not counted in full, because the target was not scraped before
     /// them.
     ///
     /// The first samples of a tenant are not listed, because nobody expects counts from before them.
     private(set) var omissions: [Int64] = []
-    /// The times of the first samples after deleted ones.
+    /// The timestamp of the first sample after each run of deleted samples.
     ///
-    /// Their increase does not count: it belongs to the deleted time, whose events a recording may already have.
+    /// The increase at such a sample is not counted. It happened during the deleted time, and a ``Recording`` may
+    /// already contain the events of that time.
     let afterDeletions: Set<Int64>
 
-    /// - Parameter part: The part of the instrument that `life` describes.
+    /// - Parameter part: The index of the ``Instrument/Part`` that `life` describes.
     init(
         _ form: StoredMetric.Form,
         of life: Lifetime,
@@ -93,7 +95,8 @@ struct Growth {
         return (unclearResets + missing).filter(TimeRange(after: slots.range).contains)
     }
 
-    /// Whether ``end`` lies within `slots` and falls among samples that a block summary omits and that contain events.
+    /// Whether ``end`` lies within `slots` and falls into a run of samples that a block summary omits and during which
+    /// the counter changed.
     func endsAmongOmittedSamples(of reading: CounterReading, in slots: Slots) -> Bool {
         guard end < slots.range.upperBound, end > slots.range.lowerBound else { return false }
         let points = reading.points

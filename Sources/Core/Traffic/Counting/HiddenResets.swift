@@ -1,8 +1,9 @@
 internal import MetricsModel
 
-/// Compares the series of one target to find resets after which a counter is not lower than before.
+/// Compares the series of one target to find counter resets that do not show as a decrease.
 ///
-/// Such resets are common for rare events: a series has the value 1, expires or is lost in a restart, and returns with 1.
+/// Such resets are common for rare events: a series has the value 1, expires or is lost in a restart, and returns with
+/// 1.
 struct HiddenResets {
     static let warning: ByteString =
         "Some counters may have been reset without falling, for example by a restart or an expiry, so the counts may be too high or too low."
@@ -74,7 +75,8 @@ struct HiddenResets {
             || scraped.length(within: gap.span) > 0
     }
 
-    /// The times at which a low counter does not fall although another counter of the target does.
+    /// The times at which this counter may have been reset unnoticed: its value is low and does not fall, although
+    /// another counter of the target falls.
     func missingDecreases(in points: [CounterReading.Point]) -> [Int64] {
         guard !resetTimes.isEmpty else { return [] }
         return zip(points, points.dropFirst()).filter { before, after in

@@ -15,7 +15,7 @@ struct Instrument: Sendable {
 
     let source: any SeriesSource
     let labels: Labels
-    /// Sorted by ascending bound, so the last part counts all events.
+    /// The parts in ascending order of their bounds, so the last part counts all events.
     private(set) var parts: [Part] = []
 
     /// The labels that identify the scraped process.

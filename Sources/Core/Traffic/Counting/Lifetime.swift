@@ -3,7 +3,7 @@ internal import PromQL
 
 /// The time spans in which an instrument has samples, with its first and last values.
 struct Lifetime {
-    /// Two consecutive samples with a pause, a staleness marker or a reset between them.
+    /// Two consecutive samples with a long gap, a staleness marker or a reset between them.
     struct Interruption {
         let span: ClosedRange<Int64>
         let before: Double
@@ -13,7 +13,7 @@ struct Lifetime {
         /// Whether it is longer than ``CounterReading/longestPause``.
         let isLong: Bool
         let hasMarker: Bool
-        /// Whether the start timestamp of the second sample lies between the two.
+        /// Whether the second sample has a new start timestamp that lies between the times of the two samples.
         let hasNewStart: Bool
         /// Whether the counter is known to have increased at the last sample before the interruption.
         let wasGrowing: Bool
@@ -26,7 +26,8 @@ struct Lifetime {
     /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
     private(set) var interruptions: [Interruption] = []
-    /// The gaps in which samples were deleted; the first one may end with the first sample.
+    /// The gaps between samples in which other samples were deleted; the first gap may instead lie before the first
+    /// sample.
     private(set) var deletedGaps: [ClosedRange<Int64>] = []
     /// The spans between two samples in which a scrape is missing; empty until ``findPauses(in:_:)`` is called.
     private(set) var pauses = Coverage()
@@ -44,7 +45,7 @@ struct Lifetime {
     /// The bytes of memory charged for each run and interruption, including the per-target data derived from them.
     private static let size = (run: 64, interruption: 160)
 
-    /// - Parameter deleted: The times from which samples of the instrument were deleted.
+    /// - Parameter deleted: The time spans in which samples of the instrument were deleted.
     init?(
         _ reading: CounterReading,
         deleted: Coverage = Coverage(),

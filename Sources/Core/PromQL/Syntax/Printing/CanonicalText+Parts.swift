@@ -40,7 +40,7 @@ extension CanonicalText {
         case 0: return ""
         case Int64.min / 1_000_000:
             // `offset NaN` becomes `Int64.min` nanoseconds. Negating `Int64.min` in 64 bits gives the same negative
-            // value, so this offset is printed without being negated.
+            // value, so unlike other negative offsets, this offset is printed without being negated.
             return " offset -" + DurationText.text(milliseconds: shift.offset)
         case ..<0: return " offset -" + DurationText.text(milliseconds: -shift.offset)
         default: return " offset " + DurationText.text(milliseconds: shift.offset)

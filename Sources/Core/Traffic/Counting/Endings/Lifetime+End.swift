@@ -2,7 +2,8 @@ internal import MetricsModel
 
 /// Describes the end of a series, for a comparison with the series that continue.
 extension Lifetime {
-    /// The minimum time in milliseconds without events before the last sample of a series that has expired.
+    /// The minimum time in milliseconds between the last event and the last sample of a series that its sender removed
+    /// for being idle.
     ///
     /// Senders remove a series only after it has been idle for five minutes or more.
     private static let shortestExpiry = 4 * Slots.minute
@@ -15,9 +16,10 @@ extension Lifetime {
     /// Some OpenTelemetry SDKs read the clock again for each metric of an export.
     var timeTolerance: Int64 { min(1000, margin / 2) }
 
-    /// Whether the last event is too close to the last sample for the series to have expired.
+    /// Whether the last event is so close to the last sample that the sender cannot have removed the series for being
+    /// idle.
     ///
-    /// - Parameter interval: The scrape interval of the target.
+    /// - Parameter interval: The scrape interval of the target in milliseconds.
     func isBusyAtEnd(interval: Int64, _ times: CountingTimes) -> Bool {
         // The first sample that was read counts as an event only if the series is new, and not if it merely continues
         // from before the range that was read.
@@ -27,8 +29,9 @@ extension Lifetime {
 
     /// Moves the start of `span`, which is the time of a scrape, forward to shortly before the next scrape.
     ///
-    /// The result is the time for which missing samples cause a warning. It must not reach into the hour before those
-    /// samples: that hour is not recorded again when they arrive, so it would keep the warning.
+    /// The result is the time span for which missing samples cause a warning. This span must not reach back into the
+    /// hour before the missing samples. That hour is not recorded again when the samples arrive, so its warning would
+    /// never be removed.
     func scrapes(in span: ClosedRange<Int64>) -> ClosedRange<Int64> {
         min(span.lowerBound + (interval ?? 0) * 9 / 10, span.upperBound - 1)...span.upperBound
     }

@@ -1,7 +1,8 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Tells how a group of series continued when another series ended; each look-up takes logarithmic time.
+/// Answers whether and how far a group of series continued after some other series ended; each look-up takes
+/// logarithmic time.
 struct SiblingSeries {
     /// The latest times up to which some series of the group continue without a restart.
     struct Reach {
@@ -11,14 +12,16 @@ struct SiblingSeries {
     }
 
     private let restarts: Coverage
-    /// The gaps with a staleness marker after which a series has returned.
+    /// The gaps that contain a staleness marker but after which the series continued; they are taken for failed
+    /// scrapes.
     private let failedScrapes: Coverage
     /// The times at which a series begins or restarts, ascending.
     ///
     /// Each entry has the latest ``Reach`` among all runs of samples that begin at or before its time.
     private var starts: [(time: Int64, reach: Reach)] = []
 
-    /// - Parameter series: Each lifetime with the time after which its samples are ignored.
+    /// - Parameter series: The lifetime of each series in the group, with the time (`end`) after which its samples are
+    ///   ignored.
     init(_ series: [(life: Lifetime, end: Int64)], in memory: MemoryAccount) throws {
         try memory.charge(series.reduce(128) { $0 + 96 * (1 + $1.life.interruptions.count) })
         let interruptions = series.lazy.flatMap(\.life.interruptions)
@@ -48,9 +51,10 @@ struct SiblingSeries {
         restarts.contains(life.span.upperBound + life.timeTolerance)
     }
 
-    /// Whether the sender has declared the end of `life`.
+    /// Whether a staleness marker shows that the sender has removed the series that `life` describes.
     ///
-    /// A failed scrape gives staleness markers to all series of a target, so such a marker does not declare an end.
+    /// A failed scrape gives staleness markers to all series of a target, so a marker from a failed scrape does not
+    /// count.
     func hasDeclaredEnd(_ life: Lifetime) -> Bool {
         life.endsWithMarker && !failedScrapes.contains(life.span.upperBound + life.timeTolerance)
     }

@@ -1,9 +1,11 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Finds busy counters whose samples stop while the other series of their process continue.
+/// Finds counters that were still increasing when their samples stopped, although the other series of their process
+/// continue.
 ///
-/// This happens if some shards of a sender are behind. The events of such a counter are missing until it catches up.
+/// This happens if some remote write shards of a sender are behind. The events of such a counter are missing until its
+/// shard catches up.
 struct StalledSeries {
     /// The targets whose counters have all stopped without a staleness marker; only `up` shows whether they still run.
     private(set) var silentTargets: Set<Labels> = []
@@ -19,7 +21,8 @@ struct StalledSeries {
         (self.births, self.times, self.memory) = (births, times, memory)
     }
 
-    /// The counted times for which a counter lacks samples; nil if it is complete, or if something explains its end.
+    /// The part of the counted time range for which a counter lacks samples; nil if no samples are missing, or if
+    /// something such as a restart explains why they end.
     mutating func missingTimes(of life: Lifetime, on target: Labels) throws -> ClosedRange<Int64>? {
         let (end, interval) = (life.span.upperBound, births.interval(of: target))
         let usual =
