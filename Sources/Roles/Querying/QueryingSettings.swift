@@ -41,7 +41,7 @@ public struct QueryingSettings: Sendable {
     public var maximumParked = 0
     /// Where the queries of a tenant run, so that they do not hold up other tenants; nil for the default executor.
     public var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
-    /// The process's record of how much each tenant uses, which ``executors`` also add to; if nil, the querier creates
+    /// The process's record of each tenant's compute time, which ``executors`` also add to; if nil, the querier creates
     /// one.
     package var use: TenantUse?
     /// The memory ledger of the process; if nil, the querier creates a separate ledger.

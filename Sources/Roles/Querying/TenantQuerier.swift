@@ -8,7 +8,7 @@ public struct TenantQuerier: ExpressionEvaluator {
     private let querier: Querier
     private let limits: LimitsTable
 
-    /// A warning that only queries of rules get.
+    /// The warning for a rule that records raw delta samples; queries of clients never get it.
     static let recordedDeltas =
         "the rule records single deltas, whose rate is not their growth; record rate or increase of the selector"
 

@@ -6,7 +6,7 @@ public struct TenantSet: Sendable, Equatable {
     public let tenants: [TenantID]
     /// Only series that match all of these are read; empty if the query may read all.
     public let visible: [LabelMatcher]
-    /// The tenant of a rule that names its source tenants; nil for any other query.
+    /// For the query of a rule with `source_tenants`, the tenant that owns the rule; nil for any other query.
     package internal(set) var ruleTenant: TenantID?
     /// Whether the tenants were selected by a pattern; results then have the tenant label even if only one tenant
     /// matches.
@@ -58,9 +58,10 @@ public struct TenantSet: Sendable, Equatable {
     /// The tenants that the query belongs to: whoever has access to all of them may see its text, and cancel it.
     package var owners: [TenantID] { ruleTenant.map { [$0] } ?? tenants }
 
-    /// The tenants that match the matchers on ``label``, and all other matchers for their series.
+    /// Splits a selector into the tenants that satisfy its matchers on ``label``, and the matchers to apply to their
+    /// series.
     ///
-    /// Every read of series goes through here, so that none of them skips ``visible``.
+    /// Every read of series goes through this method, so that the matchers in ``visible`` are always added.
     func pruned(
         _ matchers: [LabelMatcher]
     ) -> (tenants: [TenantID], matchers: [LabelMatcher]) {

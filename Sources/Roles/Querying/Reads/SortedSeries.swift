@@ -6,7 +6,7 @@ internal import PromQL
 /// Merges sorted runs of series.
 struct SortedSeries {
     private var runs: [SeriesRun.Reader] = []
-    /// Indices of the runs that have series left, by the labels of the next one.
+    /// The indices of the runs that have series left, sorted by the labels of each run's next series.
     private var order: [Int] = []
     /// Accounts for the runs.
     private let memory: MemoryAccount

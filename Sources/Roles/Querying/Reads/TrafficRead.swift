@@ -11,7 +11,7 @@ struct TrafficRead: TrafficStorage {
     /// The fetch options; nil to use `read.fetchOptions`.
     var options: TenantSelection.Options?
 
-    /// The current time, but for a rule no later than its query time.
+    /// The current time, or for a rule the earlier of the current time and the rule's query time.
     ///
     /// A rule's query time may be in the past, because its `query_offset` allows for senders that are late.
     var now: Int64 { read.subject.isForRule ? min(read.now, read.subject.end) : read.now }
@@ -153,9 +153,9 @@ struct CountedTraffic: SizedSource {
 }
 
 extension Querier {
-    /// Runs work that counts traffic as one request of the tenants.
+    /// Runs work that counts service traffic, treating all its reads as one request of the tenants.
     ///
-    /// - Parameter purpose: What lists and logs show in place of a query.
+    /// - Parameter purpose: The text that query lists and logs show in place of a query.
     package func readTraffic<Value: Sendable>(
         of tenants: TenantSet,
         in range: TimeRange,

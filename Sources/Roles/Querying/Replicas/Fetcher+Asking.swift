@@ -28,7 +28,7 @@ extension Fetcher {
     struct Asked<Answer> {
         var answer: Answer
         var isWhole: Bool
-        /// The names of the ingesters, if all have answered and none has flushed lately; see ``CatalogCache``.
+        /// The names of the ingesters, for ``CatalogCache``; nil if any of them did not answer or has flushed recently.
         var unflushed: [String]?
 
         func map<Other>(_ change: (Answer) throws -> Other) rethrows -> Asked<Other> {
@@ -39,9 +39,10 @@ extension Fetcher {
     /// The maximum number of rounds of requests; a round is repeated if an ingester is missing and others have joined.
     private static let maximumRounds = 4
 
-    /// Asks the ingesters of a tenant, and asks again if some did not answer and others have joined.
+    /// Asks the ingesters of a tenant, and asks again if some did not answer and others have joined the ring meanwhile.
     ///
-    /// A missing ingester is tolerated only because other replicas have its samples, and these may have just joined.
+    /// A missing ingester is tolerated only because other replicas have its samples. One of these replicas may have
+    /// just joined, and so was not asked.
     func withReaders<Answer>(
         of tenant: TenantID,
         _ ask: (ReadSet) async throws -> Asked<Answer>

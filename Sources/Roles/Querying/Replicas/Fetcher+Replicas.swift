@@ -6,7 +6,7 @@ internal import PromQL
 extension Fetcher {
     private typealias Answers = [Int: ReplicaReads.Answer]
 
-    /// The maximum number of series that one call requests by fingerprint.
+    /// The maximum number of series that are requested by fingerprint in one call to an ingester.
     private static let maximumNamed = 1 << 16
 
     /// Fetches series from some ingesters and digests from the others, then fetches the series whose digests differ.
@@ -26,7 +26,7 @@ extension Fetcher {
         return asked
     }
 
-    /// The series of the only ingester; nil if it does not support this call.
+    /// Reads the series when there is only one ingester to ask; nil if that ingester does not support this call.
     ///
     /// - Parameter memory: Accounts for the result.
     func readAlone(
@@ -51,7 +51,7 @@ extension Fetcher {
         return asked
     }
 
-    /// The pieces of each ingester that answers; nil if one does not support this call.
+    /// Collects the response pieces of each ingester that answers; nil if any ingester does not support this call.
     func readAll(
         _ read: ReplicaRead,
         _ readers: ReadSet,
@@ -124,7 +124,7 @@ extension Fetcher {
         return asked(SeriesPages(PackedSeries.merge(sent.series.pages, later)), readers, answers)
     }
 
-    /// Fetches series by their fingerprints; members from which none are needed return at once.
+    /// Fetches the wanted series from each member by fingerprint; members with no wanted series are not contacted.
     private func fetch(
         _ wanted: [Int: [Fingerprint]],
         _ read: @escaping @Sendable (ReplicaRead.Detail) -> ReplicaRead,
@@ -143,7 +143,7 @@ extension Fetcher {
         }.answers
     }
 
-    /// Asks all members, and waits longer for those that send series.
+    /// Asks all members, and waits longer for those that send series than for those that send only digests.
     private func ask(
         _ readers: ReadSet,
         sending: Set<Int>,

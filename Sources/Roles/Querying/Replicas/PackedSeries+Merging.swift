@@ -21,9 +21,9 @@ extension PackedSeries {
         return kept
     }
 
-    /// The pages of two rounds, without the chunks that came twice.
+    /// Combines the pages from two rounds of fetching, without the chunks that were received twice.
     ///
-    /// This only saves memory, and lets limits count each sample once: duplicates do not change a result.
+    /// Duplicates do not change a result. Removing them only saves memory, and lets limits count each sample once.
     static func merge(_ first: [PackedSeries], _ later: [PackedSeries]) -> [PackedSeries] {
         var once: Set<Fingerprint> = []
         var repeated: Set<Fingerprint> = []
@@ -52,8 +52,8 @@ extension PackedSeries {
 
     /// The chunks of several items of one series, without duplicates.
     ///
-    /// Their order decides between two values for one timestamp, so the chunks are sorted independently of the order of
-    /// the items.
+    /// If two chunks have different values for one timestamp, their order decides which value wins. So the chunks are
+    /// sorted in a way that does not depend on the order of the items.
     private static func distinctChunks(
         _ items: [Item]
     ) -> [(series: PackedSeries, chunk: PackedSeries.Chunk)] {

@@ -14,13 +14,14 @@ struct ReplicaComparison {
     private var open: [(member: Int, digests: [Digest])] = []
     private var round = 0
 
-    /// The maximum number of series that are fetched from all their replicas at once, which saves a round while samples
-    /// are arriving.
+    /// If at most this many copies of series differ from the querier's, all of them are fetched in the first round.
+    ///
+    /// This saves a second round while new samples are arriving.
     private static let fewSeries = 64
 
     /// - Parameters:
     ///   - sent: The digests of the series that were received.
-    ///   - told: The digests of the other members, with the failure domain of each.
+    ///   - told: The digests from the members that sent no series, with the failure domain of each member.
     init(sent: [SeriesDigests], told: [(member: Int, domain: UInt32, digests: [SeriesDigests])]) {
         // Compare sums first: usually each failure domain has exactly the received series, so no lookup table is
         // needed.

@@ -5,13 +5,13 @@ internal import MetricsModel
 enum ReplicaCounts {
     private struct Newest {
         let time: Int64
-        /// nil for a staleness marker.
+        /// The index of the series' group; nil if the sample is a staleness marker.
         let group: Int?
     }
 
-    /// - Parameter answers: For each ingester, each of its series once.
-    /// - Returns: The groups in the order of their first fingerprints, as an aggregation of the series has them; nil if
-    ///   a series has both a value and a staleness marker at its newest time.
+    /// - Parameter answers: The response of each ingester, in which each of its series occurs once.
+    /// - Returns: The groups, sorted by their first fingerprints as in an aggregation of the series. The result is nil
+    ///   if a series has both a value and a staleness marker at its newest timestamp.
     static func groups(of answers: [[NewestSamples]]) -> [GroupCount]? {
         var groups: [(first: Fingerprint?, counted: GroupCount)] = []
         var numbers: [Labels: Int] = [:]

@@ -11,12 +11,15 @@ enum ReadAbort: Error {
     case tooLarge
 }
 
-/// Collects the pieces of the ``ReplicaRead``s for one selector, and decides how long senders are waited for.
+/// Collects the response pieces of the ``ReplicaRead``s for one selector, and decides how long to wait for senders.
+///
+/// Senders are the ingesters that send their series; the other ingesters send only digests.
 final class ReplicaReads: Sendable {
     /// The whole answer of one ingester.
     struct Answer: Sendable {
         var pieces: [ReplicaPiece] = []
-        /// The series of the pieces, counted while they were in the processor's cache.
+        /// The series of the pieces, whose samples were counted on arrival, while they were still in the processor's
+        /// cache.
         var series = SeriesPages()
         var hasFlushedLately = false
 
@@ -28,7 +31,7 @@ final class ReplicaReads: Sendable {
     }
 
     private struct State {
-        /// Why the whole read has ended.
+        /// The error that has aborted the whole read; nil if there is none.
         var failure: (any Error)?
         /// When a sender last sent series or progress, as time since the start.
         var heardAt = Duration.zero
@@ -83,7 +86,7 @@ final class ReplicaReads: Sendable {
     /// Restarts the silence timer; call it before requesting more series.
     func beginRound() { state.withLock { $0.heardAt = elapsed() } }
 
-    /// How much longer to wait for senders after the other ingesters have answered.
+    /// How much longer to wait for the ingesters that send series, after the other ingesters have answered.
     ///
     /// The wait lasts while they keep sending, up to ten times the duration of the other responses plus one second.
     func patience() -> Duration {

@@ -5,7 +5,8 @@ internal import Synchronization
 final class SenderChoice: Sendable {
     private struct State {
         var turn = 0
-        /// Until when ingesters that were slow are not chosen, as time since the start.
+        /// For each ingester that was slow, the time until which it is not chosen, measured from the creation of this
+        /// object.
         var avoided: [String: Duration] = [:]
     }
 

@@ -16,7 +16,8 @@ struct SeriesMerge {
         var last: Fingerprint?
         /// Whether the stream has ended.
         var isOver = false
-        /// Whether the merge goes on without this stream, because others waited too long for it.
+        /// Whether the merge continues without waiting for this stream, because it held up the other streams for too
+        /// long.
         var isBehind = false
 
         var head: Fingerprint? { pieces.first?.fingerprints[position] }
@@ -43,10 +44,10 @@ struct SeriesMerge {
     private var pieceBytes = 0
     /// The number of merge steps so far, which is used to detect progress; it only grows.
     private(set) var mergedCount = 0
-    /// Samples in the merged series; histograms are counted separately.
+    /// The number of float samples in the merged series.
     private(set) var floatCount = 0
     private(set) var histogramCount = 0
-    /// Errors in items that were needed, by ingester.
+    /// The errors found in damaged items that the merge needed, by the index of their ingester.
     private(set) var damage: [Int: PackedSeriesError] = [:]
     private var same: [Int] = []
 
@@ -88,7 +89,7 @@ struct SeriesMerge {
         }
         streams[stream].last = last
         streams[stream].pieces.append(piece)
-        // The stream has caught up with the others, or is ahead of them itself.
+        // With a full buffer, the stream has caught up with the others or is ahead of them, so it is no longer behind.
         if isFull(stream) { streams[stream].isBehind = false }
         pieceBytes += piece.size
     }
@@ -122,7 +123,7 @@ struct SeriesMerge {
         }
     }
 
-    /// The smallest fingerprint; nil if an ingester may still send a smaller one.
+    /// The smallest fingerprint that is not merged yet; nil if an ingester may still send a smaller one.
     private func next() -> Fingerprint? {
         var smallest: Fingerprint?
         for stream in streams {

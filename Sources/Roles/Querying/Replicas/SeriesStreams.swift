@@ -14,7 +14,7 @@ final class SeriesStreams: Sendable {
         var charged = 0
         /// Whether merged series are being given to the sorter, which may write a file meanwhile.
         var isForwarding = false
-        /// Ingesters that are ahead and wait, by index.
+        /// The continuations of the ingesters that wait because they are ahead, by the index of the ingester.
         var waiting: [Int: CheckedContinuation<Void, Never>] = [:]
         /// When the current wait without merge progress began, as time since the start.
         var waitingSince: Duration?
@@ -77,9 +77,9 @@ final class SeriesStreams: Sendable {
         }
     }
 
-    /// The merged series that were kept, also of streams that broke off, and the errors by ingester.
+    /// Returns the merged series that were not given to a sorter, and the errors by ingester.
     ///
-    /// Call it once all streams have ended.
+    /// Call it once all streams have ended. The result includes the series of streams that broke off.
     func finish(
         count: Int
     ) throws -> (merged: SeriesPages, damage: [Int: PackedSeriesError]) {
@@ -166,7 +166,8 @@ final class SeriesStreams: Sendable {
         state.waitingSince = nil
     }
 
-    /// Changes the merge, merges as far as possible, and resumes ingesters that have room again.
+    /// Applies `body` to the merge state, merges as far as possible, and resumes the ingesters that have buffer space
+    /// again.
     private func change(_ body: (inout SeriesMerge) -> Void) {
         let resumed = state.withLock { state -> [CheckedContinuation<Void, Never>] in
             let before = state.merge.mergedCount
@@ -228,7 +229,7 @@ final class SeriesStreams: Sendable {
     /// How often to check whether an ingester waits.
     private static let lookInterval = Duration.milliseconds(10)
 
-    /// The time that ingesters may still wait; nil if none waits.
+    /// How much longer the ingesters that are ahead may wait for slow ones; nil if no ingester is waiting.
     private func waitLeft(_ state: State) -> Duration? {
         guard let since = state.waitingSince else { return nil }
         let now = elapsed()

@@ -8,9 +8,11 @@ struct JoinedResult {
     private var indexByLabels: [Labels: Int]?
     private var warnings: [ByteString] = []
     private var infos: [ByteString] = []
-    /// For each subject, the latest info annotation that contains numbers; these numbers cover only some of the steps.
+    /// The latest info annotation of each kind that contains numbers, keyed by its subject.
+    ///
+    /// The numbers cover only some of the steps.
     private var infosWithNumbers: [ByteString: String] = [:]
-    /// Whether parts have different infos.
+    /// Whether the parts have different info annotations.
     private var infosDiffer = false
     /// Whether some part has info annotations that are known to come from steps of this query.
     private var hasOwnInfos = false
@@ -20,7 +22,7 @@ struct JoinedResult {
     /// The approximate number of bytes of all series.
     private var size = 0
 
-    /// Checks the number of points, and charges for them.
+    /// Checks the number of points against the limit, and charges their memory.
     ///
     /// - Parameter memory: An account for this result alone.
     @inline(never)  // Swift 6.3 crashes when it optimises both errors inside an async function.
@@ -41,9 +43,10 @@ struct JoinedResult {
         if case .matrix(let part) = result.value { add(part) }
     }
 
-    /// Adds the cached result of a later part; nothing was read for it.
+    /// Adds the cached result of a later part, which adds nothing to the statistics because no samples were read for
+    /// it.
     ///
-    /// - Parameter steps: The steps of the query.
+    /// - Parameter steps: The first and the last step of the whole query.
     mutating func add(_ result: PartialResult, within steps: ClosedRange<Int64>) {
         add(infos: result.infos, areOwn: steps.contains(result.evaluated))
         add(result.series)

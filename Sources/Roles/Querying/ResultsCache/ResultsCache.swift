@@ -4,9 +4,10 @@ internal import PromQL
 internal import Scheduling
 internal import Telemetry
 
-/// Keeps the results of range queries for pieces of time.
+/// Caches the results of range queries, in pieces that each cover a span of steps.
 ///
-/// The version of the samples is part of the key, so a late sample, a merge or a processed deletion is seen at once.
+/// The version of the samples is part of the key. So a late sample, a merge of blocks or a processed deletion takes
+/// effect at once.
 struct ResultsCache: Sendable {
     /// Everything that the result of a piece depends on, apart from settings that are fixed while the process runs.
     struct Key: Hashable, Sendable {
@@ -32,7 +33,7 @@ struct ResultsCache: Sendable {
     }
 
     private let cache: ShardedCache<Key, PartialResult>
-    /// The maximum number of bytes for the results of one query, so that many queries have room.
+    /// The maximum number of bytes that are cached of one query's result, so that the cache has room for many queries.
     private let maximumSize: Int
 
     /// - Parameter size: The maximum number of bytes of all results.
@@ -78,10 +79,10 @@ struct PartialResult: Sendable {
     var series: [QueryResult.ResultSeries]
     var infos: [String]
     var steps: ClosedRange<Int64>
-    /// The steps to which the infos belong: all that were evaluated at once.
+    /// The steps that were evaluated together with this result; its info annotations may come from any of them.
     var evaluated: ClosedRange<Int64>
 
-    /// The result for fewer steps.
+    /// The part of this result that lies within the given steps.
     func part(_ steps: ClosedRange<Int64>) -> PartialResult {
         guard steps != self.steps else { return self }
         return PartialResult(
@@ -122,7 +123,7 @@ extension QueryResult.ResultSeries {
 }
 
 extension [Int64] {
-    /// The indexes of the times in a range; all times are ascending.
+    /// The indexes of the timestamps that lie in a range; the timestamps must be in ascending order.
     fileprivate func indexes(in range: ClosedRange<Int64>) -> Range<Int> {
         let first = partitioningIndex { $0 >= range.lowerBound }
         return first..<Swift.max(first, partitioningIndex { $0 > range.upperBound })

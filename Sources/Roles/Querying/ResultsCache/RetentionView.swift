@@ -19,7 +19,8 @@ struct RetentionView {
         cutoffs = selectors.map { retention.cutoffs(of: tenant, matching: $0, from: .min) }
     }
 
-    /// ``ResultsCache/Key/expired`` for the samples of a range; nil if their result must not be cached.
+    /// The value of ``ResultsCache/Key/expired`` for a result that reads the samples in `range`; nil if it must not be
+    /// cached.
     func expired(in range: TimeRange) -> [Int64]? {
         guard range.start >= oldest else { return nil }
         let start = max(range.start, .min + Self.margin) - Self.margin

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// What the samples of a tenant depend on: blocks, changes in the memory of ingesters, and deletions.
+/// Identifies the current state of a tenant's samples by their blocks, the changes in ingesters, and the deletions.
 struct SampleVersion {
     /// The version of the samples in one time range.
     ///
@@ -10,13 +10,13 @@ struct SampleVersion {
         let blocks: [BlockID]
         /// The latest change in each ingester; see ``SampleChange/number``.
         let changes: [UInt64]
-        /// The tenant's newest deletion; 0 if there is none.
+        /// The number of the tenant's newest deletion; 0 if there is none.
         let deletion: Int64
     }
 
     private let blocks: [BlockRecord]
     private let deletions: [SeriesDeletion]
-    /// The changes in each ingester, the latest last.
+    /// For each ingester, the changes to its samples, oldest first.
     private let changes: [[SampleChange]]
 
     init(blocks: [BlockRecord], deletions: [SeriesDeletion], changes: [[SampleChange]]) {
@@ -25,7 +25,10 @@ struct SampleVersion {
         self.changes = changes
     }
 
-    /// The version of a range; nil if it will probably change soon, or if samples may disappear without changing it.
+    /// The version of the samples in a time range, or nil if results for that range should not be cached.
+    ///
+    /// It is nil if the version will probably change soon, or if a pending deletion may hide samples without changing
+    /// the version.
     func part(_ range: TimeRange) -> Part? {
         // The range that received the latest samples will probably receive more, so it is not cached.
         let isGrowing = changes.contains { $0.count > 1 && $0.last?.range.overlaps(range) == true }
@@ -59,7 +62,7 @@ extension Fetcher {
                 changes: changes.answer
             )
         } catch {
-            // The query itself reports the error.
+            // Ignore the error, because running the query will report it.
             return nil
         }
     }

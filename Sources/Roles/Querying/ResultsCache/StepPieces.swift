@@ -1,11 +1,12 @@
-/// The steps of a range query, split into pieces that each end at a multiple of a duration, inclusive.
+/// The steps of a range query, split into pieces at the multiples of a duration.
 ///
-/// A step reads the samples before it, so the step at midnight belongs to the day that ends there.
+/// A step that falls on such a boundary belongs to the earlier piece, because a step reads the samples before it. For
+/// example, the step at midnight belongs to the day that ends there.
 struct StepPieces: Sendable, Equatable {
     struct Piece: Sendable, Equatable {
         /// The first and the last step of the query in this piece, in milliseconds.
         var steps: ClosedRange<Int64>
-        /// The first and the last step of a query that covers the whole piece.
+        /// The first and the last step that the query would have in this piece if its range covered the whole piece.
         var whole: ClosedRange<Int64>
 
         var isWhole: Bool { steps == whole }
@@ -30,8 +31,9 @@ struct StepPieces: Sendable, Equatable {
     ///
     /// Their duration depends only on the length of the range, so a query whose range has moved has the same pieces.
     static func cached(start: Int64, end: Int64, step: Int64) -> StepPieces? {
-        // Unaligned steps differ in each request, so their results would never be reused. Grafana aligns the steps to
-        // the local day, and time zones differ by quarters of an hour.
+        // Do not cache unaligned steps: they differ in each request, so their results would never be reused. Allow an
+        // offset of a multiple of 15 minutes, because Grafana aligns steps to the local day, and time zones differ by
+        // such multiples.
         guard start % step % (15 * minute) == 0 else { return nil }
         let durations = [5, 15, 30, 60, 120, 240, 480, 720].map { $0 * minute }
         // The subtraction overflows only for times that the initializer rejects.
@@ -72,7 +74,10 @@ struct StepPieces: Sendable, Equatable {
         return (duration + day - 1) / day
     }
 
-    /// Nil if no piece is whole, if a piece has a single step, if there are too many pieces, or if the range is too short.
+    /// Splits the steps into pieces of `duration`, or returns nil if that is not worthwhile.
+    ///
+    /// That is the case if no piece would be whole, if a piece would have a single step, if there would be too many
+    /// pieces, or if the range is shorter than `shortest`.
     ///
     /// - Precondition: `step` is positive.
     private init?(start: Int64, end: Int64, step: Int64, duration: Int64, shortest: Int64) {

@@ -50,7 +50,7 @@ extension Fetcher {
             ? cutoffs : nil
     }
 
-    /// The blocks that are past a cutoff, and that compaction has not marked as free of expired series.
+    /// The blocks that start before a retention cutoff, and that compaction has not marked as free of expired series.
     func mayHaveExpiredSeries(
         _ blocks: [BlockRecord],
         _ request: SelectRequest

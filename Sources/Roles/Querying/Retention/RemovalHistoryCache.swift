@@ -2,7 +2,10 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Scheduling
 
-/// Caches what the store knows about past removals of a tenant's series, apart from its own deletion requests.
+/// Caches what the store knows about past removals of a tenant's series by earlier retention policies and recovered
+/// deletions.
+///
+/// The tenant's ordinary deletion requests are not included.
 final class RemovalHistoryCache: Sendable {
     struct History: Equatable {
         /// The policies that have removed series, and that are no longer in force.
@@ -14,7 +17,8 @@ final class RemovalHistoryCache: Sendable {
 
     private struct Entry {
         let expiry: Duration
-        /// The digest of the policy that was in force at the read; a change invalidates the entry.
+        /// The digest of the retention policy that was in force when the entry was read; a new policy invalidates the
+        /// entry.
         let current: Int64?
         let history: History
     }

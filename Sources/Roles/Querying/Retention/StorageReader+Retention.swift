@@ -10,11 +10,11 @@ package struct RetentionPreview: Sendable {
         /// Series that lose samples.
         package var seriesCount = 0
         package var sampleCount = 0
-        /// The size in bytes, estimated from these samples' share of each metric.
+        /// The size in bytes of the removed samples, estimated from their share of each metric's samples.
         package var size = 0
     }
 
-    /// The loss for each rule, followed by the loss for all other series.
+    /// What each retention rule would remove, followed by what would be removed from the series that match no rule.
     package var losses: [Loss]
     /// Whether there were too many series to count them all.
     package var hasMoreSeries = false
@@ -22,12 +22,13 @@ package struct RetentionPreview: Sendable {
     package var storedSize = 0
 }
 
-/// A change of retention that hides samples, and does not remove them yet.
+/// A change of retention that already hides samples from queries, but does not remove them from blocks yet.
 package struct PendingRetention: Sendable {
     /// The earlier policies that still keep the samples; never empty.
     package let earlier: [RetentionHistory.Earlier]
-    /// Whether a compactor has seen the change; otherwise its delay has not begun, and the times are the earliest
-    /// possible.
+    /// Whether a compactor has seen the change.
+    ///
+    /// If not, the delay before the removal has not begun, and the times in ``earlier`` are the earliest possible ones.
     package let isRecorded: Bool
 }
 
@@ -166,7 +167,7 @@ extension StorageReader {
     }
 }
 
-/// The losses so far.
+/// Adds up the series, samples and bytes that the retention policy would remove.
 private struct LossTally {
     let cutoffs: RetentionCutoffs
     private let maximumSeries: Int

@@ -13,12 +13,12 @@ final class DeadlineWatch: Sendable {
     private struct State {
         var nextID = 0
         var queries: [Int: Query] = [:]
-        /// When the task that waits for the first deadline wakes; nil if there is none.
+        /// The time at which the task that waits for the first deadline wakes up; nil if there is no such task.
         var wake: Duration?
         var sleeper: Task<Void, Never>?
     }
 
-    /// Times are durations since the watch was made.
+    /// Returns the time that has passed since the watch was created; all times of the watch are measured this way.
     private let now: @Sendable () -> Duration
     private let waitUntil: @Sendable (Duration) async throws -> Void
     private let executor: (any TaskExecutor)?
@@ -34,7 +34,7 @@ final class DeadlineWatch: Sendable {
 
     deinit { state.withLock { $0.sleeper }?.cancel() }
 
-    /// A deadline on the clock of this watch; it ends its query only after ``add(_:end:)``.
+    /// Creates a deadline on the clock of this watch; the watch enforces it only after it is passed to ``add(_:end:)``.
     func deadline(after timeout: Duration) -> QueryDeadline {
         QueryDeadline(timeout: timeout, now: now)
     }

@@ -44,7 +44,7 @@ final class QueryDeadline: Sendable {
         return hasExpired
     }
 
-    /// Whether the query was cancelled, or was found to be at its time limit; it reads no clock.
+    /// Whether the query was cancelled or is already known to have timed out; this does not read the clock.
     var wasToldToEnd: Bool { wasCancelled || hasExpired }
 
     /// - Throws: ``QueryError`` if the query has to end.

@@ -10,7 +10,7 @@ public struct QuerySubject: Sendable {
     public let tenants: TenantSet
     /// The expression, or the selectors.
     public let text: String
-    /// The first and the last step, or the range that is read.
+    /// The first step or the start of the time range that is read; `end` is the last step or the end of that range.
     public let start: Int64
     public let end: Int64
     /// The step, in milliseconds like all times in this type; 0 if the request has no steps.

@@ -32,15 +32,18 @@ final class ReadGate: Sendable {
     private let queryLimiter: ConcurrencyLimiter
     /// Limits concurrent rule queries separately from client queries, so that neither kind waits for the other.
     private let ruleLimiter: ConcurrencyLimiter
-    /// A separate limiter for parts from other queriers, whose own queries may be waiting for this querier.
+    /// A separate limiter for the query parts that other queriers send.
+    ///
+    /// They must not wait behind this querier's own queries, which may in turn be waiting for those queriers.
     private let partLimiter: ConcurrencyLimiter
     private let scheduler: Scheduler
     private let deadlines: DeadlineWatch
 
     /// How long work on a response may continue even if memory is short.
     private static let shortWork = Duration.milliseconds(10)
-    /// The maximum number of attempts per request; two are not enough, because earlier responses may still hold memory
-    /// during the second.
+    /// The maximum number of attempts per request.
+    ///
+    /// Two are not enough, because earlier responses may still hold memory during the second attempt.
     private static let maximumAttempts = 4
     /// Whether the request is being retried because its response did not fit in memory.
     @TaskLocal private static var isRepeated = false
@@ -93,9 +96,9 @@ final class ReadGate: Sendable {
     /// such as the panels of a dashboard, the aborted requests are retried one at a time.
     ///
     /// - Parameters:
-    ///   - timeout: Milliseconds; it can only shorten the time limit of the settings.
+    ///   - timeout: The time limit in milliseconds; it can only shorten the time limit of the settings.
     ///   - partial: If given, the answer may lack samples of ingesters that do not answer.
-    ///   - isRepeatable: False if the body has effects other than its result.
+    ///   - isRepeatable: Whether the request may be retried; pass false if the body has side effects.
     func run<Value: Sendable>(
         _ subject: QuerySubject,
         timeout: Int64? = nil,
@@ -151,7 +154,7 @@ final class ReadGate: Sendable {
         return [doubt].compactMap(\.self) + losses
     }
 
-    /// Runs work that reads no series in the time slices of a tenant; see ``Querier/compute(for:_:)``.
+    /// Runs work in the time slices of a tenant, for work that reads no series; see ``Querier/compute(for:_:)``.
     func compute<Value: Sendable>(
         for tenant: TenantID,
         isForRule: Bool,

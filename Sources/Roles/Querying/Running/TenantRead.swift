@@ -4,10 +4,11 @@ internal import PromQL
 internal import Scheduling
 internal import Synchronization
 
-/// One request to the querier, with all restrictions that apply to it; every read of series goes through one.
+/// One request to the querier, with all restrictions that apply to it; every read of series goes through such an
+/// object.
 ///
-/// It owns the tenants, the selector of their token, retention, deletions, known losses, memory and the deadline. The
-/// ``ReadGate`` creates it, and ``selections(_:in:)`` gives access to ingesters and blocks.
+/// It holds the tenants, the selector of the access token, retention, deletions, known losses, memory and the deadline.
+/// The ``ReadGate`` creates it, and ``selections(_:in:)`` gives access to ingesters and blocks.
 final class TenantRead: Sendable {
     let subject: QuerySubject
     let deadline: QueryDeadline
@@ -56,7 +57,8 @@ final class TenantRead: Sendable {
         return selections(matchers, in: range, fetcher)
     }
 
-    /// The selections for a lookup outside the range that the answer is about.
+    /// The selections for an auxiliary lookup outside the answer's time range, which causes no warnings about lost
+    /// data.
     func selectionsWithoutLossWarnings(
         _ matchers: [LabelMatcher],
         in range: TimeRange
@@ -104,7 +106,7 @@ final class TenantRead: Sendable {
         }
     }
 
-    /// Notes time ranges that the answer depends on, for its ``takeWarnings()``.
+    /// Records time ranges that the answer depends on, so that ``takeWarnings()`` reports data losses in them.
     func note(_ more: [TimeRange]) {
         ranges.withLock { ranges in
             for range in more
@@ -117,7 +119,8 @@ final class TenantRead: Sendable {
     /// Returns the warnings about data that the result may lack; call it after the fetch.
     func takeWarnings() async -> [String] {
         let ranges = ranges.withLock { exchange(&$0, with: []) }
-        // A part gets no warnings, because the querier that requested it adds those of the whole query.
+        // A part of another querier's query gets no warnings, because that querier adds the warnings for the whole
+        // query.
         guard !ranges.isEmpty, subject.measured != .part else { return [] }
         return lookbackWarnings(for: ranges) + (await warnings(in: ranges))
     }
@@ -153,7 +156,7 @@ final class TenantRead: Sendable {
     /// Refuses a request or slows it down, according to its tenants' `query_rejection` rules; requests without a
     /// `ruleKind` are exempt.
     ///
-    /// - Parameter range: The time range of all samples; nil if it reads none.
+    /// - Parameter range: The time range of all samples that the request reads; nil if it reads none.
     func applyRejections(reading range: TimeRange?) throws {
         guard let kind = subject.ruleKind else { return }
         let rejections = subject.tenants.tenants
@@ -209,7 +212,7 @@ final class TenantRead: Sendable {
     /// The time since the request arrived.
     var age: Duration { ContinuousClock.now - asked }
 
-    /// The time of day, in milliseconds since the Unix epoch.
+    /// The current time, in milliseconds since the Unix epoch.
     var now: Int64 { gate.settings.now() }
 
     /// How long it waited for the concurrency limit; nil while it waits.
@@ -237,7 +240,7 @@ final class TenantRead: Sendable {
         try await scheduled.run(on: gate.workers, size: size, work)
     }
 
-    /// Lets other queries compute first if it is their turn; for threads of the scheduler.
+    /// Lets other queries compute first if it is their turn; call it on the scheduler's worker threads.
     ///
     /// - Throws: As ``check()`` does.
     @Sendable func giveWay() throws {

@@ -146,11 +146,12 @@ struct TenantSelection: Sendable {
     /// Calls `body` with the tenant's deletions that may have removed samples of the range, whatever they select.
     func forEachPageOfDeletions(_ body: ([SeriesDeletion]) async throws -> Void) async throws {
         try await fetcher.forEachPageOfRecoveredDeletions(request, body)
-        // Check `deletions(_:)` first, because it is cached and is complete unless the tenant has processed deletions.
+        // Check `deletions(_:)` first, because its result is cached, and is complete if the tenant has no processed
+        // deletions.
         let latest = try await fetcher.deletions(request)
         guard latest.contains(where: { $0.phase == .done }) else { return try await body(latest) }
-        // Include requests from before the last recovery even if they record no removed samples: a database restored
-        // from a backup does not know what its pending deletions removed after that backup.
+        // Include requests from before the last recovery even if they record no removed samples. A database that was
+        // restored from a backup does not know what the deletions that were pending then have removed since.
         let recoveredAt = try await fetcher.removalHistory(of: tenant)?.recoveredAt ?? 0
         try await fetcher.forEachPageOfDeletions(request) { page in
             try await body(

@@ -25,9 +25,9 @@ struct PartTaker: QuerierClient {
         }.value
     }
 
-    /// Checks that the calling querier has the same retention.
+    /// Checks that the calling querier has the same retention policies as this one.
     ///
-    /// Changes reach queriers at different times, and the caller may cache the result.
+    /// Changes of retention reach the queriers at different times, and the caller may cache the result of the part.
     private func checkRetention(of part: QueryPart) throws {
         guard part.retention != gate.settings.retention.digest(of: part.request.tenants) else {
             return

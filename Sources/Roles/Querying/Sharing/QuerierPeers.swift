@@ -46,7 +46,7 @@ package final class QuerierPeers: Sendable {
         elapsed = Fetcher.stopwatch(clock)
     }
 
-    /// - Parameter name: The name of this querier.
+    /// - Parameter name: The name of this querier, which determines its position among the peers.
     package func replace(_ peers: [Peer], beside name: String) {
         state.withLock { state in
             state.name = name
@@ -56,9 +56,10 @@ package final class QuerierPeers: Sendable {
 
     var isEmpty: Bool { state.withLock { $0.peers.isEmpty } }
 
-    /// The queriers for a query, with nil standing for this querier.
+    /// The queriers that share a query of the tenant, with nil standing for this querier.
     ///
-    /// All queriers put them in the same order, so that the same days and shards hit the same caches.
+    /// Every querier sorts this list in the same way. So the same days and shards go to the same querier, and hit its
+    /// caches.
     func team(for tenant: TenantID) -> [Peer?] {
         let now = elapsed()
         let (name, peers) = state.withLock { state in

@@ -15,7 +15,7 @@ struct QueryPart: Sendable {
 
 /// The result of a ``QueryPart``.
 struct PartResult: Sendable {
-    /// The result of a part without shards.
+    /// The result of evaluating the part's steps; nil if the part aggregates over shards instead.
     var steps: QueryResult?
     var aggregates = PartialAggregates()
     var fetched = FetchSummary()
@@ -66,7 +66,7 @@ extension QueryPart: PartCodable {
         retention = try reader.number()
     }
 
-    /// - Parameter visible: Name, operation and value of each matcher.
+    /// - Parameter visible: The matchers of ``TenantSet/visible``, as three strings each: name, operation and value.
     private static func tenants(
         _ names: [String],
         _ visible: [String],

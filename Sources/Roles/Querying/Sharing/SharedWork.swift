@@ -29,7 +29,7 @@ final class SharedWork: Sendable {
     /// The longest time that a part has taken.
     private let slowest = Mutex<Duration?>(nil)
 
-    /// nil if no other querier can take parts.
+    /// Prepares to share a query of the tenant; nil if no other querier can take parts.
     init?(of stage: ShardStage, for tenant: TenantID, concurrentParts: Int) {
         guard let peers = stage.settings.peers else { return nil }
         team = peers.team(for: tenant)
@@ -43,8 +43,8 @@ final class SharedWork: Sendable {
 
     /// Computes some steps of the query, or its aggregations over some shards.
     ///
-    /// - Parameter peer: nil for this querier.
-    /// - Throws: Only errors of this querier: what fails elsewhere is computed here.
+    /// - Parameter peer: The querier that is asked to compute the part; nil for this querier.
+    /// - Throws: Only errors of this querier, because a part that fails on a peer is computed again here.
     func compute(
         _ query: PlannedQuery,
         _ shards: SeriesShards?,

@@ -25,8 +25,9 @@ final class SizeProbe: Sendable {
         if total > limit { throw .tooLarge }
     }
 
-    /// Aborts the fetch early if its extrapolated size exceeds the limit, because everything received before an abort
-    /// is fetched again.
+    /// Aborts the fetch early if its size so far, multiplied by `factor`, exceeds the limit.
+    ///
+    /// Aborting early saves work, because everything that was received before an abort is fetched again.
     func expect(growthBy factor: Double) throws(ReadAbort) {
         let size = size.load(ordering: .relaxed)
         // Extrapolate only after an eighth of the limit, because the first series are not representative.

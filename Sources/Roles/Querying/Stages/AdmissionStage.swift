@@ -66,7 +66,7 @@ struct AdmissionStage: Sendable {
         }
     }
 
-    /// As in Prometheus, 0 and negative values mean the default.
+    /// The lookback delta of a request in milliseconds; as in Prometheus, 0 and negative values mean the default.
     private func lookbackDelta(_ request: QueryRequest) -> Int64 {
         guard let wanted = request.lookbackDelta, wanted > 0 else { return settings.lookbackDelta }
         return wanted

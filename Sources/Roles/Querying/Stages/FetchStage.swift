@@ -14,11 +14,11 @@ struct FetchStage: Sendable {
         let summary: FetchSummary
         /// Accounts for the series as long as they are in memory.
         let memory: MemoryAccount
-        /// The work of each fetch, if the query is traced.
+        /// The duration and memory of each selector's fetch, if the query is traced.
         fileprivate let times: [FetchTime]
     }
 
-    /// How long a selector took, and the account of its series.
+    /// How long the fetch of a selector took, and the memory account of its series.
     fileprivate struct FetchTime: Sendable {
         let time: Duration
         let memory: MemoryAccount
@@ -55,7 +55,8 @@ struct FetchStage: Sendable {
 
     /// Computes some steps of a query, or its aggregations over some shards.
     ///
-    /// The caller counts what was fetched, because another querier may compute the same part meanwhile.
+    /// The caller adds the fetched data to the query's totals, because another querier may compute the same part
+    /// meanwhile, and the part must count only once.
     func compute(_ query: PlannedQuery, _ shards: SeriesShards?) async throws -> PartResult {
         var query = query
         // A large query gains nothing from the catalog cache, and needs a current catalog because its result may be
@@ -99,7 +100,7 @@ struct FetchStage: Sendable {
         return result
     }
 
-    /// Adds what was fetched for some steps to the query, and checks its limits.
+    /// Adds what was fetched for some steps to the query's totals, and checks the totals against the limits.
     func count(_ fetched: FetchSummary, of query: PlannedQuery) throws {
         if fetched.lacksIngester { query.read.noteMissingIngester() }
         query.read.willRead(fetched.sampleCount)
@@ -118,8 +119,8 @@ struct FetchStage: Sendable {
         }
         let limiter = mayBeMoved == true ? bucketLimiter : limiter
         let fetch = { try await self.fetchAll(query, scope, options, memory) }
-        // Rule queries skip the limiter, because only a few run at a time. So does a traffic query, which computes
-        // between its fetches, and would hold the limiter for all that time.
+        // Rule queries skip the limiter, because only a few run at a time. Traffic queries skip it too, because they
+        // compute between their fetches and would hold the limiter for all that time.
         let found =
             request.isForRule || query.plan.countsTraffic
             ? try await fetch() : try await limiter.run(for: query.read.scheduled.tenant, fetch)

@@ -4,7 +4,8 @@ internal import PromQL
 internal import Scheduling
 internal import Synchronization
 
-/// The second stage: a range query is evaluated without the steps whose results are cached.
+/// The second stage: takes the cached steps of a range query from the results cache, and evaluates only the other
+/// steps.
 struct ResultsCacheStage: Sendable {
     private let split: SplitStage
     private let resultsCache: ResultsCache
@@ -27,7 +28,8 @@ struct ResultsCacheStage: Sendable {
         return try await split.run(query)
     }
 
-    /// Uses cached results, and caches those of the other steps; nil if that is not possible for this query.
+    /// Joins cached results with newly evaluated steps, and caches the new steps; nil if the cache cannot serve this
+    /// query.
     private func joinWithCached(_ query: PlannedQuery) async throws -> QueryResult? {
         let (request, read, memory) = (query.request, query.read, query.read.memory.part())
         let changeCount = limitChanges.count
@@ -49,14 +51,14 @@ struct ResultsCacheStage: Sendable {
                 cachedCount += Int((steps.upperBound - steps.lowerBound) / request.step) + 1
                 number += 1
             } else {
-                // Evaluate at most two ranges, one at the start and one at the end, because each may read a whole day's
-                // blocks.
+                // Evaluate at most two uncached ranges, one at the start of the query and one at its end, because each
+                // evaluation may read a whole day's blocks.
                 let isStart = number == 0
                 let next = isStart ? known.firstIndex { $0 != nil } ?? pieces.count : missingEnd
                 let steps = pieces[number].steps.lowerBound...pieces[next - 1].steps.upperBound
                 var uncached = try query.part(steps)
-                // Bypass the catalog cache if the result will be cached: it must not be older than the version in its
-                // key.
+                // Bypass the catalog cache if the result will be cached, because the result must not be based on a
+                // catalog that is older than the sample version in its key.
                 uncached.usesCatalogCache = newKeys[number..<next].allSatisfy { $0 == nil }
                 let result = try await split.run(uncached)
                 if limitChanges.count == changeCount {
@@ -103,7 +105,8 @@ struct ResultsCacheStage: Sendable {
         resultsCache.insert(part, pieces, keys)
     }
 
-    /// The cache key of each piece, or nil for a piece that cannot be cached; nil if no piece can.
+    /// The cache key of each piece, with nil for a piece that cannot be cached; the whole result is nil if no piece can
+    /// be.
     private func keys(
         of pieces: [StepPieces.Piece],
         _ query: PlannedQuery
@@ -156,6 +159,6 @@ struct ResultsCacheStage: Sendable {
 }
 
 extension LabelMatcher {
-    /// Whether it selects one metric.
+    /// Whether the matcher selects exactly one metric name.
     fileprivate var isName: Bool { name == Labels.metricName && operation == .equal }
 }

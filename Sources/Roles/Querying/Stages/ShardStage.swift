@@ -27,7 +27,9 @@ struct ShardStage: Sendable {
         return ShardedAggregations(query.plan).selectors
     }
 
-    /// Evaluates the query in shards; nil if it has to run here as a whole, which also reports its errors.
+    /// Evaluates the query in shards, or returns nil if this querier has to run it undivided.
+    ///
+    /// The result is also nil after an evaluation or memory error, which the undivided run then reports if it recurs.
     private func splitBySeries(
         _ query: PlannedQuery,
         _ selectors: Set<Int>

@@ -67,7 +67,7 @@ struct SplitStage: Sendable {
             let steps = StepPieces.days(start: start, end: end, step: step, length: length)
         else { return nil }
         let pieces = try steps.pieces.map { try query.part($0.steps) }
-        // With `@`, a selector may reach from each piece to a fixed time; such a query is not split.
+        // With the `@` modifier, each piece may have to read all the way to a fixed time. Such a query is not split.
         let longest = max(StepPieces.usualReach, 2 * reach)
         return pieces.allSatisfy { $0.reach <= longest } ? (pieces, length) : nil
     }
@@ -139,7 +139,8 @@ struct SplitStage: Sendable {
         return size
     }
 
-    /// Evaluates consecutive pieces as one, or one after the other if that fails: they may be larger than expected.
+    /// Evaluates consecutive pieces as one query, or one after the other if that fails, since they may be larger than
+    /// estimated.
     private func evaluate(together pieces: ArraySlice<PlannedQuery>) async throws -> QueryResult {
         let (first, last) = (pieces[pieces.startIndex], pieces[pieces.endIndex - 1])
         try first.read.check()

@@ -25,9 +25,9 @@ struct MetricSizes {
         neededPages = Set(borders).sorted { $0.range.lowerBound < $1.range.lowerBound }
     }
 
-    /// The bytes of each metric of the directory; their sum is the size of the block.
+    /// The size in bytes of each metric in the block's directory; the sizes add up to the size of the block.
     ///
-    /// - Parameter open: The pages of ``neededPages``.
+    /// - Parameter open: The opened pages that ``neededPages`` lists.
     func sizes(_ open: [OpenPage]) throws(BlockFormatError) -> [Int] {
         let samplePages = try samplePages(of: block.selection([]).series(in: open))
         let series = metrics.map { Double($0.seriesCount) }
@@ -51,7 +51,7 @@ struct MetricSizes {
         return Self.rounded(sizes, toSum: block.record.size)
     }
 
-    /// For each metric the pages with the samples of some series, which are in the order of the block.
+    /// For each metric, the pages with the samples of its series in `series`, which must be in the order of the block.
     private func samplePages(of series: [BlockSeries]) throws(BlockFormatError) -> [[NeededPage]] {
         var pages: [[NeededPage]] = []
         var rest = series[...]
@@ -65,8 +65,9 @@ struct MetricSizes {
         return pages
     }
 
-    /// Gives each metric the bytes between its first and last page in a section, and divides these two pages among
-    /// their metrics by weight.
+    /// Adds to each metric the bytes of a section that lie between the metric's first and last page.
+    ///
+    /// A first or last page may be shared, so its bytes are divided by weight among the metrics that use it.
     private static func add(
         _ pages: [[NeededPage]],
         in section: Range<Int>,

@@ -20,7 +20,7 @@ package struct MetricUsage: Sendable {
 
 /// Reports the storage use of tenants and metrics.
 ///
-/// A block belongs to the time of its first sample, so ranges that follow each other count it once.
+/// A block is attributed to the time of its first sample, so that consecutive time ranges count it only once.
 package struct StorageReader: Sendable {
     let gate: ReadGate
     let metricSizes: MetricSizeCache

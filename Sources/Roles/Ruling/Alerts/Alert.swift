@@ -17,10 +17,10 @@ package struct Alert: Sendable, Equatable, Codable {
     /// The value of the element; 0 for a histogram.
     package var value: Double
     package var state: State
-    /// Since when the condition holds.
+    /// The time since which the rule's condition has been true.
     package var activeAt: Int64
     package var firedAt: Int64?
-    /// Since when the condition no longer holds, while `keep_firing_for` keeps the alert firing.
+    /// The time since which the condition has been false, while `keep_firing_for` keeps the alert firing.
     package var keepFiringSince: Int64?
     package var resolvedAt: Int64?
     /// When the alert was last queued for delivery.

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Expands the labels and annotations of a rule for all elements of its result, within limits for their sum.
+/// Expands the labels and annotations of a rule for all elements of its result, with limits on the total work and size.
 ///
 /// It pauses whenever a template needs the result of a query.
 struct AlertDrafting: Sendable {
@@ -11,7 +11,7 @@ struct AlertDrafting: Sendable {
     static let maximumBytes = 512 << 20
     /// The maximum number of different queries that the templates run.
     static let maximumQueryCount = 100
-    /// The maximum number of bytes of these queries and their results.
+    /// The maximum total size in bytes of the templates' queries and their results.
     static let maximumAnswerSize = 64 << 20
 
     /// The drafts of the elements that are expanded so far.
@@ -77,7 +77,7 @@ struct AlertDrafting: Sendable {
         }
     }
 
-    /// - Returns: nil if a query is needed.
+    /// - Returns: nil if a template first needs the result of a query.
     private mutating func draft(
         _ element: SampledSeries,
         _ check: @escaping () throws -> Void
@@ -97,8 +97,8 @@ struct AlertDrafting: Sendable {
         )
     }
 
-    /// - Parameter size: The bytes of the alert so far.
-    /// - Returns: nil if a query is needed.
+    /// - Parameter size: The size in bytes of the alert's texts that were expanded so far.
+    /// - Returns: nil if a template first needs the result of a query.
     private mutating func expand(
         _ fields: [Rule.Field],
         _ size: inout Int,

@@ -30,7 +30,7 @@ package struct AlertList: Sendable, Equatable, Codable {
     ///   - limit: The maximum number of active alerts; 0 for no limit.
     ///   - room: The size limit for the texts of all alerts, including resolved ones.
     ///   - time: The evaluation time.
-    ///   - earlier: The activation times of alerts that were active elsewhere before.
+    ///   - earlier: The activation times of alerts that were already active in another group or in a Prometheus server.
     /// - Throws: If two elements have the same labels, or if there are too many or too large alerts. Nothing has
     ///   changed then.
     mutating func update(

@@ -8,7 +8,7 @@ package struct AlertNotification: Sendable, Equatable {
     package var annotations: TextMap
     package var isResolved: Bool
     package var startsAt: Int64
-    /// For a firing alert, when it ends if it is not sent again.
+    /// When the alert was resolved or, for a firing alert, when it expires unless it is sent again.
     package var endsAt: Int64
     /// The URL of the page that shows the rule's expression.
     package var generatorURL: String
@@ -19,14 +19,13 @@ package struct AlertNotification: Sendable, Equatable {
     /// The labels that identify the alert within its rule.
     var ownLabels: Labels
 
-    /// The approximate size in bytes in a queue; the link is shared by all alerts of a rule.
+    /// The approximate size in bytes in a queue, without `generatorURL`, which all alerts of a rule share.
     var size: Int {
         labels.size + annotations.size + ownLabels.key.count
             + LargeTexts.sizeOfEntry * (labels.count + annotations.count + 8)
     }
 
-    /// Identifies the alert by its labels, with the hash that Alertmanager has in its messages: FNV-1a in 16
-    /// hexadecimal digits.
+    /// The hash of the labels that identifies the alert in Alertmanager's messages: FNV-1a as 16 hexadecimal digits.
     package var fingerprint: String {
         var hash: UInt64 = 0xCBF2_9ce4_8422_2325
         for (name, value) in labels.pairs {

@@ -7,13 +7,15 @@ package import MetricsModel
 package protocol AlertSink: Sendable {
     func send(_ alerts: [AlertNotification], of group: RuleGroupKey)
 
-    /// Drops the waiting alerts of groups that another process evaluates now; it sends them from their stored state.
+    /// Drops the queued alerts of groups that another process has taken over; that process sends them from the stored
+    /// state.
     func forget(_ groups: Set<RuleGroupKey>)
 
     /// The delivery receipts of webhooks since the last call.
     func takeReceipts() -> [AlertReceipt]
 
-    /// Why alerts of a tenant are not delivered, without anything that only operators may see; nil if they are.
+    /// Why alerts of a tenant are not being delivered, without details that only operators may see; nil if delivery
+    /// works.
     func deliveryError(of tenant: TenantID) -> String?
 }
 

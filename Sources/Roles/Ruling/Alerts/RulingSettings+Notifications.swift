@@ -6,10 +6,10 @@ extension RulingSettings {
     /// The name of the label with the tenant if ``tenantLabel`` is empty.
     package static let standardTenantLabel = "engram_tenant"
 
-    /// Alerts of a rule as they are sent.
+    /// Converts the alerts of a rule to the notifications that are sent.
     ///
-    /// - Parameter time: Firing alerts expire four intervals after this time, unless they are sent again; the interval
-    ///   is at least `resendDelay`.
+    /// - Parameter time: The time from which the expiry of firing alerts is computed. Unless they are sent again, they
+    ///   expire after four times the group's interval or four times `resendDelay`, whichever is longer.
     func notifications(
         _ alerts: [Alert],
         of rule: Rule,

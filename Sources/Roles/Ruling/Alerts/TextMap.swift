@@ -65,8 +65,10 @@ extension TextMap: ExpressibleByDictionaryLiteral {
     package init(dictionaryLiteral elements: (String, String)...) { self.init(elements) }
 }
 
-/// A map is stored as an object. Coders merge keys that only look alike, so a map with such names is stored as a list
-/// of pairs.
+/// A map is stored as an object.
+///
+/// Coders merge keys that are equal as Swift strings but differ in their bytes, so a map with such names is stored as a
+/// list of pairs.
 extension TextMap: Codable {
     package init(from decoder: any Decoder) throws {
         let container = try decoder.singleValueContainer()

@@ -1,7 +1,9 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The state of an alert that a webhook has accepted; stored with the alert, so that no process sends it again.
+/// Records which state of an alert a webhook has accepted.
+///
+/// It is stored with the alert, so that no process sends that state again.
 struct WebhookReceipt: Sendable, Equatable, Codable {
     /// The delivery states, in the order in which a webhook goes through them.
     enum Status: Int, Sendable, Codable {

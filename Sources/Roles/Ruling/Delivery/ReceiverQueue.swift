@@ -9,11 +9,11 @@ protocol ReceiverQueue: Sendable {
     var receiver: String { get }
     /// The number of alerts that wait for delivery.
     var count: Int { get }
-    /// The bytes of all alerts that are remembered.
+    /// The size in bytes of all alerts that the queue holds, whether or not they wait for delivery.
     var size: Int { get }
     /// The size in bytes beyond which alerts are dropped.
     var capacity: Int { get set }
-    /// Whether nothing is remembered.
+    /// Whether the queue holds no alerts at all, not even ones that were already delivered.
     var isEmpty: Bool { get }
     /// The drops and receipts since the caller last cleared the report.
     var report: QueueReport { get set }

@@ -4,8 +4,9 @@ internal import Scheduling
 
 /// Decides what is sent to one receiver: each tenant has a queue, and the queues take turns.
 ///
-/// A tenant has at most one request in flight, and backs off independently after a failure. Tenants whose requests fail
-/// get only half of the concurrent requests, so that they cannot hold up the others with requests that hang.
+/// A tenant has at most one request in flight, and backs off independently after a failure. All tenants whose requests
+/// fail may together use only half of the concurrent requests, so that requests that hang cannot hold up the other
+/// tenants.
 ///
 /// Times are milliseconds since the Unix epoch.
 struct TenantQueues: Sendable {
@@ -76,8 +77,8 @@ struct TenantQueues: Sendable {
                 memory: ledger.claim(of: group.tenant, for: .notifications),
                 turn: turn
             )
-        // Halve the reservation until it fits. Most alerts replace queued ones, so a part of their size is often
-        // enough.
+        // Halve the memory reservation until the ledger grants it. Most alerts replace queued ones, so reserving a part
+        // of their size is often enough.
         var wanted = alerts.reduce(0) { $0 + $1.size }
         while wanted > 0, (try? lane.memory.take(wanted)) == nil { wanted /= 2 }
         lane.queue.capacity = min(empty.capacity, max(lane.memory.size, QueueLimits.leastCapacity))
@@ -106,7 +107,7 @@ struct TenantQueues: Sendable {
         return (tenant, batch)
     }
 
-    /// Lets the tenants that wait after a failure try once more, because the process stops.
+    /// Lets the tenants that are backing off after a failure try once more, because the process is stopping.
     mutating func retryAll() {
         for tenant in waiting { lanes[tenant]?.failure?.retryAt = 0 }
     }

@@ -21,7 +21,7 @@ struct WebhookQueue: ReceiverQueue {
         var alert: AlertNotification
         var group: RuleGroupKey
         var receipt: WebhookReceipt
-        /// Whether it is in ``Rule/news``.
+        /// Whether the entry waits for delivery, and so is listed in ``Rule/news``.
         var isWaiting = false
 
         var hasNews: Bool {
@@ -47,15 +47,16 @@ struct WebhookQueue: ReceiverQueue {
         var turn = 0
     }
 
-    /// How often firing alerts are sent again; the same as Alertmanager's default.
+    /// The interval in milliseconds at which firing alerts are sent again; the same as Alertmanager's default.
     static let repeatInterval: Int64 = 4 * 3_600_000
-    /// How long rules keep handing over an alert after it is resolved.
+    /// How long rules keep passing an alert to the queue after it is resolved, in milliseconds.
     private static let retention = AlertList.resolvedRetention
 
     let receiver = "a webhook"
     /// Identifies the webhook in receipts.
     private let webhook: String
-    /// The size in bytes above which new alerts are dropped, until a rule hands them over again.
+    /// The queue size in bytes above which new alerts are dropped; a dropped alert gets another chance when its rule
+    /// passes it again.
     var capacity: Int
     private var rules: [ByteString: Rule] = [:]
     private(set) var size = 0
@@ -120,7 +121,8 @@ struct WebhookQueue: ReceiverQueue {
         guard
             let rule = waiting.min(by: { ($0.value.turn, $0.key) < ($1.value.turn, $1.key) })?.value
         else { return nil }
-        // An alert that has fired again waits until the webhook knows that it had ended.
+        // If an alert has fired again, hold back the new firing until the webhook has been told that the previous one
+        // ended.
         var seen: Set<TextMap> = []
         var alerts = rule.news.prefix(count).filter { seen.insert($0.labels).inserted }
             .compactMap { rule.entries[$0]?.next }
@@ -153,7 +155,7 @@ struct WebhookQueue: ReceiverQueue {
             let key = Key(alert)
             guard var entry = rule.entries[key], entry.isWaiting else { continue }
             guard outcome == .taken else {
-                // The alert is queued again when its rule next hands it over.
+                // The alert is queued again the next time that its rule passes it to the queue.
                 remove(key, from: &rule)
                 report.drop(.refused)
                 continue
@@ -180,7 +182,8 @@ struct WebhookQueue: ReceiverQueue {
         let gone = removeAll { entry in
             let age = now - entry.alert.endsAt
             guard entry.isWaiting else { return age > Self.retention }
-            // A firing alert that is not handed over again expires, because its state is unknown.
+            // A firing alert expires at its end time unless its rule has passed it to the queue again, because its
+            // state is then unknown.
             return age > (entry.alert.isResolved ? QueueLimits.maximumAge : 0)
         }
         for entry in gone where entry.hasNews { report.drop(.expired) }

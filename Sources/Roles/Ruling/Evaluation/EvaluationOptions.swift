@@ -9,9 +9,10 @@ package struct EvaluationOptions: Sendable {
     var isFallingBehind = false
     /// How many milliseconds this evaluation time lies before the newest one that is due.
     package var delay: Int64 = 0
-    /// Whether the results may be stored already, by an evaluation that was interrupted.
+    /// Whether an interrupted evaluation for the same time may already have stored the results.
     package var mayBeRepeated = false
-    /// Whether a rule that cannot read or write at the moment fails by itself, instead of postponing its whole group.
+    /// Whether only the affected rule fails if it cannot read or write at the moment, instead of its whole group being
+    /// postponed.
     package var skipsUnavailable = false
     /// The timestamp of the newest sample that clients have sent for the tenant; nil if that is not known.
     package var newestSent: Int64?
@@ -22,7 +23,7 @@ package struct EvaluationOptions: Sendable {
     package var hasSeveralTenants = false
     /// The claim that is charged for the alerts and series of the group; nil if they have no limit.
     var memory: MemoryClaim?
-    /// The namespace of the group, which tells the series of objectives with the same name apart.
+    /// The namespace of the group, which distinguishes the series of service level objectives that have the same name.
     package var namespace = ""
 
     package init() {}

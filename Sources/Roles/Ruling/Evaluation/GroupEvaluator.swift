@@ -11,7 +11,7 @@ package struct GroupEvaluator: Sendable {
     package var writer: any SampleWriter
     package let settings: RulingSettings
     let limits: LimitsTable
-    /// Seconds since the Unix epoch.
+    /// Returns the current time in seconds since the Unix epoch.
     let clock: @Sendable () -> Double
     /// The ledger that a ruler charges for the states of its groups.
     package var ledger = MemoryLedger()
@@ -176,7 +176,7 @@ package struct GroupEvaluator: Sendable {
     }
 }
 
-/// The cluster did not answer during an evaluation.
+/// The error for an evaluation that has to be repeated because the cluster did not answer.
 package struct EvaluationPostponed: Error, CustomStringConvertible {
     package var description: String
 
@@ -184,7 +184,7 @@ package struct EvaluationPostponed: Error, CustomStringConvertible {
 }
 
 extension SampledSeries {
-    /// A staleness marker.
+    /// Creates a series whose only sample is a staleness marker.
     init(endOf labels: Labels, at time: Int64) {
         self.init(
             labels: labels,
