@@ -7,8 +7,8 @@ enum TextFile {
     /// The maximum number of bytes of a file; a pipe may never end.
     private static let maximumSize = 1 << 30
 
-    /// - Parameter path: It may be a pipe; `-` is the standard input.
-    /// - Throws: The cause, without the path.
+    /// - Parameter path: The path of a file or a pipe, or `-` for standard input.
+    /// - Throws: A ``CommandFailure`` that gives the cause, but not the path.
     static func read(_ path: String) throws(CommandFailure) -> String {
         let file = path == "-" ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { throw lastFailure }

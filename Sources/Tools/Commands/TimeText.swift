@@ -5,7 +5,7 @@ internal import Machine
 
 /// Parses the time and duration arguments of all commands.
 enum TimeText {
-    /// For help texts.
+    /// A description of the accepted time formats, for help texts.
     static let explanation = """
         A time is now, -1h or now-1h, a date such as 2026-01-31, a date with a time such as \
         2026-01-31T12:00:00Z, or seconds since 1970.
@@ -29,7 +29,7 @@ enum TimeText {
 
     static let examples = "-1h, 2026-01-31T12:00:00Z or seconds since 1970"
 
-    /// Milliseconds since the Unix epoch; nil if the text is not a time.
+    /// Parses a time and returns milliseconds since the Unix epoch; nil if the text is not a time.
     static func milliseconds(_ text: String, now: Int64) -> Int64? {
         if text == "now" { return now }
         let offset = text.trimmingPrefix("now")
@@ -38,7 +38,7 @@ enum TimeText {
         return duration(String(offset.dropFirst())).map { now - $0 }
     }
 
-    /// Milliseconds; nil if the text is not a duration as in queries.
+    /// Parses a duration in PromQL syntax and returns milliseconds; nil if the text is not such a duration.
     static func duration(_ text: String) -> Int64? {
         ConfigurationDuration.parse(text).map { Int64($0 / .milliseconds(1)) }
     }

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import Compaction
 internal import MetricsModel
 
-/// What is wrong with the bucket, and with the moves into it.
+/// Finds problems with the bucket, and with the moves of blocks into it.
 enum BucketChecks {
     private static let page = "docs/operation/objects.md#failures"
 

@@ -10,9 +10,9 @@ package import StorageSchema
 /// Examines a running cluster or a single `engram`: first its store, then `/ready` and `/metrics` of each process.
 package struct Examination: Sendable {
     package var store: any SQLStore
-    /// The address of a single `engram`, which is on no ring: `http://HOST:PORT`.
+    /// The URL `http://HOST:PORT` of a standalone `engram`, which cannot be found through the ring.
     package var singleURL: String
-    /// Sent to processes that ask for access tokens.
+    /// The access token that is sent to processes that require one.
     package var token: String?
     /// The milliseconds without a heartbeat after which a process counts as dead.
     package var heartbeatTimeout: Int64 = 60_000
@@ -73,9 +73,9 @@ package struct Examination: Sendable {
         }
     }
 
-    /// Looks at one process, without its store.
+    /// Examines one process, without reading its store.
     ///
-    /// - Parameter url: `http://HOST:PORT`.
+    /// - Parameter url: The address of the process, as `http://HOST:PORT`.
     package static func run(on url: String, token: String?) async -> Diagnosis {
         let report = await ProcessReport.read(ProcessTarget(single: url), token: token)
         return Diagnosis(
@@ -150,7 +150,8 @@ package struct Examination: Sendable {
         )
     }
 
-    /// The replication factor that was given, or else that of any process, because all have the same.
+    /// The replication factor that was given, or else the one that a process reports; all processes have the same
+    /// factor.
     ///
     /// It is nil if the token may not read the configuration.
     private func knownReplicationFactor(asking target: ProcessTarget?) async -> Int? {

@@ -1,11 +1,11 @@
 internal import ClusterInterface
 internal import StorageSchema
 
-/// What a crash or a failover of the database would cost.
+/// Finds problems of the database servers that could lose data in a crash or failover, or that a failover has caused.
 enum FailoverChecks {
     private static let page = "docs/operation/postgresql.md#failover"
 
-    /// Asks the servers of a store; an SQLite file has no such problems.
+    /// Checks the PostgreSQL servers of a store; an SQLite store has no such problems.
     static func problems(of store: any SQLStore) async throws -> [Problem] {
         guard let store = store as? any ReplicatedStore & RegistrationHistory else { return [] }
         let servers = await store.survey()

@@ -8,7 +8,7 @@ enum LossChecks {
     private static let maximumListed = 10
 
     static func problems(_ losses: [DataLoss]) -> [Problem] {
-        // Skip unknown objects, because `BucketChecks` reports them with a specific remedy.
+        // Skip losses with the cause `objectsUnknown`, because `BucketChecks` reports them with a specific remedy.
         let losses = losses.filter { $0.cause != .objectsUnknown }
         let rest = losses.count - maximumListed
         let texts =

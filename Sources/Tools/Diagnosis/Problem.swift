@@ -38,7 +38,7 @@ package struct Problem: Sendable, Equatable {
 
 /// Formats lists, counts and durations for problem descriptions.
 enum Words {
-    /// `a`, `a and b`, `a, b and 3 others`.
+    /// Joins names for a sentence, as in `a`, `a and b`, or `a, b and 3 others`.
     static func list(_ names: [String]) -> String {
         switch names.count {
         case 0...1: names.first ?? ""
@@ -47,7 +47,7 @@ enum Words {
         }
     }
 
-    /// `1 ingester`, `2 ingesters`.
+    /// Formats a count with its noun, as in `1 ingester` or `2 ingesters`.
     static func count(_ count: Int, _ noun: String) -> String {
         "\(count) \(noun)\(count == 1 ? "" : "s")"
     }

@@ -5,7 +5,7 @@ struct ProcessChecks {
     private let report: ProcessReport
     private var name: String { report.name }
     private var metrics: MetricsPage { report.metrics }
-    /// Seconds since 1970.
+    /// The current time in seconds since the Unix epoch.
     private let now: Double
 
     private static let diskPage = "docs/operation/operations.md#a-disk-is-full"
@@ -135,7 +135,7 @@ struct ProcessChecks {
         )
     }
 
-    /// The flush check for earlier versions, which expose only a counter of failures.
+    /// Reports failed flushes of an earlier version of Engram, which exposes only a counter of failures.
     private var earlierFlushes: Problem? {
         let count = Words.whole(metrics["engram_ingester_flush_failures_total"] ?? 0)
         guard count > 0, unstored == nil else { return nil }
@@ -244,7 +244,7 @@ struct ProcessChecks {
         }
     }
 
-    /// Different versions among the processes.
+    /// Reports a problem if the processes run different versions of Engram.
     static func versions(of reports: [ProcessReport]) -> [Problem] {
         var names: [String: [String]] = [:]
         for report in reports {

@@ -10,13 +10,13 @@ struct ProcessReport: Sendable, Equatable {
     var kind = ProcessTarget.Kind.single
     /// Why `/ready` or `/metrics` could not be read; nil on success.
     var failure: String?
-    /// The status of `/metrics`, which may need an access token.
+    /// The HTTP status code of the response from `/metrics`, a page that may need an access token.
     var metricsStatus = 200
     /// Why it is not ready, a line for each reason; empty if it is ready.
     var reasons: [String] = []
     var metrics = MetricsPage("")
 
-    /// nil unless it is an ingester on the ring.
+    /// The state of the process on the ring; nil if it is not an ingester on the ring.
     var state: MemberState? { if case .ingester(let state) = kind { state } else { nil } }
 
     /// Whether the connection was refused, which means that the machine is up but the process is not listening.

@@ -12,7 +12,7 @@ struct ProcessTarget: Sendable, Equatable {
     }
 
     enum Location: Sendable, Equatable {
-        /// `http://HOST:PORT`.
+        /// The process can be reached at this URL, which has the form `http://HOST:PORT`.
         case url(String)
         case unknown(reason: String)
     }
@@ -28,9 +28,9 @@ struct ProcessTarget: Sendable, Equatable {
 }
 
 extension ProcessTarget {
-    /// A single `engram`.
+    /// Creates the target for a standalone `engram`.
     ///
-    /// - Parameter url: `http://HOST:PORT`.
+    /// - Parameter url: Its address, as `http://HOST:PORT`.
     init(single url: String) {
         let url = url.replacing("//0.0.0.0:", with: "//127.0.0.1:")
             .replacing("//:", with: "//127.0.0.1:")

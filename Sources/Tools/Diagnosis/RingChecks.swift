@@ -7,7 +7,7 @@ struct RingChecks {
     private let ring: HashRing
     private let members: [RingMember]
     private let dead: [RingMember]
-    /// Members that run although their heartbeats do not arrive.
+    /// The members that are running, although their heartbeats do not reach the database.
     private let unheard: [RingMember]
     /// Maps the name of each unreachable member to the name of one process that cannot connect to it.
     private var unreachable: [String: String] = [:]
@@ -19,7 +19,7 @@ struct RingChecks {
     /// - Parameters:
     ///   - answering: The names of the members at whose HTTP address a process answers.
     ///   - heartbeatTimeout: The milliseconds without a heartbeat after which a member that does not answer is dead.
-    ///   - replicationFactor: nil if it is not known.
+    ///   - replicationFactor: The replication factor of the cluster; nil if it is not known.
     init(
         _ members: [RingMember],
         answering: [String] = [],
@@ -229,7 +229,9 @@ struct RingChecks {
         }
     }
 
-    /// Reports members whose tokens all collide with others', as could happen when old versions started simultaneously.
+    /// Reports members whose tokens all collide with those of other members.
+    ///
+    /// This can happen if ingesters of an old version started at the same time.
     private var sharedTokens: [Problem] {
         zip(ring.members, ring.ownership).filter { !$0.tokens.isEmpty && $1 == 0 }.map {
             member,

@@ -4,7 +4,7 @@ internal import AlertSending
 struct RuleChecks {
     private let name: String
     private let metrics: MetricsPage
-    /// Seconds since 1970.
+    /// The current time in seconds since the Unix epoch.
     private let now: Double
 
     private static let rulesPage = "docs/guides/rules.md#see-what-rules-do"
@@ -35,8 +35,9 @@ struct RuleChecks {
             }
             let (count, since) = (Words.whole(value(waiting) ?? 0), value(failingSince))
             // Waiting alerts alone are not a failure, because they also queue briefly for a healthy receiver. Earlier
-            // versions do not report since when delivery fails, so fall back to their failure counter. Also check
-            // `sent`, because a host name that does not resolve causes no failed request.
+            // versions do not report the time at which delivery began to fail, so fall back to their failure counter.
+            // Also treat waiting alerts as undelivered if none was ever sent, because a host name that does not resolve
+            // causes no failed request.
             let isFailing = since.map { $0 > 0 } ?? (count > 0 && value(failures) ?? 0 > 0)
             guard isFailing || (count > 0 && value(sent) ?? 0 == 0) else { return nil }
             let receiver = Self.receiver(labels["webhook"], labels["alertmanager"])

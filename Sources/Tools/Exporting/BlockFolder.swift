@@ -24,12 +24,13 @@ package final class BlockFolder: ExportOutput {
 
     private static let unfinished = ".tmp-for-creation"
 
-    /// Creates the folder, or takes an empty one.
+    /// Creates the folder, or uses an existing one if it is empty.
     ///
     /// - Parameters:
-    ///   - keepsStarts: Whether to write the encodings with start timestamps.
-    ///   - now: Milliseconds since the Unix epoch, for the names of blocks.
-    ///   - maximumMemorySize: A day whose series take more bytes gets several blocks.
+    ///   - keepsStarts: Whether to use the chunk encodings that hold start timestamps.
+    ///   - now: The current time in milliseconds since the Unix epoch, for the names of blocks.
+    ///   - maximumMemorySize: The maximum memory in bytes for the series of one block. A day whose series take more
+    ///     gets several blocks.
     package init(
         _ path: String,
         keepsStarts: Bool,

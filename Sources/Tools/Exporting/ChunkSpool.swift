@@ -7,7 +7,7 @@ internal import PrometheusBlocks
 final class ChunkSpool {
     private let file: OutputFile
     private var pending: [UInt8] = []
-    /// Where the chunks of each series are.
+    /// The byte ranges of each series' chunks in the temporary file.
     private var byteRanges: [Labels: [Range<Int>]] = [:]
     /// The approximate memory of the series in bytes, including the block index that will be built from them.
     private(set) var memorySize = 0
@@ -21,7 +21,7 @@ final class ChunkSpool {
         unlink(path)
     }
 
-    /// Adds chunks that are later than the others of their series.
+    /// Adds chunks to a series; they must be later in time than the chunks already added to it.
     func add(_ chunks: [PrometheusChunk], of labels: Labels) throws {
         let start = file.size + pending.count
         for chunk in chunks {

@@ -22,7 +22,8 @@ package struct Export {
     /// Whether deltas are written as counters.
     package var writesRunningTotals = false
 
-    /// - Parameter selectors: A series is exported if it matches one of them, or if there are none.
+    /// - Parameter selectors: The selectors of the series to export. A series must match at least one; if the list is
+    ///   empty, all series are exported.
     package init(from server: ReadServer, selectors: [[LabelMatcher]], range: TimeRange) {
         self.server = server
         self.selectors = selectors
@@ -32,7 +33,7 @@ package struct Export {
     /// Writes everything, or nothing if it fails or is cancelled.
     ///
     /// - Parameters:
-    ///   - now: Milliseconds since the Unix epoch.
+    ///   - now: The current time in milliseconds since the Unix epoch.
     ///   - progress: Called with the start of the current day, and the completed fraction from 0 to 1.
     package func run(
         into output: any ExportOutput,

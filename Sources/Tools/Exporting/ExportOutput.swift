@@ -7,7 +7,7 @@ package import RemoteReading
 package protocol ExportOutput: AnyObject {
     /// Whether the format has exemplars and metadata.
     var holdsAnnotations: Bool { get }
-    /// Samples and bytes that were written.
+    /// The number of samples that were written; `size` is the number of bytes.
     var sampleCount: Int { get }
     var size: Int { get }
     /// Samples that the format cannot hold, not counting stale markers.
@@ -17,7 +17,7 @@ package protocol ExportOutput: AnyObject {
 
     /// Adds metadata before the first series that it describes.
     func add(_ metadata: MetricMetadata)
-    /// Adds a part of a series, which is later than its other parts.
+    /// Adds a part of a series; it must be later in time than the parts of that series that were added before.
     func add(_ series: HistoryReader.Series) throws
     /// Ends a UTC day.
     func endDay() throws

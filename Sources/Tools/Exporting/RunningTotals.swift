@@ -5,12 +5,15 @@ internal import RemoteReading
 /// Turns series of deltas into counters, for stores that do not support delta temporality.
 struct RunningTotals {
     private var totals: [Labels: SampleValue] = [:]
-    /// Deltas that are NaN or infinite; they are dropped, because they would spoil all later totals.
+    /// The number of deltas that were dropped for being NaN or infinite, which would spoil all later totals.
     private(set) var omittedCount = 0
 
-    /// Converts the next samples of a series; a counter begins with a zero at the start of its first delta.
+    /// Converts the next deltas of a series to running totals.
     ///
-    /// - Parameter earliest: The earliest time for the zero; a first delta at exactly this time is moved 1 ms later.
+    /// Each counter begins with a sample of value zero at the start of its first delta.
+    ///
+    /// - Parameter earliest: The earliest allowed time for that zero sample. A first delta at exactly this time is
+    ///   moved 1 ms later.
     mutating func convert(_ series: inout HistoryReader.Series, earliest: Int64) {
         let (floats, histograms) = (series.samples, series.samples.histograms)
         var deltas = zip(floats.timestamps, floats.values).map {

@@ -2,13 +2,13 @@ internal import Foundation
 
 /// Standard output, or a text file that is renamed to its final name once it is complete.
 final class TextDestination {
-    /// nil for standard output.
+    /// The final path of the file; nil for standard output.
     private let path: String?
     private let file: OutputFile
 
     private static let unfinished = ".unfinished"
 
-    /// - Parameter path: A file that does not exist, or `-`.
+    /// - Parameter path: The path of a file that must not exist yet, or `-` for standard output.
     init(_ path: String) throws {
         guard path != "-" else {
             self.path = nil

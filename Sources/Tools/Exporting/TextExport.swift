@@ -13,7 +13,7 @@ package final class TextExport: ExportOutput {
     /// The number of buffered bytes that triggers a write.
     private static let partSize = 1 << 20
 
-    /// - Parameter path: A file that does not exist, or `-`.
+    /// - Parameter path: The path of a file that must not exist yet, or `-` for standard output.
     package init(_ path: String, writer: any SeriesTextWriter) throws {
         destination = try TextDestination(path)
         self.writer = writer

@@ -3,10 +3,10 @@ package struct ImportCounts: Sendable, Equatable {
     /// Samples that were stored, or that a dry run would store.
     package var samples = 0
     package var exemplars = 0
-    /// Series with new samples, once for each day.
+    /// The number of series with new samples; a series is counted once for each day.
     package var series = 0
     package var blocks = 0
-    /// Bytes of the blocks.
+    /// The total size in bytes of the blocks.
     package var size = 0
     /// The number of ``samples`` that an earlier deletion request covers.
     package var undeleted = 0
@@ -19,7 +19,7 @@ package struct ImportCounts: Sendable, Equatable {
     package var repeated = 0
     /// Samples of HA replicas that were skipped because they fill no gap.
     package var redundant = 0
-    /// Samples of series that the store has from another source for the same time.
+    /// Samples that were skipped because the store has, or may have, their series from another source at the same time.
     package var conflicting = 0
     /// Samples that are older than the tenant's retention.
     package var expired = 0

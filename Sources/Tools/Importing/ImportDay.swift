@@ -6,7 +6,7 @@ struct ImportDay {
     let source: SourceDay
     let tenant: TenantID
     let limits: TenantLimits
-    /// The times of the day that the user asks for.
+    /// The part of the day that lies in the time range that the user asked for.
     let wanted: TimeRange
     /// The times that are within the tenant's retention and not too far in the future.
     let allowed: TimeRange
@@ -16,7 +16,7 @@ struct ImportDay {
     /// No tenant keeps earlier samples.
     private static let earliestTime: Int64 = -62_135_596_800_000
 
-    /// - Parameter now: Milliseconds since the Unix epoch.
+    /// - Parameter now: The current time in milliseconds since the Unix epoch.
     init(_ source: SourceDay, of tenant: TenantID, _ settings: ImportSettings, now: Int64) {
         let limits = settings.limits.limits(for: tenant)
         self.source = source
@@ -33,10 +33,10 @@ struct ImportDay {
 
     var number: Int64 { source.number }
 
-    /// The day's share in the progress; greater than 0.
+    /// The weight of the day in the overall progress, relative to the other days; greater than 0.
     var work: Double { Double(max(1, source.work)) }
 
-    /// The times whose samples are stored.
+    /// The time range whose samples are imported: the part of `wanted` that is within `allowed`.
     var taken: TimeRange { wanted.clamped(to: allowed) }
 
     var expired: TimeRange { wanted.clamped(to: TimeRange(start: .min, end: allowed.start)) }

@@ -4,9 +4,10 @@ internal import MetricsModel
 
 /// Remembers in a local file which days are imported, so that a repeated import need not read them.
 ///
-/// An entry is a hash of the source's day, the settings and the blocks that the store had afterwards. Blocks are named by
-/// their content, so an entry holds for every store that has these blocks, and for no other. Without an entry, a day
-/// is read and compared with the store, which only takes longer.
+/// An entry is a hash of three things: the day in the source, the import settings, and the blocks that the store had
+/// after the import. Block IDs are derived from their content, so an entry is valid for every store that has these
+/// blocks, and for no other. A day without an entry is read and compared with the store, which has the same result but
+/// takes longer.
 struct ImportJournal {
     /// The file cannot be written.
     struct Failure: Error, CustomStringConvertible {

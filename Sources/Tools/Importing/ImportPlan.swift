@@ -8,7 +8,7 @@ struct ImportPlan {
     /// Events that report the skipped data and the reasons.
     private(set) var events: [ImportEvent] = []
 
-    /// - Parameter now: Milliseconds since the Unix epoch.
+    /// - Parameter now: The current time in milliseconds since the Unix epoch.
     init(_ found: [SourceDay], _ settings: ImportSettings, now: Int64) throws(ImportError) {
         var byTenant: [TenantID: [ImportDay]] = [:]
         for day in found {

@@ -24,9 +24,9 @@ package struct ImportSettings: Sendable {
     package var limits = LimitsTable()
     /// Throws if a tenant with these limits may not write a series; the description of the error is shown.
     package var checkLabels: @Sendable (Labels, TenantLimits) throws -> Void = { _, _ in }
-    /// Makes the ingesters store all samples of a tenant as blocks, where the import sees them.
+    /// Makes the ingesters flush all samples of a tenant to blocks, so that the import can see them.
     ///
-    /// Returns the series that stay in the log of a stopped server, with their times.
+    /// It returns the time range of each series that remains unflushed in the log of a stopped server.
     package var flushIngesters: @Sendable (TenantID) async throws -> [Fingerprint: TimeRange] = {
         _ in [:]
     }
@@ -39,7 +39,9 @@ package struct ImportSettings: Sendable {
     package var sortMemory = 32 << 20
     /// The file of the ``ImportJournal``; nil for none.
     package var journalPath: String?
-    /// Identifies the source in the journal, for example by its path, since different sources may have equal versions.
+    /// The name of the source in the journal, such as its path.
+    ///
+    /// It is needed because days of different sources may have the same ``SourceDay/version``.
     package var sourceName = ""
 
     package init(

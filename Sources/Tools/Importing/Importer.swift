@@ -17,7 +17,7 @@ package final class Importer {
     private var messages = ImportMessages()
     /// The metadata of all days, and of the day that is read.
     private var metadata = (all: MetadataList(), day: MetadataList?.none)
-    /// The labels to drop that no series has had so far.
+    /// The names in ``ImportSettings/droppedLabels`` that have not occurred in any series so far.
     private var unseenLabels: [String]
     /// Receives the progress of the source method that is currently running.
     private var onProgress: (Double) -> Void = { _ in }
@@ -28,9 +28,9 @@ package final class Importer {
     private static let readingShare = 0.6
 
     /// - Parameters:
-    ///   - store: Nil only for a dry run, which then treats the store as empty.
-    ///   - now: Milliseconds since the Unix epoch.
-    ///   - onEvent: Called often; must return at once.
+    ///   - store: The store to import into; nil only for a dry run, which then treats the store as empty.
+    ///   - now: Returns the current time in milliseconds since the Unix epoch.
+    ///   - onEvent: Receives progress and messages. It is called often, and must return at once.
     package init(
         source: any ImportSource,
         store: (any ImportStore)?,

@@ -120,7 +120,7 @@ package struct MeshModel {
         truth[route.to].seconds += total / 1000
     }
 
-    /// Counts an event; a series is created by its first event.
+    /// Counts a request or connection in a proxy's counter, and creates the counter if this is its first event.
     private mutating func count(_ place: ProxyCounter.Place, _ route: Int, _ milliseconds: Double) {
         if let counter = current[route][place.index], !counter.isRetired {
             return counter.observe(milliseconds, trace: random)

@@ -15,7 +15,7 @@ package struct MeshPlan: Sendable {
         package var cluster = "made-up"
         package var proxy: Proxy
         package var podCount: Int
-        /// When all its pods are replaced.
+        /// The times at which all pods of the workload are replaced.
         package var rollouts: [Int64] = []
 
         package init(
@@ -36,12 +36,12 @@ package struct MeshPlan: Sendable {
     package struct Route: Sendable {
         package enum Transport: String, Sendable { case http, grpc, tcp }
 
-        /// Indexes of workloads.
+        /// The index of the calling workload; `to` is the index of the called one.
         let from: Int
         let to: Int
         /// Requests or connections per second, averaged over a day.
         let rate: Double
-        /// The median duration.
+        /// The median duration of a request, in milliseconds.
         let milliseconds: Double
         let transport: Transport
         /// The maximum number of times that a sidecar retries a failed request.

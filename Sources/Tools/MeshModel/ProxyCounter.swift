@@ -34,7 +34,7 @@ final class ProxyCounter {
         var series: MeshModel.Series
     }
 
-    /// Envoy's bounds, in milliseconds.
+    /// The upper bounds of Envoy's duration buckets, in milliseconds.
     static let bounds: [Double] = [
         0.5, 1, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000, 30_000, 60_000, 300_000,
         600_000, 1_800_000, 3_600_000, .infinity,

@@ -6,7 +6,7 @@ internal import YAMLCoding
 ///
 /// Times and intervals are milliseconds.
 package struct RuleTestFile: Sendable {
-    /// Paths relative to this file; they may have wildcards.
+    /// The paths of the rule files, relative to this file; they may have wildcards.
     package let ruleFiles: [String]
     let evaluationInterval: Int64?
     /// The groups that are evaluated first, in this order.

@@ -10,8 +10,8 @@ struct TestFields {
     /// What the mapping is, for messages: `a test`.
     private let subject: String
 
-    /// - Parameter known: The names of the fields. Any other is refused, because a check below a misspelled name would
-    ///   pass without being run.
+    /// - Parameter known: The allowed field names. Any other name is refused, because a check under a misspelled name
+    ///   would pass without being run.
     init(_ node: YAMLNode, _ subject: String, _ known: Set<ByteString>) throws(RuleFileError) {
         guard let entries = node.isNull ? [] : node.mapping else {
             throw RuleFileError("\(subject) must be a mapping", at: node.position)
@@ -61,7 +61,9 @@ struct TestFields {
         }
     }
 
-    /// Seconds since 1970 or a time in RFC 3339, in milliseconds; before the year 10000.
+    /// Reads a field with Unix seconds or an RFC 3339 time, and returns milliseconds since the Unix epoch.
+    ///
+    /// The time must be before the year 10000.
     func time(_ name: ByteString) throws(RuleFileError) -> Int64? {
         guard let value = value(name) else { return nil }
         let date = try? Date(try Self.text(value), strategy: .iso8601)
@@ -87,7 +89,7 @@ struct TestFields {
         return try elements.map(read)
     }
 
-    /// Labels or annotations.
+    /// Reads a field that maps names to strings, such as labels or annotations.
     func texts(_ name: ByteString) throws(RuleFileError) -> [ByteString: String] {
         guard let value = value(name) else { return [:] }
         guard let entries = value.mapping else {

@@ -43,7 +43,7 @@ struct RingCommand: ParsableCommand {
         }
     }
 
-    /// The option that says whether ingesters may be removed even if that loses samples.
+    /// The option that allows dead ingesters to be removed even if samples are then missing.
     struct Removal: ParsableArguments {
         @Flag(help: "Remove dead ingesters even if samples are missing until they come back.")
         var force = false

@@ -20,7 +20,7 @@ extension StoreAccess {
         }
     }
 
-    /// nil without `store.objects`.
+    /// The bucket with the settings for moving blocks into it; nil if `store.objects` is not set.
     var managedBucket: ManagedBucket? {
         bucket.map {
             ManagedBucket(

@@ -40,7 +40,7 @@ struct StoreAccess: Sendable {
     private let telemetry: ProcessTelemetry
     private let limitsInForce: LimitsInForce
     private let opened: Store
-    /// nil without `store.objects`.
+    /// The bucket for blocks; nil if `store.objects` is not set.
     let bucket: (any ObjectStore)?
 
     /// Reads the configuration, and runs `body` with the store that it names.
@@ -107,7 +107,7 @@ struct StoreAccess: Sendable {
     /// The store for commands that look after the database itself.
     var database: any SQLStore & RoleStore { opened.kind }
 
-    /// Where a server with this configuration answers.
+    /// The URL at which a server with this configuration listens.
     var serverURL: String {
         "\(configuration.settings.http.scheme)://\(configuration.settings.http.listen)"
     }
@@ -117,7 +117,8 @@ struct StoreAccess: Sendable {
     /// The limits from the configuration and the overrides file; ``loadLimits()`` adds the limits from the store.
     var limits: LimitsTable { limitsInForce.table }
 
-    /// Changes limits in the store; every limit may be changed.
+    /// An editor for the limits in the store that may change every limit, not only those that the overrides file
+    /// allows.
     var overridesEditor: some OverridesEditing {
         OverridesEditor(
             store: opened.kind,
@@ -165,8 +166,8 @@ struct StoreAccess: Sendable {
         onEvent: @escaping @Sendable (CompactionEvent) -> Void
     ) async throws -> Compactor {
         try await loadLimits()
-        // Wait for the check for lost commits, because a failover may have lost a change to a longer retention. If
-        // commits were lost, the check restarts the delay before a retention change takes effect.
+        // Wait until the store has been checked for commits lost in a failover, because a lost commit may have extended
+        // a retention. If commits were lost, the check restarts the delay before a retention change takes effect.
         try await (opened.kind as? any StoreHistory)?.waitForChecks(sleep: SystemClock().sleep)
         return Compactor(
             settings: compaction,

@@ -7,7 +7,7 @@ internal import QueryClient
 
 /// The resource usage of each tenant, as reported by a server, a store, or both.
 struct TenantTable {
-    /// A number is nil if its source was not read.
+    /// The usage of one tenant; a number is nil if the server or store that reports it was not read.
     private struct Row: Encodable {
         var tenant: String
         var series: Double?
@@ -38,7 +38,7 @@ struct TenantTable {
         let factor = try await api.page("/config").firstMatch(of: /\n +replicationFactor: (\d+)/)
         let copies = max(1, factor.flatMap { Double($0.1) } ?? 1)
         let metrics = MetricsPage(try await api.page("/metrics"))
-        // Only queriers can list the tenants whose data is all in blocks, so this request may fail.
+        // Ignore errors, because only queriers serve this route, which also lists tenants whose data is all in blocks.
         let stored: ServerAPI.Envelope<[String]>? = try? api.decode(
             try await api.page("/api/v1/tenants")
         )

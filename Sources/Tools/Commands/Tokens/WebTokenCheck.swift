@@ -8,13 +8,13 @@ internal import Settings
 
 /// Verifies a JSON Web Token as a server with the given configuration would.
 enum WebTokenCheck {
-    /// Finds out who presents a token.
+    /// Verifies a token, and returns the caller that it identifies.
     ///
     /// The token is sent nowhere; only the key set is read. Ends the process if the configuration is invalid.
     ///
-    /// - Parameter arguments: Flags of the configuration.
+    /// - Parameter arguments: The configuration flags.
     /// - Throws: ``AccessRefusal`` with the reason, or an error if the key set cannot be read.
-    /// - Returns: nil if it is not a JSON Web Token.
+    /// - Returns: nil if the token is not a JSON Web Token.
     static func caller(
         presenting token: String,
         _ arguments: [String]

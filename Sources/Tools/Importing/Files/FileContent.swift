@@ -13,8 +13,8 @@ final class FileContent {
     private var decompressor: StreamDecompressor?
     private(set) var compression: StreamDecompressor.Format?
 
-    /// - Parameter path: `-` is the standard input.
-    /// - Returns: nil for a folder.
+    /// - Parameter path: The path of the file, or `-` for standard input.
+    /// - Returns: nil if the path is a folder.
     init?(path: String) throws {
         let descriptor = path == "-" ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC)
         let code = errno

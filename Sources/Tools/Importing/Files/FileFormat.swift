@@ -4,7 +4,7 @@ internal import TextFormats
 enum FileFormat {
     /// OpenMetrics, or Prometheus' text format with timestamps.
     case text
-    /// The export of VictoriaMetrics, or our own.
+    /// JSON lines, as VictoriaMetrics or Engram export them.
     case jsonLines
     case influx
     /// A request of OTLP in JSON on each line.
@@ -26,7 +26,8 @@ enum FileFormat {
 
     /// Recognises a file by its first bytes, after decompression; nil if it has none of these formats.
     ///
-    /// - Throws: ``FileError`` if the file is known to be something that needs converting.
+    /// - Throws: ``FileError`` if the file is empty, or is recognised as a format that must be converted first, such as
+    ///   UTF-16.
     init?(beginning bytes: TextBytes) throws(FileError) {
         guard !bytes.isEmpty else { throw .empty }
         guard !Self.isNativeExport(bytes) else { throw .nativeExport }
@@ -71,7 +72,9 @@ enum FileFormat {
         return nil
     }
 
-    /// Whether the bytes begin like a native export: two 8-byte times and the 4-byte size of a name, all big-endian.
+    /// Whether the bytes begin like VictoriaMetrics' native export.
+    ///
+    /// That format starts with two 8-byte times and the 4-byte size of a name, all big-endian.
     private static func isNativeExport(_ bytes: TextBytes) -> Bool {
         bytes.count > 20 && [0, 1, 8, 9, 16, 17].allSatisfy { bytes[$0] == 0 }
             && bytes[10..<16].contains { $0 != 0 } && bytes[18..<20].contains { $0 != 0 }

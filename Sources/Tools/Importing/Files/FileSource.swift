@@ -16,8 +16,8 @@ package final class FileSource: ImportSource {
     private var spill: SampleSpill?
 
     /// - Parameters:
-    ///   - path: `-` is the standard input.
-    ///   - bufferSize: Bytes that are read at once; longer lines go through a temporary file.
+    ///   - path: The path of the file, or `-` for standard input.
+    ///   - bufferSize: The number of bytes that are read at once; longer lines go through a temporary file.
     /// - Returns: nil for a folder, and for a file in another format.
     /// - Throws: ``FileError``.
     package init?(path: String, bufferSize: Int = 1 << 20) throws {

@@ -17,7 +17,7 @@ struct RequestFileReader: ~Copyable {
         self.context = context
     }
 
-    /// Each line is one request, as a collector's file exporter writes them.
+    /// Reads a file with one OTLP request per line, as the file exporter of the OpenTelemetry Collector writes it.
     mutating func readOTLP(_ lines: FileLines, options: OTLPOptions) throws {
         try lines.read(for: context) { line, _ in
             guard line.bytes.contains(where: { $0 > 0x20 }) else { return }

@@ -16,7 +16,7 @@ struct TextFileReader: ~Copyable {
     private let context: ImportContext
     private var broken: BrokenLines
     private var point: MetricPoint
-    /// Whether the last `# EOF` has no sample after it.
+    /// Whether a `# EOF` line has been read, and no sample has followed it.
     private var isFinished = false
 
     static func read(_ lines: FileLines, into spill: SampleSpill, for context: ImportContext) throws

@@ -17,12 +17,15 @@ final class DataFolder {
     }
 
     private let path: String
-    /// The tenant that the name of the folder gives.
+    /// The tenant that the folder is named after; nil if it is not a tenant's folder in a bucket.
     private let tenant: TenantID?
     private var log: PrometheusLog?
     private var content: [Key: Day] = [:]
 
-    /// The approximate bytes per chunk, which converts chunk counts to the unit in which the WAL's work is measured.
+    /// The approximate size of a chunk in bytes.
+    ///
+    /// The progress weight of a day (``SourceDay/work``) is in bytes for the WAL, so the chunk counts of blocks are
+    /// converted.
     private static let workOfChunk = 200
     /// The maximum number of successive compactions through which a block that has disappeared is followed.
     private static let maximumMerges = 4
@@ -120,7 +123,7 @@ final class DataFolder {
         }
     }
 
-    /// - Returns: Why the block is skipped, if it is.
+    /// - Returns: An error message if the block is skipped because it cannot be read; otherwise an empty array.
     private func add(
         _ block: SourceBlock,
         of owner: TenantID?,
@@ -138,11 +141,11 @@ final class DataFolder {
         }
     }
 
-    /// The wanted blocks, each with its tenant.
+    /// Returns the blocks to import, each with its tenant.
     ///
-    /// Outside a bucket, labels may name the tenant: `__org_id__` of Cortex, or `tenant_id` of Thanos. If the user
-    /// names a tenant, all blocks are imported into it. But if the labels name several tenants, the blocks labelled
-    /// with other tenants are skipped.
+    /// Outside a bucket, a block's labels may name its tenant: `__org_id__` of Cortex, or `tenant_id` of Thanos. If the
+    /// user names a tenant, all blocks are imported into it, with one exception: if the labels name several tenants,
+    /// the blocks labelled with other tenants are skipped.
     private func owners(
         of blocks: [SourceBlock],
         context: ImportContext

@@ -39,7 +39,7 @@ enum FolderKind {
                 if isOfServer(inner) { servers.append(name) } else { tenants.append(name) }
                 isAnyReadable = true
             } catch {
-                // The error is reported when the tenant is read.
+                // Treat an unreadable subfolder as a tenant; the error is reported when that tenant is read.
                 tenants.append(name)
             }
         }

@@ -7,7 +7,7 @@ package final class FolderSource: ImportSource {
     /// The data folder of each tenant of a bucket; any other source has a single folder with the key nil.
     private var folders: [TenantID?: DataFolder] = [:]
 
-    /// Nil if the path is no such folder.
+    /// Opens the folder at a path; nil if there is no folder of one of these kinds.
     ///
     /// - Throws: If the folder cannot be read, or has the data of several servers.
     package init?(path: String) throws {

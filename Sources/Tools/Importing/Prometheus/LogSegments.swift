@@ -3,7 +3,7 @@ struct LogSegments {
     struct Segment {
         let path: String
         let size: Int
-        /// Whether its server may have stopped in the middle of a record.
+        /// Whether this is the newest segment, which Prometheus may have stopped writing in the middle of a record.
         var isNewest = false
     }
 
@@ -16,7 +16,7 @@ struct LogSegments {
 
     private static let checkpointPrefix = "checkpoint."
 
-    /// Empty if there is no such folder.
+    /// Lists the files of the log at `path`; the list is empty if the folder does not exist.
     init(path: String) throws(Folder.Failure) {
         guard let folder = try Folder(path) else { return }
         let checkpoint = Self.numbered(folder, prefix: Self.checkpointPrefix).last

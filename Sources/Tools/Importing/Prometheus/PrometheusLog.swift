@@ -13,7 +13,7 @@ struct PrometheusLog {
     private let metadata: Set<MetricMetadata>
 
     static let folderName = "wal"
-    /// The log of samples that came out of order.
+    /// The name of the folder with Prometheus' log of out-of-order samples.
     private static let lateFolderName = "wbl"
     /// The maximum number of attempts to read the log if its server replaces segments with a checkpoint meanwhile.
     private static let maximumAttempts = 3
@@ -48,7 +48,8 @@ struct PrometheusLog {
         if replay.orphanCount > 0 {
             let samples = replay.orphanCount.of("sample")
             let text = "\(path): left out \(samples) of series that the log does not name"
-            // Even a complete log may have orphaned samples, of series that its server has dropped.
+            // Report a failure only if part of the log is missing. Even a complete log may have samples of undefined
+            // series, if Prometheus has dropped those series.
             if try LogSegments(path: path).lacksBeginning {
                 context.fail(text + "; it lacks its checkpoint")
             } else if replay.lacksNewestSeries {

@@ -16,7 +16,7 @@ struct PrometheusLogReplay {
 
     private(set) var deletions: [Labels: [ClosedRange<Int64>]] = [:]
     private(set) var metadata: Set<MetricMetadata> = []
-    /// Samples of series that no record has defined.
+    /// The number of samples whose series no record has defined.
     private(set) var orphanCount = 0
     /// The highest series reference among the out-of-order samples of undefined series.
     private var highestLateOrphan: UInt64 = 0
@@ -35,8 +35,9 @@ struct PrometheusLogReplay {
     static let maximumMetadataCount = 100_000
 
     /// - Parameters:
-    ///   - endOfBlocks: Earlier samples are dropped, unless they are from the out-of-order log.
-    ///   - range: Samples outside this range are dropped.
+    ///   - endOfBlocks: The time up to which blocks hold the samples. Earlier samples are dropped, unless they are from
+    ///     the out-of-order log.
+    ///   - range: The time range to import; samples outside it are dropped.
     init(into spill: SampleSpill, endOfBlocks: Int64, range: TimeRange) {
         self.spill = spill
         self.endOfBlocks = endOfBlocks

@@ -14,7 +14,7 @@ struct SourceBlock {
     /// The number of series between progress reports and cancellation checks.
     private static let seriesPerStep = 1024
 
-    /// Nil if there is no `meta.json`.
+    /// Reads the metadata of the block at a path; nil if the folder has no `meta.json`.
     init?(path: String) throws(PrometheusFormatError) {
         guard let file = try OpenFile.ifPresent(path + "/" + PrometheusBlockLayout.metaFile) else {
             return nil
@@ -64,7 +64,7 @@ struct SourceBlock {
             }
         }
         if run.count > 0 { counts[run.day, default: 0] += run.count }
-        // Damage is reported when a day is read, so every day that may be affected has to be read.
+        // If the index is damaged, count every day of the block, because damage is reported only when a day is read.
         if hasDamage, !meta.range.isEmpty,
             let days = try days(meta.range.start, meta.range.end - 1, range)
         {

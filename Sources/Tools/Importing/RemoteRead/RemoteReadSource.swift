@@ -9,7 +9,7 @@ package final class RemoteReadSource: ImportSource {
     /// The wanted part of each day, by its number.
     private var ranges: [Int64: TimeRange] = [:]
 
-    /// - Parameter now: Milliseconds since the Unix epoch.
+    /// - Parameter now: The current time in milliseconds since the Unix epoch.
     package init(_ server: ReadServer, now: Int64) {
         self.server = server
         self.now = now
@@ -29,7 +29,8 @@ package final class RemoteReadSource: ImportSource {
                     + "--drop-label removes one"
             )
         }
-        // Prometheus selects series before it adds external labels, so the importer applies the matchers on them.
+        // Remove the matchers on external labels, because Prometheus selects series before it adds those labels. The
+        // importer applies these matchers afterwards.
         let selectors = context.selectors.map { $0.filter { external.value(of: $0.name) == nil } }
         reader = HistoryReader(server, selectors: selectors, readsExemplars: true)
         if !server.isEngram, let last = plan.days.last {

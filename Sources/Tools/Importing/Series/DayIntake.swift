@@ -5,10 +5,10 @@ final class DayIntake {
     let sorter: PieceSorter
     private(set) var counts = ImportCounts()
     private(set) var labelNames: [Fingerprint: [UInt8]] = [:]
-    /// Whether there are histograms or start timestamps.
+    /// Whether any series has histograms or start timestamps.
     private(set) var hasOtherSamples = false
 
-    /// The names among the labels to drop that some series has.
+    /// The names in ``ImportSettings/droppedLabels`` that have occurred in at least one series.
     private(set) var droppedNames: Set<ByteString> = []
     /// Whether any `le` or `quantile` value was rewritten to match the store's spelling, such as `1.0` for `1`.
     private(set) var hasRespelled = false

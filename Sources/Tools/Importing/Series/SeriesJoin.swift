@@ -5,8 +5,9 @@ struct SeriesJoin {
     /// All data that a source has of one series on one day.
     struct Series {
         let labels: Labels
-        /// The samples of each replica in time order; there is at least one replica, and they are ordered by the
-        /// dropped labels.
+        /// The samples of each HA replica, in time order.
+        ///
+        /// There is at least one replica. The replicas are sorted by the labels that were dropped from them.
         var replicas: [SampleColumns]
         var exemplars: [Exemplar]
     }
@@ -14,7 +15,7 @@ struct SeriesJoin {
     private let sorter: PieceSorter
     private var piece: SeriesPiece?
     private var passedCount = 0
-    /// Samples that a replica has more than once.
+    /// The number of duplicate samples, which have the same timestamp as another sample of their replica.
     private(set) var repeated = 0
 
     private static let maximumReplicas = 64

@@ -10,7 +10,7 @@ package final class ImportContext {
         case metadata(MetricMetadata)
     }
 
-    /// The only tenant that is wanted of a source with tenants; nil for all.
+    /// The only tenant to read if the source has several; nil to read all of them.
     package let tenant: TenantID?
     /// The wanted times.
     ///

@@ -32,7 +32,7 @@ package protocol ImportSource: AnyObject {
 
 /// One UTC day of one tenant in a source.
 package struct SourceDay: Sendable, Hashable {
-    /// Nil if the source does not know tenants.
+    /// The tenant of the day; nil if the source has no tenants.
     package var tenant: TenantID?
     /// Days since 1970-01-01; negative before.
     package var number: Int64

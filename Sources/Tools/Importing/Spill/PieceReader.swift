@@ -7,7 +7,7 @@ struct PieceReader {
     private var buffer: [UInt8] = []
     private var offset = 0
 
-    /// - Parameter bufferSize: Bytes that are read at a time, unless a piece is larger.
+    /// - Parameter bufferSize: The number of bytes that are read at a time, unless a piece is larger.
     init(_ file: TemporaryFile, _ range: Range<Int>, bufferSize: Int) {
         self.file = file
         self.bufferSize = bufferSize

@@ -1,7 +1,7 @@
-/// Puts any number of pieces into the order of a block, in bounded memory.
+/// Sorts any number of ``SeriesPiece`` values by metric name and labels, as in a block, using bounded memory.
 ///
-/// Data that does not fit is written to a temporary file in sorted runs, which are merged. Pieces of the same
-/// series and replica keep their order.
+/// Data that does not fit is written to a temporary file in sorted runs, which are merged. Pieces of the same series
+/// and replica keep their order.
 final class PieceSorter {
     private let directory: String
     private let maximumMemory: Int
@@ -17,7 +17,7 @@ final class PieceSorter {
 
     private static let writeSize = 1 << 18
 
-    /// - Parameter maximumMemory: In bytes.
+    /// - Parameter maximumMemory: The maximum size in bytes of the pieces that are kept in memory.
     init(directory: String, maximumMemory: Int) {
         self.directory = directory
         self.maximumMemory = maximumMemory

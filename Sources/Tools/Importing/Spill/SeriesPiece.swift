@@ -4,11 +4,12 @@ internal import MetricsModel
 /// Some samples and exemplars of one series, compressed while they wait in memory or in a temporary file.
 struct SeriesPiece {
     let labels: Labels
-    /// The labels that were dropped; pieces that differ in them are of different replicas.
+    /// The labels that were dropped from the series; pieces with different dropped labels come from different HA
+    /// replicas.
     let replica: Labels
     /// The encoded content: the number of exemplars, the exemplars, and then the chunks.
     private let content: [UInt8]
-    /// Where the metric's name is in the key of the labels.
+    /// The byte range of the metric name within `labels.key`.
     private let metric: Range<Int>
 
     private static let samplesPerChunk = 4096
@@ -41,7 +42,7 @@ struct SeriesPiece {
         self.init(labels: labels, replica: replica, content: content)
     }
 
-    /// Reads what ``append(to:)`` wrote after the size.
+    /// Decodes the bytes that ``append(to:)`` wrote, without their size prefix.
     init(decoding bytes: UnsafeRawBufferPointer) throws {
         var reader = ByteReader<StoredBytesError>(bytes)
         let labels = Labels(unchecked: Array(try reader.takeSized()))

@@ -17,7 +17,7 @@ struct SpilledDays {
         var pending: [UInt8] = []
         var last = 0..<0
         var size = 0
-        /// A hash of all pieces.
+        /// A hash of all pieces of the day, from which its ``SourceDay/version`` is made.
         var version = Fingerprint(high: 0, low: 0)
         var leftOut = ImportCounts()
     }

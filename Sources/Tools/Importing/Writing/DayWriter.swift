@@ -11,19 +11,19 @@ struct DayWriter {
     let intake: DayIntake
     let metadata: [MetricMetadata]
     let settings: ImportSettings
-    /// Nil in a dry run without a store.
+    /// The store to write to; nil in a dry run without a store.
     let store: (any ImportStore)?
     /// See ``LiveSamples/logged``.
     let logged: [Fingerprint: TimeRange]
-    /// Nil in a dry run.
+    /// The compaction lease of the day; nil in a dry run.
     var lease: DayLease?
-    /// Milliseconds since the Unix epoch.
+    /// The current time in milliseconds since the Unix epoch.
     let now: Int64
     /// The counts of the completed blocks and of the skipped data.
     private(set) var counts = ImportCounts()
     /// The first series that is skipped because the store has it from another source.
     private(set) var conflict: Labels?
-    /// The first series that is skipped because it cannot be compared with the samples in a log.
+    /// The first series that is skipped because it cannot be compared with unflushed samples in a stopped server's log.
     private(set) var unchecked: Labels?
     /// The first counter that seems to have had several senders in the source itself.
     private(set) var mixture: Labels?
@@ -142,9 +142,10 @@ struct DayWriter {
         return samples
     }
 
-    /// Whether a series seems to mix several counters.
+    /// Whether a series seems to mix the values of several counters.
     ///
-    /// A gauge that drifts upwards looks like many counters, so at most two are assumed unless the name is a counter's.
+    /// A gauge that drifts upwards looks like a mix of many counters. So the check allows for at most two counters,
+    /// unless the series has a counter's name.
     private func isMixture(_ samples: SampleColumns, of labels: Labels) -> Bool {
         let isCounter =
             samples.values.isEmpty || ReplicaMerge(labels, range: day.taken).isNamedAsCounter
@@ -172,11 +173,14 @@ struct DayWriter {
             to: known,
             from: series.replicas
         )
-        // Allow two extra samples, because the samples at the edges of a gap may be too near stored ones to fill it.
+        // Allow two extra samples, because a sample at the edge of a gap may be too close to a stored one to count as
+        // filling the gap.
         return unknown.count(in: span) - filling.count(in: span) > shared + 2
     }
 
-    /// Whether at least ten, and at least half, of the floats with equal timestamps differ by more than rounding.
+    /// Whether the imported and stored floats at equal timestamps disagree.
+    ///
+    /// They do if at least ten of these pairs, and at least half of them, differ by more than rounding.
     private static func contradicts(_ samples: SampleColumns, _ known: SampleColumns) -> Bool {
         var (index, equal, different) = (0, 0, 0)
         for (time, value) in zip(samples.timestamps, samples.values) {

@@ -37,8 +37,9 @@ struct CaseRun {
 
     /// Whether the variant's annotations must match the texts expected for the original query.
     ///
-    /// They need not in range mode, where other steps add annotations. Annotations also contain evaluation times, and
-    /// source positions that change when a query is printed and parsed again.
+    /// They need not match in range mode, because the other steps add annotations. Nor need they match if the query
+    /// runs at another time, or is printed and parsed again, because annotations contain evaluation times and source
+    /// positions.
     private func hasTextsOfOriginal(_ variant: ScriptVariant, _ source: any ScriptSource) -> Bool {
         if variant.isInRangeMode { return false }
         return variant.query.expression == nil

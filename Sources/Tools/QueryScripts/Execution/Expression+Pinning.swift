@@ -12,7 +12,8 @@ extension Expression {
         case .aggregation(let node):
             return node.expression.allowsPinning && (node.parameter?.allowsPinning ?? true)
         case .call(let node):
-            // If its input mixes different `@` times, `info` reads at the evaluation time, so allow only a selector.
+            // Allow only a plain selector as the input of `info`, because it reads at the evaluation time if its input
+            // mixes different `@` times.
             if node.function == .info {
                 guard case .vectorSelector = node.arguments[0] else { return false }
             }

@@ -27,7 +27,7 @@ enum ResultText {
         return lines.prefix(maximumLines) + ["and \(lines.count - maximumLines) more"]
     }
 
-    /// The points of a series at `count` steps.
+    /// Formats the values of a series at `count` steps, with `_` for a step that has no value.
     static func points(
         _ points: [Int64: SampleValue],
         start: Int64,

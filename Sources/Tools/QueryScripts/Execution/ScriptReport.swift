@@ -12,7 +12,8 @@ public struct ScriptReport: Sendable {
 public struct ScriptFailure: Sendable, CustomStringConvertible {
     /// One reason why the case failed.
     public struct Fault: Sendable {
-        /// The storages and variants with this fault; for each storage only the first variant.
+        /// The storages and query variants in which this fault occurred; for each storage, only the first such variant
+        /// is listed.
         public internal(set) var places: [String]
         /// A one-line description of the fault.
         public let reason: String
@@ -24,7 +25,7 @@ public struct ScriptFailure: Sendable, CustomStringConvertible {
     public let script: String
     /// The line number, starting at 1.
     public let line: Int
-    /// nil if the script is invalid.
+    /// The text of the query that failed; nil if the script is invalid.
     public let query: String?
     /// The faults; at least one.
     public let faults: [Fault]

@@ -27,10 +27,10 @@ public struct ScriptRunner: Sendable {
 
     /// Runs all commands of a script, even after failures.
     ///
-    /// An invalid script is a single failure, and none of it is run. A `load` that contradicts an earlier one
-    /// is a failure, too, and ends the script.
+    /// An invalid script is a single failure, and none of it is run. A `load` that contradicts an earlier one is a
+    /// failure, too, and ends the script.
     ///
-    /// - Parameter name: For reports; usually the path of the file.
+    /// - Parameter name: The name of the script in reports; usually the path of the file.
     public func run(_ text: String, name: String) async -> ScriptReport {
         var report = ScriptReport()
         do throws(ScriptError) {
@@ -54,7 +54,7 @@ public struct ScriptRunner: Sendable {
         _ report: inout ScriptReport
     ) async throws(ScriptError) {
         var samples = LoadedSamples()
-        // Created for the first query after a `load`, from all loads so far.
+        // The storages are created at the first query after a `load`, from the samples of all loads so far.
         var sources: [Source]?
         for command in commands {
             switch command {

@@ -7,7 +7,9 @@ struct ScriptVariant {
     /// The name of the variant in reports.
     var name: String
     var query: ScriptQuery
-    /// In range mode, which runs an instant query as a three-step range query, the time (ms) of the compared step.
+    /// The time in milliseconds of the step that is compared with the expected result; nil unless in range mode.
+    ///
+    /// Range mode runs an instant query as a range query with three steps.
     var comparedTime: Int64?
 
     var isInRangeMode: Bool { comparedTime != nil }

@@ -70,9 +70,9 @@ struct ExpectationReader {
         )
     }
 
-    /// Checks the number of points.
+    /// Checks the number of points of an expected series.
     ///
-    /// All lines have been read by now, so it is known whether they are a range vector.
+    /// It is called after all lines have been read, because only then is it known whether a range vector is expected.
     private func check(_ series: ScriptEvaluation.ExpectedSeries) throws(SyntaxFault) {
         let points = series.points
         if case .instant = evaluation.time, evaluation.rangeVectorTimes == nil {

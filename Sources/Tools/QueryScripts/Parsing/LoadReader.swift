@@ -3,9 +3,9 @@ internal import MetricsModel
 /// Reads a `load` block, line by line.
 struct LoadReader {
     private var load: ScriptLoad
-    /// The position of each series in the load.
+    /// The index of each series in `load.series`, by its labels.
     private var known: [Labels: Int] = [:]
-    /// Start timestamps whose points come in the next line.
+    /// The start timestamps of an `@st` line, which wait for the points of their series in the next line.
     private var waiting: (labels: Labels, offsets: [Int64?])?
 
     /// - Parameter line: The first line, such as `load 5m`.

@@ -20,7 +20,7 @@ enum ScalarText {
             digits = digits.dropFirst(prefix.count)
             break
         }
-        // The sign was already read, and underscores may only stand between digits.
+        // Reject a second sign, and an underscore at either end: underscores may only stand between digits.
         guard digits.first.map(\.isLetterOrDigit) == true, digits.last != "_" else { return nil }
         return Int64(String(digits.filter { $0 != "_" }), radix: radix).map(Double.init)
     }

@@ -13,7 +13,7 @@ struct ScriptLoad {
         /// The number of the line with the points, from 1.
         var line: Int
         var labels: Labels
-        /// Point i has the time i × step.
+        /// The points of the series; the point at index i has the time i × `step`.
         var points: [ScriptPoint]
         /// For each point, its start timestamp minus its time, in milliseconds; nil if unknown.
         ///

@@ -4,8 +4,8 @@ package import MetricsModel
 package enum SeriesNotation {
     /// - Parameters:
     ///   - start: The time of the first point, in milliseconds.
-    ///   - step: The time between two points.
-    /// - Throws: An error with a description.
+    ///   - step: The time between two points, in milliseconds.
+    /// - Throws: An error that describes the syntax mistake.
     package static func series(
         _ metric: String,
         _ points: String,

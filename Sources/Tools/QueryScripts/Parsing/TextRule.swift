@@ -22,7 +22,8 @@ enum TextRule: CustomStringConvertible {
 
     init(pattern: String) throws(SyntaxFault) {
         do throws(RegularExpressionError) {
-            // Compiled alone first, so that an unbalanced parenthesis cannot pair with the ones added here.
+            // Compile the pattern alone first, so that an unbalanced parenthesis cannot pair with those that the next
+            // line adds.
             _ = try RegularExpression(pattern)
             self = .matches(pattern: pattern, try RegularExpression(".*(?:\(pattern)).*"))
         } catch {

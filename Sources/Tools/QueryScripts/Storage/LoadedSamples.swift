@@ -5,7 +5,7 @@ internal import PromQL
 struct LoadedSamples {
     struct Sample {
         var value: SampleValue
-        /// Milliseconds; 0 if unknown.
+        /// The start timestamp of the sample in milliseconds; 0 if unknown.
         var startTimestamp: Int64
     }
 

@@ -16,9 +16,9 @@ protocol ScriptSource: Sendable {
 struct ScriptQuery: Sendable {
     /// The text in the script.
     var text: String
-    /// The tree to run instead of the parsed text.
+    /// The syntax tree to run instead of parsing `text`; nil to run `text`.
     var expression: Expression?
-    /// Times in milliseconds.
+    /// The start of the query's time range; like `end` and `step`, it is in milliseconds.
     ///
     /// A step of 0 means an instant query.
     var start: Int64

@@ -10,7 +10,7 @@ struct StoreSource: ScriptSource {
 
     let printsQueries = true
 
-    /// Stores the samples in a head and flushes those before a time (ms); flushes none if it is nil.
+    /// Stores the samples in a head, and flushes those before `end` (in milliseconds) to blocks; none if `end` is nil.
     ///
     /// - Throws: ``StorageFault`` if a sample cannot be stored.
     init(_ series: [SeriesSamples], cutBefore end: Int64?, _ features: QueryFeatures) throws {
