@@ -22,7 +22,8 @@ extension EncodedChunk {
 
     /// Compresses floats, some of which may have a start timestamp.
     ///
-    /// - Parameter starts: Milliseconds, 0 if unknown. May be empty if all are unknown.
+    /// - Parameter starts: The start timestamp of each float in milliseconds, or 0 if it is unknown. The span may be
+    ///   empty if all are unknown.
     /// - Precondition: There are as many values as timestamps, at least one; timestamps strictly increase.
     public init(timestamps: Span<Int64>, values: Span<Double>, starts: Span<Int64>) {
         guard starts.hasStarts else {

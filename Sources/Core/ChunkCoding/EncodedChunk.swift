@@ -61,7 +61,8 @@ public struct EncodedChunk: Sendable, Hashable {
     ///
     /// After an error the arrays are unchanged.
     ///
-    /// Decodes streams, too. For other kinds it throws; use ``decode(maximumCount:into:)``.
+    /// It also decodes chunks of the kind ``Kind/stream``. For other kinds it throws; use
+    /// ``decode(maximumCount:into:)``.
     ///
     /// - Parameters:
     ///   - maximumCount: The maximum number of samples; a chunk with more is rejected before memory is allocated.

@@ -6,7 +6,8 @@ public import MetricsModel
 public enum HistogramChunk {
     /// Appends the chunk to `out`.
     ///
-    /// - Parameter starts: A start timestamp for each timestamp, 0 if unknown, or empty.
+    /// - Parameter starts: The start timestamp of each histogram, or 0 if it is unknown. The span may be empty if all
+    ///   are unknown.
     /// - Precondition: There are as many histograms as timestamps, at least one, and they fit into
     ///   ``HistogramColumn/Capacity``; timestamps strictly increase.
     public static func encode(

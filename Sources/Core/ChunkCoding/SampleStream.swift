@@ -30,7 +30,7 @@ public enum SampleStream {
         target.storeBytes(of: bits, toByteOffset: 8, as: UInt64.self)
     }
 
-    /// Writes one later sample and returns its size.
+    /// Writes a sample other than the first one of the stream, and returns its size in bytes.
     ///
     /// - Parameters:
     ///   - step: The time step minus the previous time step (delta of deltas).
@@ -106,7 +106,7 @@ public enum SampleStream {
         }
     }
 
-    /// Appends `count` samples to both arrays and checks each read.
+    /// Decodes `count` samples with bounds checks, and appends them to both arrays.
     ///
     /// After an error the arrays are unchanged.
     ///

@@ -25,7 +25,8 @@ public struct SeriesPage: Sendable {
     /// Builds a page from series of known sizes, allocating its byte array once.
     ///
     /// - Parameters:
-    ///   - items: In ascending order; together less than 4 GiB.
+    ///   - items: The fingerprint and size in bytes of each item, in ascending order of fingerprint. The sizes must add
+    ///     up to less than 4 GiB.
     ///   - write: Writes the item at the given index. Copying the bytes of its chunks may be deferred, but must be
     ///     complete when the last call returns.
     public init(

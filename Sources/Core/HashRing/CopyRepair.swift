@@ -61,7 +61,9 @@ package struct CopyRepair: Sendable {
         margin = DeadMembers.margin + pollInterval
     }
 
-    /// Records a distributor's report of missed writes, because the ring does not show writes that a live member misses.
+    /// Records a distributor's report that writes did not reach a member.
+    ///
+    /// Such reports are needed because the ring does not show that a live member misses writes.
     package mutating func noteMissedWrites(of member: String, at now: Int64) {
         guard sightings[member]?.isDead == false else { return }
         disconnections[member] = min(now, disconnections[member]?.lowerBound ?? now)...now

@@ -34,9 +34,11 @@ public struct GapRepair: Sendable {
     private var isDamaged = false
     /// Whether the ring row left by this ingester's previous process has been read.
     public private(set) var knowsPredecessor = false
-    /// The period in which earlier processes accepted samples that were not flushed; nil if the ring had no such member.
+    /// The period in which this ingester's earlier processes accepted samples that were not flushed; nil if the ring
+    /// had no such member.
     private var unstored: ClosedRange<Int64>?
-    /// The time before which everything that earlier processes accepted is in blocks; nil if they did not report it.
+    /// The time before which all samples that this ingester's earlier processes accepted are in blocks; nil if they
+    /// reported no such time.
     private var storedThrough: Int64?
     private var recordedLoss: (times: ClosedRange<Int64>, at: Int64)?
 
@@ -72,7 +74,8 @@ public struct GapRepair: Sendable {
         return LogGap(startAge: now - times.lowerBound, endAge: now - times.upperBound)
     }
 
-    /// The minimum time since the member accepted a sample that it has lost; nil if it has lost none.
+    /// A lower bound on the time since the member last accepted a sample that its log has lost; nil if the log is
+    /// complete.
     public func lastMissingAge(at now: Int64) -> Int64? {
         isLogComplete ? nil : (gap(at: now)?.endAge ?? 0) - writeMargin
     }
@@ -108,7 +111,9 @@ public struct GapRepair: Sendable {
         }
     }
 
-    /// Whether the row refers to another log, or to a later state of this log; rows from earlier versions have no log ID.
+    /// Whether the row refers to another log, or to a later state of this log.
+    ///
+    /// It is false for a row from an earlier version, which has no log ID.
     package func namesOtherLog(_ row: RingMember) -> Bool {
         !row.logID.isEmpty && (row.logID != logID || row.logStamp > logStamp)
     }
@@ -126,7 +131,7 @@ public struct GapRepair: Sendable {
     /// Processes a new snapshot of the ring, and closes the gap if possible.
     ///
     /// - Parameters:
-    ///   - byZone: Whether copies in one zone count as one.
+    ///   - byZone: Whether several replicas in the same zone count as a single replica.
     ///   - unstoredAge: This member's own ``RingMember/unstoredAge``.
     public mutating func update(
         _ members: [RingMember],

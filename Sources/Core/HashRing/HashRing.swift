@@ -5,7 +5,7 @@
 public struct HashRing: Sendable {
     /// The members, sorted by instance.
     ///
-    /// Their ages are those of the time when the ring was made.
+    /// Their ages, such as ``RingMember/heartbeatAge``, are as of the time when this ring was built.
     public let members: [RingMember]
     /// For each member, whether it gets series.
     public let isHealthy: [Bool]
@@ -13,25 +13,26 @@ public struct HashRing: Sendable {
     ///
     /// If two members hold the same token, it belongs to the one whose instance sorts first.
     private let points: [RingPoint]
-    /// For each value of the upper bits of a token, the index at which the search starts.
+    /// A lookup table that maps the upper bits of a token to the index in ``points`` at which the search for its owner
+    /// starts.
     private let buckets: [UInt32]
     private let bucketShift: UInt32
-    /// Healthy members that hold tokens.
+    /// The number of healthy members that hold tokens.
     public let healthyCount: Int
-    /// Zones with at least one healthy member that holds tokens.
+    /// The number of zones with at least one healthy member that holds tokens.
     private let healthyZoneCount: Int
     /// For each member, the number of its zone.
     ///
     /// A member without a zone counts as a zone of its own.
     private let zones: [UInt32]
-    /// Zones with a member that holds tokens, healthy or not.
+    /// The number of zones with at least one member that holds tokens, whether it is healthy or not.
     private let zoneCount: Int
 
     /// Whether this ring is a subset of another ring's members; see ``restricted(to:)``.
     public let isPart: Bool
-    /// For each named zone, the members in it.
+    /// The indexes of the members that hold tokens, grouped by zone name; members without a zone form one group.
     ///
-    /// Shards are picked from these.
+    /// Tenant shards are picked from these groups.
     let membersByZone: [[Int]]
     /// For each member, a hash of its name.
     let shardSeeds: [UInt64]
@@ -66,9 +67,9 @@ public struct HashRing: Sendable {
     }
 
     /// - Parameters:
-    ///   - members: Sorted by instance.
+    ///   - members: The members, sorted by instance.
     ///   - zoneCount: The number of zones of the whole ring; nil if these members are the whole ring.
-    ///   - tokens: The tokens of a member, ascending.
+    ///   - tokens: Returns the ascending tokens of the member at an index.
     private init(
         members: [RingMember],
         isHealthy: [Bool],
@@ -134,9 +135,11 @@ public struct HashRing: Sendable {
 
     /// The replicas of a series: `replicationFactor` distinct healthy members, clockwise from the token.
     ///
-    /// No two replicas are in the same zone while another zone has a healthy member; after that each zone gets a second
-    /// one, and so on. If fewer members are healthy, fewer are returned. Allocates nothing. Takes a few steps if
-    /// neighbouring tokens belong to different zones, which ``TokenChoice`` ensures.
+    /// A zone gets a second replica only after every zone with a healthy member has a first one, and so on. If fewer
+    /// than `replicationFactor` members are healthy, fewer replicas are returned.
+    ///
+    /// The search allocates nothing. It takes only a few steps if neighbouring tokens belong to different zones, which
+    /// ``TokenChoice`` ensures.
     public func replicas(for token: UInt32, replicationFactor: Int) -> ReplicaSet {
         var replicas = ReplicaSet()
         let wanted = min(replicationFactor, healthyCount)

@@ -5,9 +5,10 @@ package enum LeaveObstacle: Sendable, Equatable, CustomStringConvertible {
     /// Too few failure domains would accept writes.
     case noQuorum(left: Int, needed: Int)
 
-    /// Returns nil if the member may leave.
+    /// Finds the obstacle that keeps `instance` from leaving; returns nil if it may leave.
     ///
-    /// Members of one zone may leave together. If there are fewer zones than a write needs, each member is its own zone.
+    /// Members of one zone may leave together. If there are fewer zones than a write needs, each member is its own
+    /// zone.
     ///
     /// - Parameter silence: The heartbeat age in milliseconds above which a member may be dead and is not counted.
     package init?(for instance: String, among members: [RingMember], quorum: Quorum, silence: Int64)

@@ -16,8 +16,8 @@ public struct LogGap: Sendable, Equatable {
     /// The part of this gap in which all acknowledged copies of a sample may be gone; nil if there is none.
     ///
     /// - Parameters:
-    ///   - gaps: The gaps of all members, this one included.
-    ///   - byZone: Whether copies in one zone count as one.
+    ///   - gaps: The gaps of all members, including this gap.
+    ///   - byZone: Whether several replicas in the same zone count as a single replica.
     public func lostPart(
         among gaps: [(member: RingMember, gap: LogGap)],
         quorum: Quorum,
@@ -48,7 +48,9 @@ extension RingMember {
     /// The age assumed for a member whose registration time is unknown: about 100 years.
     private static let unknownAge: Int64 = 100 * 365 * 86_400_000
 
-    /// Whether the copies of two members count as one; a member without a zone is a zone of its own.
+    /// Whether both members are in the same failure domain, so that their replicas count as one.
+    ///
+    /// A member without a zone is a domain of its own.
     func failsWith(_ other: RingMember, byZone: Bool) -> Bool {
         byZone && !zone.isEmpty && zone == other.zone
     }

@@ -30,9 +30,10 @@ public struct RingChanges: Sendable, Equatable {
     /// A summary of the members that are not read.
     public struct Rest: Sendable, Equatable {
         public var count = 0
-        /// The sum of their epochs, which changes if one of them restarts.
+        /// The sum of the epochs of the members that are not read, which changes if any of them restarts.
         public var epochSum: Int64 = 0
-        /// The greatest ages among them, in milliseconds.
+        /// The greatest heartbeat age among the members that are not read, in milliseconds; ``unstoredAge`` is the
+        /// greatest unstored age among them.
         public var heartbeatAge: Int64 = 0
         public var unstoredAge: Int64 = 0
 
@@ -68,7 +69,7 @@ public struct RingChanges: Sendable, Equatable {
     /// For members that were not read, the heartbeat and unstored ages are upper bounds. The greatest age of each kind
     /// is exact, and the greatest ages are what decides when a dead member is removed or a gap is closed.
     ///
-    /// - Parameter elapsed: At least the time since `known` was read, in milliseconds.
+    /// - Parameter elapsed: An upper bound on the time since `known` was read, in milliseconds.
     public func apply(to known: [RingMember], _ request: Request, elapsed: Int64) -> [RingMember]? {
         let replaced = Set(members.map(\.instance) + request.instances)
         var steady = known.filter { !replaced.contains($0.instance) }

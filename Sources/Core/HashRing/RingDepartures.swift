@@ -44,11 +44,12 @@ public struct RingDepartures: Sendable {
         }
     }
 
-    /// Records departures that reads of the ring may have missed; the next ``update(_:at:)`` supplies the current members.
+    /// Records departures that reads of the ring may have missed; the next ``update(_:at:)`` supplies the current
+    /// members.
     ///
     /// - Parameters:
-    ///   - members: The departed members, whose ages tell when they left.
-    ///   - others: The time of the latest departure that is not among them.
+    ///   - members: The departed members, whose heartbeat ages tell when they left.
+    ///   - others: The time of the latest departure of a member that is not in `members`.
     package mutating func add(_ members: some Sequence<RingMember>, others: Int64, at now: Int64) {
         unnamed = isFirst ? others : max(unnamed, others)
         isFirst = false

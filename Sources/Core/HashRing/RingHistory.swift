@@ -13,7 +13,7 @@ public struct RingHistory: Sendable {
         var storedThrough: Int64?
     }
 
-    /// About 35,000 years, longer than any process runs.
+    /// The cap on reported ages, in milliseconds: about 35,000 years, longer than any process runs.
     private static let maximumAge: Int64 = 1 << 50
 
     /// See the parameter of ``init(lag:)``.
@@ -21,8 +21,8 @@ public struct RingHistory: Sendable {
     private var began: Int64?
     private var sightings: [String: Sighting] = [:]
 
-    /// - Parameter lag: The maximum time in milliseconds by which another process learns of a change to the ring or the
-    ///   limits earlier or later than this process.
+    /// - Parameter lag: How much earlier or later than this process another process may learn of a change to the ring
+    ///   or the limits, in milliseconds.
     public init(lag: Int64) { self.lag = lag }
 
     /// Processes a new snapshot of the ring.
@@ -60,7 +60,7 @@ public struct RingHistory: Sendable {
         public var since: Int64?
     }
 
-    /// - Parameter ring: The ring of the members of the last update.
+    /// - Parameter ring: The ring that was built from the members passed to the last ``update(_:at:)``.
     public func lookBack(on ring: HashRing) -> LookBack {
         let seen = ring.members.map { sightings[$0.instance] ?? Sighting() }
         let starts = seen.map { sighting -> Int64? in
@@ -82,7 +82,8 @@ public struct RingHistory: Sendable {
     /// A safety margin for *stray* writes, which go to a member that is no longer in the tenant's shard.
     ///
     /// Some time after a member has left a shard, queriers stop querying it for that tenant. The member begins to treat
-    /// the tenant's writes as stray this margin earlier. The raw values are eighths of the lag.
+    /// the tenant's writes as stray earlier than that, by this margin. The raw value is the margin in eighths of the
+    /// `lag` passed to ``RingHistory/init(lag:)``.
     package enum Margin: Int64 {
         /// The margin at which the member refuses stray writes that it has not announced to queriers.
         ///

@@ -41,7 +41,8 @@ public struct RingMember: Sendable, Equatable {
     public var heartbeatAge: Int64
     /// The age in milliseconds, when the row was read, of the oldest write that may be unflushed; nil if unknown.
     public var unstoredAge: Int64?
-    /// The number up to which no deletion was pending when the member left the ring; it has missed all later deletions.
+    /// The deletion number up to which no deletion was pending when the member left the ring; the member has missed all
+    /// deletions with higher numbers.
     ///
     /// The value is nil if the member has missed no deletion. The store reports it at registration, and the member
     /// repeats it in heartbeats until it has flushed the samples that it held when it returned.
@@ -64,7 +65,7 @@ public struct RingMember: Sendable, Equatable {
     package var placedAge: Int64?
     /// The milliseconds since the member's zone joined the ring, or got a member from another zone; nil if not known.
     package var zoneAge: Int64?
-    /// An upper bound for ``unstoredAge`` while that is nil, from an earlier heartbeat or the registration.
+    /// An upper bound to use while ``unstoredAge`` is nil, derived from an earlier heartbeat or from the registration.
     package var formerUnstoredAge: Int64?
     /// The member's shared settings; nil if an earlier version registered it.
     package var settings: SharedSettings?

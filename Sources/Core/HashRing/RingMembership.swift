@@ -5,7 +5,7 @@
 /// the store is unavailable, when the last known ring still has the row of its previous run.
 /// Invariant: there are no effects after ``Phase/stopped``.
 public struct RingMembership: Sendable {
-    /// When the ingester calls the store.
+    /// The intervals at which the ingester calls the store, and the waits when it joins or leaves.
     public struct Timing: Sendable, Equatable {
         public var heartbeatMilliseconds: Int64 = 5_000
         /// The wait before the next call after a failed one.
@@ -113,7 +113,8 @@ public struct RingMembership: Sendable {
     /// When a new ingester begins to accept writes; nil until its row in the store has the read-only state.
     private var joinEnd: Int64?
 
-    /// - Parameter tokenSeed: Decides between equally good tokens. Any number, different for each instance.
+    /// - Parameter tokenSeed: The random seed for choosing among equally good tokens. It can be any number, but should
+    ///   differ for each instance.
     public init(
         member: RingMember,
         tokenCount: Int = TokenChoice.defaultCount,
@@ -235,7 +236,8 @@ public struct RingMembership: Sendable {
             if phase == .serving { return effects + restore() }
         }
         guard phase == .starting else {
-            // A stop was requested meanwhile, or the row was gone.
+            // Either a stop was requested during the registration, or the ingester has registered again because its row
+            // was gone.
             return effects + (phase == .unregistering ? unregister() : beat())
         }
         // Until a new member can answer queries, its row has no tokens, so queries do not count it as missing.
@@ -322,7 +324,8 @@ public struct RingMembership: Sendable {
 
     /// Sends a heartbeat immediately to store the member's state.
     ///
-    /// If there is no row, the next registration stores the state; a concurrent heartbeat would carry the old epoch.
+    /// If the member is not registered, it sends nothing, because a heartbeat during the registration would carry the
+    /// old epoch. The next registration stores the state instead.
     private mutating func beat() -> [Effect] {
         guard isRegistered else { return [] }
         nextCall = nil

@@ -13,7 +13,7 @@ public struct ShardSizes: Sendable {
     /// Beyond it, the two oldest entries are merged and keep the larger size.
     static let maximumCount = 16
 
-    /// The former sizes, oldest first.
+    /// The former sizes of each tenant's shard, oldest first.
     private var former: [String: [Former]] = [:]
 
     public init() {}
@@ -31,18 +31,19 @@ public struct ShardSizes: Sendable {
         former[tenant] = sizes
     }
 
-    /// The size that was in force at a time; 0 means all ingesters.
+    /// The shard size that was in force at `time`, given the current size `present`; 0 means all ingesters.
     public func size(of tenant: String, at time: Int64, now present: Int) -> Int {
         former[tenant]?.first { $0.until > time }?.size ?? present
     }
 
-    /// The largest size that was in force at a time or later; 0 means all ingesters.
+    /// The largest shard size that was in force at `time` or later, including the current size `present`; 0 means all
+    /// ingesters.
     public func largest(of tenant: String, since time: Int64, now present: Int) -> Int {
         guard let sizes = former[tenant] else { return present }
         return sizes.reduce(present) { $1.until >= time ? Self.larger($0, $1.size) : $0 }
     }
 
-    /// Forgets sizes that were no longer in force at a time.
+    /// Forgets the sizes that went out of force before `time`.
     public mutating func forget(before time: Int64) {
         guard !former.isEmpty else { return }
         former = former.compactMapValues { sizes in

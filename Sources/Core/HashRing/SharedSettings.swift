@@ -35,7 +35,7 @@ package struct SharedSettings: Sendable, Equatable, Codable {
         return counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
     }
 
-    /// Throws if the ring has another replication factor.
+    /// Throws if the ring's replication factor differs from the one in these settings.
     package func checkFactor(against members: [RingMember]) throws(Conflict) {
         guard let factor = Self.replicationFactor(of: members), factor != replicationFactor else {
             return

@@ -109,11 +109,9 @@ public struct ShuffleShard: Sendable, Hashable {
             .sorted { ($0.rank, $0.member) < ($1.rank, $1.member) }
     }
 
-    /// The hash of a name.
+    /// The hash of a name: FNV-1a of its bytes, followed by `mix`.
     ///
     /// It must never change, since processes of different versions must pick the same members.
-    ///
-    /// FNV-1a of the bytes, then `mix`.
     static func seed(of name: String) -> UInt64 {
         var hash: UInt64 = 0xcbf2_9ce4_8422_2325
         for byte in name.utf8 { hash = (hash ^ UInt64(byte)) &* 0x0000_0100_0000_01b3 }

@@ -63,7 +63,7 @@ public enum TokenChoice {
     }
 }
 
-/// The members that give arcs to a new one.
+/// The existing members that give up parts of their arcs to a new member.
 private struct Donors {
     private struct Arc {
         /// The token before the arc, which is not part of it.

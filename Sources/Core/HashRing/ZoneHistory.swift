@@ -17,7 +17,7 @@ public struct ZoneHistory: Sendable {
     static let margin: Int64 = 60_000
     /// For how many milliseconds a cluster counts as just started.
     static let beginning: Int64 = 30_000
-    /// The milliseconds by which two reads may differ about the time of one change.
+    /// How many milliseconds two reads of the ring may disagree about the time of the same change.
     private static let tolerance: Int64 = 10_000
 
     public init() {}

@@ -65,10 +65,10 @@ extension Head {
     /// The maximum number of strings, and of label pairs, per copy; it keeps writes from being blocked for long.
     private static let labelsPerCopy = 50_000
 
-    /// Copies series with the table positions of their labels, and all their samples.
+    /// Copies series with all their samples; their labels are copied as positions in the label table.
     ///
     /// - Parameters:
-    ///   - numbers: A part of ``seriesNumbers``.
+    ///   - numbers: The series to copy, as a subrange of ``seriesNumbers``.
     ///   - segment: A log segment; the copy records for each series whether this segment contains its definition.
     ///   - header: Bytes to put before the copy.
     public func copySeries(
@@ -127,7 +127,7 @@ extension Head {
         var chunkCount = 0
         /// Samples that are not in a closed chunk and not in the open chunk of plain floats.
         var others: [EncodedChunk] = []
-        /// The newest sample if it is a histogram.
+        /// The encoded newest sample if it is a histogram; otherwise empty.
         var newestHistogram: [UInt8] = []
         /// The maximum number of bytes that the copy can have.
         var size: Int

@@ -113,7 +113,7 @@ struct BucketLayout {
             guard length < UInt64(limit &- indexes.count) else {
                 throw .invalidField(.spanLength, found: length, offset: lengthOffset)
             }
-            // This check keeps the sum from overflowing.
+            // Check the range of `first` before adding the length, so that the sum cannot overflow.
             guard (Int64(Int32.min)...Int64(Int32.max)).contains(first),
                 first &+ Int64(length) <= Int64(Int32.max)
             else {
@@ -151,8 +151,8 @@ struct BucketLayout {
 extension [UInt8] {
     /// Appends the size of a ``ValueColumn`` and the column.
     mutating func appendSizedColumn(_ values: Span<Double>) {
-        // Most columns are shorter than 128 bytes, so one byte is reserved for the size. It is corrected if
-        // that is not enough.
+        // Most columns are shorter than 128 bytes, so one byte is reserved for the size. More room is made afterwards
+        // if the size needs it.
         let start = count
         append(0)
         ValueColumn.encode(values, into: &self)

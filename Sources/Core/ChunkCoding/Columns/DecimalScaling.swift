@@ -12,8 +12,8 @@ enum DecimalScaling {
     /// call.
     private static let rounder = 0x1.8p52
 
-    /// Writes each value as an integer; dividing it by ten to the power of the returned exponent gives the
-    /// value.
+    /// Converts each value to an integer that gives the value back when it is divided by ten to the power of the
+    /// returned exponent.
     ///
     /// Values for which this is not exact are added to `exceptions`, and get a neighbour's integer as a placeholder.
     ///
@@ -67,7 +67,8 @@ enum DecimalScaling {
         return .done
     }
 
-    /// The product of value and power as an integer, if dividing it gives back the same bits.
+    /// Returns `value * power` as an integer; nil unless dividing that integer by `power` gives back exactly the same
+    /// bits.
     @inline(__always)
     private static func integer(_ value: Double, times power: Double, exponent: Int) -> Int64? {
         guard exponent > 0 else {

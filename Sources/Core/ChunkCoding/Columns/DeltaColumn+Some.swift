@@ -4,7 +4,8 @@ extension DeltaColumn {
     /// Reads a column of which only some integers are needed.
     ///
     /// - Parameters:
-    ///   - order: Must not be ``DeltaOrder/second``, which requires decoding every integer.
+    ///   - order: The column's delta order. It must not be ``DeltaOrder/second``, which requires decoding every
+    ///     integer.
     ///   - indexes: The index ranges of the wanted integers; ascending and below `count`.
     ///   - out: Receives the wanted integers, without gaps.
     /// - Returns: true if the integers are known never to decrease; false if they may decrease.
@@ -57,9 +58,9 @@ private struct WantedIntegers {
     private var out: UnsafeMutablePointer<Int64>
     /// The index in the column at which the next frame begins.
     private(set) var start = 0
-    /// The number of ranges that are done.
+    /// The number of ranges in `indexes` that have been fully extracted.
     private var done = 0
-    /// The sum of all earlier frames.
+    /// The sum of the numbers in all earlier frames.
     private var total: Int64 = 0
 
     init(

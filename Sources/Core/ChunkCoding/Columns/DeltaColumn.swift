@@ -22,7 +22,8 @@ enum DeltaColumn {
 
     /// Estimates which delta order gives the smallest spread, and therefore packs into the fewest bits.
     ///
-    /// - Parameter allowsNone: Whether the numbers themselves may be packed.
+    /// - Parameter allowsNone: Whether ``DeltaOrder/none``, which packs the numbers without delta encoding, may be
+    ///   chosen.
     static func bestOrder(
         of values: UnsafeMutableBufferPointer<Int64>,
         allowsNone: Bool
@@ -49,9 +50,9 @@ enum DeltaColumn {
         return first <= second ? .first : .second
     }
 
-    /// Appends the integers.
+    /// Appends the encoded integers to `out`.
     ///
-    /// Afterwards `values` contains differences.
+    /// The differences are computed in place, so `values` is overwritten.
     static func encode(
         _ values: UnsafeMutableBufferPointer<Int64>,
         order: DeltaOrder,
@@ -119,7 +120,7 @@ enum DeltaColumn {
         private(set) var second: UInt64 = 0
         private let count: Int
 
-        /// - Parameter start: At least 2, and below `end`.
+        /// - Parameter start: The index of the run's first number, which must be at least 2 and below `end`.
         init(_ values: UnsafeMutableBufferPointer<Int64>, from start: Int, to end: Int) {
             let middle = (start &+ end) / 2
             let none = Self.median(values[start], values[middle], values[end &- 1])
@@ -142,7 +143,7 @@ enum DeltaColumn {
             }
         }
 
-        /// Approximately eight times the binary logarithm of the mean distance.
+        /// Approximately eight times the binary logarithm of the mean deviation, `sum / count`.
         func logarithm(_ sum: UInt64) -> Int {
             let mean = Double(sum) / Double(count)
             // A double's exponent, followed by the highest bits of its mantissa, approximates its binary logarithm.

@@ -178,7 +178,7 @@ extension HistogramColumn {
         return BucketCounts(layout: layout, rows: count, values: values)
     }
 
-    /// The counts of all buckets of a run, bucket by bucket.
+    /// The bucket counts of a run of histograms with the same layout, stored as one column per bucket.
     private struct BucketCounts {
         let layout: BucketLayout
         let rows: Int

@@ -4,7 +4,9 @@
 /// width, which leaves room for carries. One multiplication then accumulates all pair sums in the highest bits.
 struct PackedSums {
     let width: Int
-    /// The binary logarithm of the group size; a group fits into a word, and its sum fits into the bits of two numbers.
+    /// The binary logarithm of the number of values in a group.
+    ///
+    /// It is chosen so that a group fits into a 64-bit word, and the group's sum fits into twice the width of a value.
     private let groupShift: Int
     /// A mask that selects every second number of a group.
     private var everySecond: UInt64 = 0
@@ -30,7 +32,7 @@ struct PackedSums {
         }
     }
 
-    /// Writes the sum of the numbers before each group of a frame.
+    /// For each group of a frame, writes the sum of all numbers before that group to `sums`.
     ///
     /// It sums all groups, even those that are not needed, so that the loop's branches are predictable.
     ///

@@ -20,7 +20,7 @@ public enum TimestampColumn {
 
     /// Appends the column to `out`.
     ///
-    /// - Precondition: Timestamps strictly increase; decoding refuses all others.
+    /// - Precondition: The timestamps strictly increase; the decoder rejects a column in which they do not.
     public static func encode(_ timestamps: Span<Int64>, into out: inout [UInt8]) {
         timestamps.withUnsafeBufferPointer { encode($0, into: &out) }
     }

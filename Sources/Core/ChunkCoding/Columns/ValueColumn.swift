@@ -167,7 +167,7 @@ public enum ValueColumn {
     ///
     /// After an error `out` is unchanged.
     ///
-    /// - Parameter indexes: Ascending, inside the column.
+    /// - Parameter indexes: The index ranges of the wanted values; they must be ascending and lie inside the column.
     public static func decode(
         _ bytes: Span<UInt8>,
         count: Int,

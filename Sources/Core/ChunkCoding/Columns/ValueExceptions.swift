@@ -48,7 +48,7 @@ struct ValueExceptions {
         }
     }
 
-    /// Reads the runs and writes their values over the `count` decoded ones.
+    /// Reads the runs of exceptions, and overwrites the affected entries among the `count` decoded values.
     static func apply(
         _ reader: inout ColumnReader,
         count: Int,

@@ -10,7 +10,7 @@ struct BitWriter {
 
     /// Writes the low bits of a value.
     ///
-    /// - Parameter count: At most 64.
+    /// - Parameter count: The number of bits to write, at most 64.
     mutating func write(_ value: UInt64, bits count: Int) {
         // Wide values are written in two parts, so that the new bits and up to seven pending bits fit into 64 bits.
         if count > 32 {

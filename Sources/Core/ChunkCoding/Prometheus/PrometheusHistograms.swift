@@ -24,7 +24,8 @@ enum PrometheusHistograms {
         let first = columns.values[range.lowerBound]
         let starts = StartFields(columns.startTimestamps, columns.timestamps, in: range)
         var header = PrometheusChunk.count(range.count) + [starts?.header ?? flags(first.resetHint)]
-        // With start timestamps, their header replaces the flags byte, and the flags move to the top bits of the count.
+        // If there are start timestamps, their header takes the place of the flags byte, and the flags move to the top
+        // bits of the sample count.
         if starts != nil { header[0] |= flags(first.resetHint) }
         var bits = BitWriter(header: header)
         write(layoutOf: first, to: &bits)

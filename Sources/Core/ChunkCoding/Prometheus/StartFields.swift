@@ -37,6 +37,7 @@ struct StartFields {
         bits.write(variable: distance(index) &- (index > firstChange ? distance(index - 1) : 0))
     }
 
-    /// The time from a sample's start timestamp to the previous sample; 0 for deltas without gaps.
+    /// The time from a sample's start timestamp to the previous sample's timestamp; 0 for a delta sample that starts
+    /// exactly at the previous sample.
     private func distance(_ index: Int) -> Int64 { timestamps[index - 1] &- starts[index] }
 }

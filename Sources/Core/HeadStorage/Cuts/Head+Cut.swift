@@ -91,7 +91,7 @@ extension Head {
 
     // MARK: Visiting series
 
-    /// Moves the series' samples that belong to the newest cut into it, unless that has already been done.
+    /// Moves a series' samples from before the end of the newest cut into that cut, unless that has already been done.
     @inline(never)
     mutating func visitBeforeChange(_ number: UInt32) {
         let record = records[number]
@@ -217,7 +217,7 @@ extension EncodedChunk {
 }
 
 extension SampleColumns {
-    /// The samples as one chunk; they are of one kind and came from one chunk.
+    /// The samples encoded as a single chunk; they must all be of one kind and come from one chunk.
     var wholeChunk: EncodedChunk {
         guard histograms.isEmpty else {
             return EncodedChunk(

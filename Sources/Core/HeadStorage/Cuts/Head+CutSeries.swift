@@ -5,10 +5,11 @@ public import MetricsModel
 extension Head {
     /// The series of a cut that have samples in a window, in no particular order.
     ///
-    /// Labels and chunks are copied, so that chunks can be decoded without a lock on the head. Reading slice by
-    /// slice keeps the lock short.
+    /// Labels and chunks are copied, so that chunks can be decoded without a lock on the head. Reading slice by slice
+    /// keeps the lock short.
     ///
-    /// - Parameter slice: Positions in the cut, in 0 ..< ``cutSeriesCount(_:)``; they do not change.
+    /// - Parameter slice: The series to read, as indexes in 0 ..< ``cutSeriesCount(_:)``. A series keeps its index for
+    ///   the lifetime of the cut.
     public func cutSeries(_ id: UInt64, window: Int64, slice: Range<Int>) -> [CutSeries] {
         guard let cut = cut(id) else { return [] }
         var list: [UInt32] = []
@@ -118,7 +119,7 @@ extension Head {
 
 /// The unread remainder of one window of a cut.
 package struct CutPosition: Sendable {
-    /// Positions in the cut, in 0 ..< ``Head/cutSeriesCount(_:)``.
+    /// The series that are still to be read, as indexes in 0 ..< ``Head/cutSeriesCount(_:)``.
     package var series: Range<Int>
     /// The number of chunks that were already read from the first series in ``series``.
     fileprivate var chunkCount = 0

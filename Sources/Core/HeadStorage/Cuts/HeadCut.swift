@@ -5,7 +5,9 @@ struct HeadCut {
     let id: UInt64
     /// The mark in the headers of the cut's chunks; never 0.
     let mark: UInt32
-    /// The cut holds all samples that were in memory before this time (ms) when it began.
+    /// The exclusive end of the cut, in milliseconds.
+    ///
+    /// The cut holds all samples with earlier timestamps that were in memory when it began.
     let before: Int64
     /// The oldest log segment that may contain samples of the cut.
     let oldestSegment: UInt64?

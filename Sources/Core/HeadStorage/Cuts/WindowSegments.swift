@@ -54,7 +54,7 @@ struct WindowSegments {
         return touched.values.min()
     }
 
-    /// Appends all windows; ``init(reading:)`` reads them.
+    /// Appends the start and the segment number of each window to `bytes`, in the form that ``init(reading:)`` reads.
     func append(to bytes: inout [UInt8]) {
         bytes.appendVarint(UInt64(segments.count))
         for (start, segment) in segments.sorted(by: { $0.key < $1.key }) {
