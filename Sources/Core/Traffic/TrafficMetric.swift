@@ -3,7 +3,8 @@ package import PromQL
 
 /// A selector of one of the metrics `engram:…`, which are not stored but counted for each query.
 ///
-/// Its series have a delta at each edge of the query's windows, so `increase` gives the exact count of a window.
+/// Its series have a sample at the start and the end of each of the query's windows. Each sample holds the events since
+/// the previous sample, so `increase` gives the exact count of a window.
 package struct TrafficMetric: Sendable {
     private let measure: Measure
     private let matchers: [LabelMatcher]
@@ -11,7 +12,7 @@ package struct TrafficMetric: Sendable {
     private static let maximumEdges = 50_000
     private static let maximumBounds = 512
 
-    /// nil for a selector of stored series.
+    /// Returns nil if the matchers select stored series instead of one of these metrics.
     package init?(_ matchers: [LabelMatcher]) {
         guard
             let name = matchers.first(where: {
@@ -42,7 +43,7 @@ package struct TrafficMetric: Sendable {
         )
     }
 
-    /// The series for the windows of a query, and why their numbers may be wrong.
+    /// Returns the series for the windows of a query, and warnings that say why their numbers may be wrong.
     package func series(
         for selector: PlannedSelector,
         from storage: any TrafficStorage

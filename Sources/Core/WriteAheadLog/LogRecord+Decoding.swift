@@ -53,7 +53,7 @@ extension LogRecord {
 }
 
 extension LoggedSamples {
-    /// Creates a batch without definitions or samples.
+    /// Creates a batch without series definitions or samples.
     fileprivate init(tenant: TenantID) {
         self.init(
             tenant: tenant,
@@ -65,7 +65,7 @@ extension LoggedSamples {
         )
     }
 
-    /// Reads definitions and samples.
+    /// Reads the series definitions and the samples of a record.
     ///
     /// Counts are checked against the number of bytes before memory is allocated.
     fileprivate init(

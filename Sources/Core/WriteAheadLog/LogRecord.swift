@@ -6,9 +6,9 @@ public import MetricsModel
 public enum LogRecord: Sendable, Equatable {
     /// Samples that were stored, and the definitions of their series.
     case samples(LoggedSamples)
-    /// All samples before `before` (ms, excluded) became part of cut `id`.
+    /// All samples with a timestamp before `before` (in milliseconds, exclusive) became part of the cut `id`.
     case cutBegun(tenant: TenantID, id: UInt64, before: Int64)
-    /// The samples of cut `id` were stored elsewhere.
+    /// The samples of the cut `id` were stored outside the log, so the head does not need them any more.
     case cutFinished(tenant: TenantID, id: UInt64)
     /// Exemplars in the order in which they were stored.
     case exemplars(tenant: TenantID, [LoggedExemplar])
@@ -21,7 +21,7 @@ public enum LogRecord: Sendable, Equatable {
     /// It differs from process to process.
     public var tenantHash: UInt { UInt(bitPattern: tenant.hashValue) }
 
-    /// Approximate memory of the record, counted in plain samples of 20 bytes; at least 1.
+    /// The approximate memory use of the record, in units of one plain float sample (20 bytes); at least 1.
     public var weight: Int {
         switch self {
         case .samples(let samples):
@@ -44,7 +44,7 @@ public enum LogRecord: Sendable, Equatable {
 
 /// An exemplar and the labels of its series.
 ///
-/// It does not refer to a definition in the segment.
+/// Unlike a sample, it does not refer to a ``SeriesDefinition`` in the segment.
 public struct LoggedExemplar: Sendable, Equatable {
     public var series: Labels
     public var exemplar: Exemplar
@@ -58,23 +58,25 @@ public struct LoggedExemplar: Sendable, Equatable {
 /// The samples of one tenant from one batch, by columns, in the order in which they were stored.
 public struct LoggedSamples: Sendable, Equatable {
     public var tenant: TenantID
-    /// Series that appear for the first time in this segment, in the order in which they were defined.
+    /// The series that appear for the first time in this segment, in the order in which they were defined.
     ///
-    /// References are used again, so a later definition replaces an earlier one.
+    /// Series references are reused, so a later definition of a reference replaces an earlier one.
     public var definitions: [SeriesDefinition]
-    /// The keys of all definitions, without separators.
+    /// The series keys of all ``definitions``, concatenated without separators.
     public var keys: [UInt8]
     /// For each sample, the reference of its series, which this record or an earlier one of the segment defines.
     public var references: [UInt32]
     /// Milliseconds since the Unix epoch.
     public var timestamps: [Int64]
     public var values: [Double]
-    /// Samples that are not plain floats, in the order in which they were stored; they come after the plain
-    /// ones.
-    public var others: [LoggedSample]
-    /// The data removed from memory; a record with a removal has no definitions and no samples.
+    /// The histograms and the floats with a start timestamp, in the order in which they were stored.
     ///
-    /// It is not a case of ``LogRecord``, because a new case would break the switches of the library's users.
+    /// They come after the plain floats.
+    public var others: [LoggedSample]
+    /// The data that was removed from memory; a record with a removal has no series definitions and no samples.
+    ///
+    /// It is not a case of ``LogRecord``, because a new case would break the `switch` statements of the library's
+    /// users.
     package var removal: LoggedRemoval?
     /// Samples that this replica has withdrawn because the other replicas refused them; a record with withdrawn samples
     /// has no other content.

@@ -30,10 +30,10 @@ public struct LogRecordEncoder: Sendable {
         definitions.count + references.size + timestamps.size + values.size + others.bytes.count
     }
 
-    /// Size of the definitions that were added to the record.
+    /// The size in bytes of the series definitions that were added to the record.
     public var definitionsSize: Int { definitions.count }
 
-    /// Defines a reference for the rest of the segment.
+    /// Defines which series a reference stands for in the rest of the segment.
     public mutating func define(
         _ reference: UInt32,
         fingerprint: Fingerprint,
@@ -80,9 +80,9 @@ public struct LogRecordEncoder: Sendable {
 
     /// Adds a float with a start timestamp.
     ///
-    /// Its series must be defined.
+    /// Its series must be defined in an earlier record of the segment, or before it in this record.
     ///
-    /// - Parameter start: Milliseconds; 0 if unknown.
+    /// - Parameter start: The start timestamp in milliseconds; 0 if unknown.
     public mutating func add(reference: UInt32, timestamp: Int64, value: Double, start: Int64) {
         guard start != 0 else {
             add(reference: reference, timestamp: timestamp, value: value)
@@ -94,7 +94,7 @@ public struct LogRecordEncoder: Sendable {
 
     /// Adds a histogram.
     ///
-    /// Its series must be defined.
+    /// Its series must be defined in an earlier record of the segment, or before it in this record.
     ///
     /// - Precondition: The histogram is ``Histogram/isStorable``.
     public mutating func add(

@@ -14,7 +14,7 @@ package struct LoggedRemoval: Sendable, Equatable {
         }
     }
 
-    /// Series that had no samples in memory.
+    /// The series that were removed; they had no samples in memory.
     package var series: [Fingerprint]
     package var exemplars: [Exemplars]
     /// Names of metrics whose metadata was removed.

@@ -44,9 +44,9 @@ public struct RecordFrame: Sendable {
 
     /// The result of looking for a frame at an offset.
     enum Found {
-        /// A complete frame; its record has these offsets.
+        /// A complete frame, with the byte range of its record.
         case record(Range<Int>)
-        /// Possibly a frame of this size, but not all its bytes are available.
+        /// A frame of the given size in bytes may begin here, but not all of its bytes are available.
         case incomplete(Int)
         case none(SegmentDamage.Reason)
     }

@@ -20,7 +20,7 @@ enum RecordLayout {
         case removal = 7
         case withdrawal = 8
 
-        /// The version of new records.
+        /// The format version with which new records of this kind are written.
         var version: UInt8 {
             switch self {
             case .samples, .mixedSamples: samplesVersion
@@ -34,8 +34,9 @@ enum RecordLayout {
 
     /// The minimum size of a definition in bytes: reference, fingerprint and key size.
     static let minimumDefinitionSize: UInt64 = 18
-    /// The maximum number of bytes that a record's keys may share with previous keys; it bounds memory for damaged
-    /// records.
+    /// The maximum total number of bytes that the series keys of a record may share with their preceding keys.
+    ///
+    /// It limits the memory that decoding a damaged record can take.
     static let maximumSharedSize = 64 << 20
     /// The minimum size of a sample in a version 1 record: reference, timestamp and value.
     static let minimumSampleSize: UInt64 = 10

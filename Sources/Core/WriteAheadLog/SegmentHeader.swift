@@ -10,7 +10,7 @@ public struct SegmentHeader: Sendable, Equatable {
     /// The version of newly written segments.
     public static let version: UInt32 = 1
 
-    /// Segment numbers ascend and are never used again.
+    /// The number of the segment; numbers ascend and are never reused.
     public var number: UInt64
     /// A random number for each segment.
     ///
@@ -40,7 +40,7 @@ public struct SegmentHeader: Sendable, Equatable {
 
     /// Reads the header or, if it is damaged, its copy.
     ///
-    /// - Throws: The damage in the first copy.
+    /// - Throws: The reason why the first copy is damaged, if both copies are.
     public init(reading bytes: UnsafeRawBufferPointer) throws(SegmentDamage.Reason) {
         do throws(SegmentDamage.Reason) {
             try self.init(bytes, at: 0)

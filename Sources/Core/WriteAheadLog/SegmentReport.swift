@@ -16,7 +16,7 @@ public struct SegmentReport: Sendable, Equatable {
 
 /// A part of a segment without readable records.
 public struct SegmentDamage: Sendable, Equatable {
-    /// First byte.
+    /// The offset of the part's first byte in the segment.
     public var offset: Int
     /// Number of bytes up to the next readable record, or to the end.
     public var size: Int

@@ -11,7 +11,7 @@ public struct SegmentWalk: Sendable {
     public enum Step: Equatable, Sendable {
         /// A whole record, inside the window.
         case record(Range<Int>)
-        /// The walk needs a window that contains this range and begins at or before it.
+        /// The caller must call again with a window that contains this range.
         case needs(Range<Int>)
         case end
     }

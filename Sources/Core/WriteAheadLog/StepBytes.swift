@@ -28,7 +28,7 @@ struct StepBytes {
         (self.previous, self.count) = (previous, count)
     }
 
-    /// Appends the column and begins the next one.
+    /// Appends the encoded column to `record`, and starts a new, empty column.
     mutating func finish(into record: inout [UInt8]) {
         endRun(of: count)
         record.append(contentsOf: bytes[..<size])

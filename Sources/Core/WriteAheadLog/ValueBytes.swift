@@ -12,7 +12,7 @@ struct ValueBytes {
     private var bytes: [UInt8] = []
     private(set) var size = 0
     private var previous: Int64 = 0
-    /// The offset of the last kinds byte, if it still has room for the kind of the next value.
+    /// The offset of the last byte that holds the kinds of a pair of values; nil if it has no room for another kind.
     private var openKinds: Int?
 
     @inline(__always)
@@ -38,7 +38,7 @@ struct ValueBytes {
         (size, self.openKinds, self.previous) = (position, openKinds, previous)
     }
 
-    /// - Returns: The kind, and a number of which the lowest `count` bytes are stored.
+    /// - Returns: The four-bit kind of the value, and a number whose lowest `count` bytes are stored.
     @inline(__always)
     private static func encode(
         _ value: Double,
@@ -55,7 +55,7 @@ struct ValueBytes {
         return (UInt8(truncatingIfNeeded: count), content, count)
     }
 
-    /// Appends the column and begins the next one.
+    /// Appends the encoded column to `record`, and starts a new, empty column.
     mutating func finish(into record: inout [UInt8]) {
         record.append(contentsOf: bytes[..<size])
         reset()

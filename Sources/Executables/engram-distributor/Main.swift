@@ -1,7 +1,7 @@
 import CJemalloc
 import Services
 
-/// The write path of a cluster.
+/// The entry point of the distributor, which receives the writes of a cluster.
 @main
 enum Main {
     static func main() async {

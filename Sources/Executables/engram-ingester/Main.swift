@@ -1,7 +1,7 @@
 import CJemalloc
 import Services
 
-/// Recent data of a cluster.
+/// The entry point of the ingester, which holds the recent samples of a cluster.
 @main
 enum Main {
     static func main() async {

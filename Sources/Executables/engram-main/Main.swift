@@ -1,7 +1,7 @@
 import CJemalloc
 import Commands
 
-/// Every role in one process, and the commands for operators.
+/// The entry point of `engram`, which runs all roles in one process and has the commands for operators.
 @main
 enum Main {
     static func main() async {

@@ -1,7 +1,7 @@
 import CJemalloc
 import Services
 
-/// Queries over a cluster.
+/// The entry point of the querier, which answers the queries of a cluster.
 @main
 enum Main {
     static func main() async {

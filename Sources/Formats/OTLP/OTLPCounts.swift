@@ -10,13 +10,13 @@ package struct OTLPCounts: Sendable, Equatable {
     package internal(set) var samples = 0
     /// A warning about the first item that was dropped without losing a data point, such as an exemplar.
     package internal(set) var warning: String?
-    /// A few non-delta points of each of the first resources, used to detect series with several senders.
+    /// A few non-delta points from each of the request's first resources, used to detect series with several senders.
     package internal(set) var senders: [SenderSample] = []
 
-    /// The number for `rejected_data_points`.
+    /// Returns the number for the response field `rejected_data_points`.
     ///
-    /// It is exact if all samples are refused, if only the ``refusedPoints`` are, or if each point is one sample.
-    /// Otherwise it is estimated from the fraction of refused samples, rounded up.
+    /// The number is exact in three cases: all samples are refused, only the ``refusedPoints`` are refused, or each
+    /// point is one sample. Otherwise it is estimated from the fraction of refused samples, rounded up.
     ///
     /// - Parameter refusedSamples: The number of samples that the distributor has refused, including the
     ///   ``refusedPoints``.

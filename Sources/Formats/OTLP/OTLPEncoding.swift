@@ -34,12 +34,12 @@ package enum OTLPEncoding: Sendable, CaseIterable {
         }
     }
 
-    /// A `google.rpc.Status`, the body of every error.
+    /// Encodes a `google.rpc.Status`, which is the body of every error response.
     ///
     /// - Parameters:
-    ///   - code: A status code of gRPC.
-    ///   - retryAfterSeconds: Adds a `RetryInfo`, without which clients of gRPC do not repeat a request that has
-    ///     reached a limit.
+    ///   - code: A gRPC status code.
+    ///   - retryAfterSeconds: If given, the delay for a `RetryInfo` detail. Without that detail, gRPC clients do not
+    ///     retry a request that has hit a limit.
     package func status(code: Int, message: String, retryAfterSeconds: Int? = nil) -> [UInt8] {
         let delay = retryAfterSeconds.map { max(0, $0) }
         switch self {

@@ -31,7 +31,7 @@ package struct OTLPOptions: Sendable {
     package var lookbackMilliseconds: Int64 = 300_000
     /// The latest accepted time in milliseconds; later points will be refused, so they get no `target_info` samples.
     package var latestTime = Int64.max
-    /// Labels that will be removed; deltas that differ only in them are added up.
+    /// The names of labels that will be removed later; deltas that differ only in these labels are added up.
     package var droppedLabels: [String] = []
 
     package init() {}

@@ -2,11 +2,13 @@ package import MetricsModel
 
 /// The times at which the samples of one series are deleted.
 package struct DeletedTimes: Sendable {
-    /// The first and the last millisecond of ranges that ascend and do not overlap.
+    /// The first millisecond of each deleted range; `lasts` has the last millisecond.
+    ///
+    /// The ranges ascend and do not overlap.
     private var firsts: [Int64] = []
     private var lasts: [Int64] = []
 
-    /// - Parameter ranges: In any order; they may overlap.
+    /// - Parameter ranges: The deleted time ranges, in any order; they may overlap.
     package init(_ ranges: some Sequence<ClosedRange<Int64>>) {
         for range in ranges.sorted(by: { $0.lowerBound < $1.lowerBound }) {
             if let last = lasts.last, range.lowerBound <= last {

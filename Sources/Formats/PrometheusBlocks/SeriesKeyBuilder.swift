@@ -6,7 +6,9 @@ internal import MetricsModel
 struct SeriesKeyBuilder {
     private var key: [UInt8] = []
 
-    /// The maximum key size in bytes, far above any tenant's limits; a few symbol references can expand to a huge key.
+    /// The maximum size of a series key in bytes, which is far above any tenant's limits.
+    ///
+    /// The limit is needed because a few symbol references can expand to a huge key.
     static let maximumKeySize = 1 << 20
 
     mutating func begin() { key.removeAll(keepingCapacity: true) }

@@ -15,7 +15,7 @@ final class SourceWindow {
     static let maximumVarintSize = 10
     private static let checksumSize = 4
 
-    /// - Parameter readAhead: The fewest bytes to read at once.
+    /// - Parameter readAhead: The minimum number of bytes to read from the file at once.
     init(_ source: any ByteSource, readAhead: Int = 16 << 10) {
         self.source = source
         self.readAhead = readAhead

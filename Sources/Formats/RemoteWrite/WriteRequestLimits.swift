@@ -30,7 +30,9 @@ public struct WriteRequestLimits: Sendable, Equatable {
     /// ``DecodedSeries/confirmLabels(ofRows:limits:)``.
     package var lookupSeed: TenantSeed?
 
-    /// Whether appended histograms have to pass the checks of remote write; results of rules do not.
+    /// Whether the samples come from a client, so that appended histograms have to pass the checks of remote write.
+    ///
+    /// The results of rules do not have to pass these checks.
     package var isFromClient = false
 
     public init() {}

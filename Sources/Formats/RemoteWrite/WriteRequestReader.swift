@@ -1,8 +1,8 @@
 /// Decodes the write requests of one protocol.
 public protocol WriteRequestReader: Sendable {
-    /// Size of the decompressed body in bytes; called before memory is allocated for it.
+    /// Returns the size of the decompressed body in bytes; it is called before memory is allocated for the body.
     ///
-    /// If the size is an estimate, any excess is counted after decoding.
+    /// If the size is an estimate that is too low, the additional memory is accounted for after decoding.
     func decompressedSize(
         of body: UnsafeRawBufferPointer,
         limits: WriteRequestLimits

@@ -136,7 +136,7 @@ final class EventParser {
         )
     }
 
-    /// - Parameter line: Starts at 1.
+    /// - Parameter line: The line number, starting at 1.
     private func isIndentedWithTab(line: Int) -> Bool {
         var rest = bytes[...]
         for _ in 1..<line {

@@ -6,7 +6,7 @@ package struct YAMLError: Error, Sendable, Equatable, CustomStringConvertible {
         /// The text is not YAML; the reason is in the words of libyaml.
         case syntax(String, isIndentedWithTab: Bool = false)
         case aliasWithoutAnchor
-        /// `key` is cut to the size of ``MessageLimits/maximumExcerptSize``.
+        /// A mapping has the same key twice; `key` is cut to ``MessageLimits/maximumExcerptSize`` bytes.
         case repeatedKey(key: String, firstLine: Int)
         case keyIsNotScalar
         case mergedValueIsNotMapping

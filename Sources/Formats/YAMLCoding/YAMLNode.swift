@@ -65,9 +65,9 @@ package struct YAMLNode: Sendable {
 
 /// A position in a text.
 package struct YAMLPosition: Sendable, Equatable {
-    /// Starts at 1.
+    /// The line number, starting at 1.
     package var line: Int
-    /// Starts at 1, and counts Unicode scalars.
+    /// The column, counted in Unicode scalars and starting at 1.
     package var column: Int
 
     /// The position of values that were not read from a text.

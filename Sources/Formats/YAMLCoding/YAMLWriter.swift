@@ -7,10 +7,10 @@ package final class YAMLWriter {
     private let emitter = UnsafeMutablePointer<yaml_emitter_t>.allocate(capacity: 1)
     private var bytes: [UInt8] = []
 
-    /// A text that ``YAMLReader`` reads as the same values.
+    /// Returns YAML text that ``YAMLReader`` reads back as the same values.
     ///
-    /// A scalar is quoted if its text cannot be written in its own style; a key is quoted unless it is a plain
-    /// identifier.
+    /// A scalar is quoted if its text cannot be written in the ``YAMLNode/Style`` that it has. A key is quoted unless
+    /// it is a plain identifier.
     package static func text(of root: YAMLNode) -> String {
         let writer = YAMLWriter()
         writer.emit { yaml_stream_start_event_initialize($0, YAML_UTF8_ENCODING) }

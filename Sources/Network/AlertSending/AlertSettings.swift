@@ -3,11 +3,11 @@ package import MetricsModel
 
 /// Where alerts go.
 package struct AlertSettings: Sendable, Equatable {
-    /// The base URLs of the common Alertmanagers, without `/api/v2/alerts`.
+    /// The base URLs of the Alertmanagers that all tenants share, without `/api/v2/alerts`.
     package var alertmanagers: [AlertReceiverURL] = []
-    /// The Alertmanagers of individual tenants, which replace the common ones.
+    /// The Alertmanagers of individual tenants, which are used instead of the shared ``alertmanagers``.
     package var tenantAlertmanagers: [TenantID: [AlertReceiverURL]] = [:]
-    /// The file with the token for the common Alertmanagers; empty if there is none.
+    /// The file with the bearer token for the shared ``alertmanagers``; empty if there is none.
     package var alertmanagerTokenFile = ""
     package var webhooks: [AlertReceiverURL] = []
     /// The file with certificate authorities that are trusted in addition to the system's.

@@ -18,7 +18,8 @@ package struct Party: Hashable, Comparable, Sendable {
     let kind: Kind
     private let names: [ByteString]
 
-    /// - Parameter cluster: Empty unless another cluster has a workload with the same names.
+    /// - Parameter cluster: The name of the cluster; empty unless another cluster has a workload with the same name and
+    ///   namespace.
     package init(_ kind: Kind, name: String, namespace: String = "", cluster: String = "") {
         (self.kind, names) = (kind, [name, namespace, cluster].map { ByteString($0) })
     }
@@ -77,7 +78,7 @@ package struct Party: Hashable, Comparable, Sendable {
         Party(kind, name: name, namespace: namespace, cluster: cluster)
     }
 
-    /// The labels of the flows that the party receives or, with `asCaller`, sends.
+    /// The labels that select the party's incoming flows or, if `asCaller` is true, its outgoing flows.
     func labels(asCaller: Bool) -> [(String, String)] {
         switch kind {
         case .unknown: return [("caller", name == Self.unknownCallers ? "" : name)]

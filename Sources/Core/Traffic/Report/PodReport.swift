@@ -8,8 +8,9 @@ struct PodReport {
     private let attempts: [CountedFlow]
     private let timeline: Timeline
 
-    /// The maximum number of rows, since a month may have thousands of pods; the most failing, then
-    /// the busiest, are kept.
+    /// The maximum number of rows, which is needed because a month may have thousands of pods.
+    ///
+    /// The pods with the most failures get a row first, and among equals those with the most requests.
     static let maximumPods = 200
 
     init(_ counts: [FlowCounts], of party: Party, _ maker: RowMaker) throws {
@@ -38,7 +39,8 @@ struct PodReport {
 
     var podCount: Int { attempts.grouped(by: \.pod).count }
 
-    /// Names the pod, or else the node, that has far more than its share of the failures.
+    /// A sentence that names the pod, or else the node, that has far more than its share of the failures; empty if none
+    /// has.
     var culprit: Sentence {
         let (failures, requests) = (attempts.failures, attempts.total(of: .requests))
         for (rows, noun) in [(pods, "pod"), (nodes, "node")] {
@@ -62,13 +64,15 @@ struct PodReport {
             incoming.filter { $0.measure == .requests && !$0.flow.response.neverArrived },
             timeline
         ).failures
-        // Compare only the slots in which the pods have samples, because recordings may go back further.
+        // Compare only the slots in which the pods have samples, because the callers' counts may come from recordings
+        // that go back further.
         let count =
             attempts.failures
             - seen.indices.filter { own.coverage.length(within: timeline.slots[$0]) > 0 }.map {
                 seen[$0]
             }.sum
-        // Tolerate one scrape's failures at each end, because callers and pods are scraped at different times.
+        // Tolerate the failures of one scrape interval at each end of the range, because callers and pods are scraped
+        // at different times.
         let range = timeline.slots.range
         let reach = max(1, min(timeline.interval, range.length))
         let unsettled = [
@@ -93,7 +97,7 @@ struct PodReport {
         return " \(rate)/s failed and were retried\(part: Incident.manner(response))."
     }
 
-    /// When the first pod of a new ReplicaSet or version has appeared.
+    /// The times at which the first pod of a new ReplicaSet or version appeared.
     var rollouts: [JSON] {
         let sets = attempts.grouped { flow in
             // A Deployment's pod is named after its ReplicaSet plus a suffix, so drop the suffix.

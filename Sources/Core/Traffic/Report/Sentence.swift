@@ -63,12 +63,12 @@ extension Double {
 }
 
 extension JSON {
-    /// Seconds since the Unix epoch.
+    /// Converts a time in milliseconds to a number of seconds since the Unix epoch.
     init(time: Int64) {
         self = time.isMultiple(of: 1000) ? .integer(time / 1000) : .number(Double(time) / 1000)
     }
 
-    /// null for a number that is not known.
+    /// Creates a number with `digits` significant digits; null if `value` is nil or not finite.
     init(_ value: Double?, digits: Double = 12) {
         guard let value, value.isFinite else {
             self = .null

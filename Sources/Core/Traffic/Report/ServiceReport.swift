@@ -5,9 +5,9 @@ internal import MetricsModel
 package struct ServiceReport: Sendable {
     /// The kind of metrics to use; if it is nil or has no samples in the range, the first kind with samples is used.
     package var kind: MetricKind?
-    /// nil for all workloads.
+    /// The workload or host to report on; nil for all workloads.
     package var party: Party?
-    /// See the key `ui.traceService`.
+    /// The pattern for a workload's service name in traces, from the setting `ui.traceService`.
     package var traceService = ""
     private let range: ClosedRange<Int64>
 

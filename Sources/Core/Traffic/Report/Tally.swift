@@ -5,16 +5,18 @@ struct Tally {
     let flows: [CountedFlow]
     let timeline: Timeline
     private(set) var coverage = Coverage()
-    /// This array and the next three have one value per slot.
+    /// The number of requests in each slot; `events`, `failures` and `clientErrors` also have one value per slot.
     private(set) var requests: [Double]
     private(set) var events: [Double]
     private(set) var failures: [Double]
     private(set) var clientErrors: [Double]
-    /// The rows of `buckets`, and `seconds`, have one value per cell.
+    /// For each duration bucket, the number of requests in each of the ``Timeline/cells``.
+    ///
+    /// `seconds` has the total duration of the requests in each cell.
     private var buckets: [(key: Bucket, value: [Double])] = []
     private var seconds: [Double]
 
-    /// - Parameter peers: See ``Mesh/peers(of:)``; they count only as events.
+    /// - Parameter peers: The flows from ``Mesh/peers(of:)``, which are added only to `events`.
     init(_ flows: [CountedFlow], beside peers: [CountedFlow] = [], _ timeline: Timeline) {
         (self.flows, self.timeline) = (flows, timeline)
         let none = [Double](repeating: 0, count: timeline.slots.count)
@@ -58,7 +60,7 @@ struct Tally {
         Durations(buckets.map { ($0.key, $0.value[cells].sum) })
     }
 
-    /// The p99 in seconds, or the mean if there are no buckets.
+    /// The p99 of the request durations in seconds, or their mean if there are no histogram buckets.
     func duration(in cells: Range<Int>) -> Double? {
         guard !hasBuckets else { return durations(in: cells).quantile(0.99)?.seconds }
         let edges = timeline.cells.edges

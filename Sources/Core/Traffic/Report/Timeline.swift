@@ -1,4 +1,4 @@
-/// How a report divides its range.
+/// How a report divides its time range into intervals.
 struct Timeline: Sendable {
     /// The fine intervals for requests and failures, which show when an incident began.
     let slots: Slots
@@ -11,7 +11,8 @@ struct Timeline: Sendable {
 
     private static let maximumCells: Int64 = 48
 
-    /// Long ranges are divided on the hour, where blocks have summaries.
+    /// Divides a range into slots; slots of an hour or more are aligned to full hours, so that block summaries can be
+    /// used.
     static func slots(of range: ClosedRange<Int64>) -> Slots {
         let length = slotLength(of: range)
         return Slots(range, length: length, origin: length < Slots.hour ? range.upperBound : 0)
@@ -34,10 +35,12 @@ struct Timeline: Sendable {
         observed = seen.length > 0 ? seen : range
     }
 
-    /// An incident or series that was seen within this many milliseconds of the range's end counts as ongoing.
+    /// How long before the end of the range an incident or series may last have been seen and still count as ongoing.
+    ///
+    /// The value is in milliseconds.
     var recent: Int64 { max(2 * Slots.minute, interval) }
 
-    /// Adds up the slots of each cell.
+    /// Converts one value per slot to one value per cell, by adding up the slots of each cell.
     func byCell(_ values: [Double]) -> [Double] {
         (0..<cells.count).map { values[slots.indices(in: cells[$0])].sum }
     }

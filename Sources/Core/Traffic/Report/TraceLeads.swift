@@ -11,16 +11,17 @@ struct TraceLeads {
 
     let node: Mesh.Node
     let mesh: Mesh
-    /// See the key `ui.traceService`.
+    /// The pattern for a workload's service name in traces, from the setting `ui.traceService`.
     let pattern: String
 
-    /// - Parameter kinds: All metric kinds of the tenant; Istio's proxies send no exemplars, but span metrics may.
+    /// - Parameter kinds: All metric kinds of the tenant, to search for exemplars. Istio's proxies send no exemplars,
+    ///   but span metrics may.
     func json(
         among kinds: [MetricKind],
         in cells: Slots,
         from storage: any TrafficStorage
     ) async throws -> JSON {
-        // Find the main caller, because only its spans show requests to a host and requests that never arrived.
+        // Find the main caller. Only a caller's spans show the requests to a host, and the requests that never arrived.
         let main = node.incoming.filter { $0.measure == .requests }.max {
             ($0.isFailure ? $0.total : 0, $0.total) < ($1.isFailure ? $1.total : 0, $1.total)
         }
@@ -91,7 +92,7 @@ struct TraceLeads {
         return found
     }
 
-    /// The slowest exemplar of each cell, and the slowest failed one.
+    /// Returns, for each cell, the slowest exemplar of a failed request and the slowest exemplar of any other request.
     private static func chosen(_ all: [Found], _ cells: Slots) -> [Found] {
         Dictionary(grouping: all) {
             2 * cells.slot(of: $0.exemplar.timestamp) + ($0.flow.outcome == .failure ? 1 : 0)

@@ -30,7 +30,7 @@ struct TrafficRow {
     /// Whether the row's samples have a gap.
     let hasPause: Bool
     private let note: String
-    /// The row's figures as JSON members; they are computed at once, because the row does not keep the tally.
+    /// The row's figures as JSON members, which the initializer computes because the row does not keep its ``Tally``.
     private let numbers: JSON
 
     /// - Parameter labels: The labels that select the row's flows in the `engram:…` metrics.
@@ -90,10 +90,10 @@ struct TrafficRow {
         return head.appending(numbers)
     }
 
-    /// The worst rows come first, and then the busiest.
+    /// Sorts rows so that those with the worst incidents come first, and otherwise those with the most requests.
     static func sorted(_ rows: [TrafficRow]) -> [TrafficRow] {
-        // The row of a sender, such as a gateway, only shows failures of the workloads that it calls. So it is sorted
-        // after the receivers that have incidents.
+        // The row of a sender, such as a gateway, only repeats the failures of the workloads that it calls. So it is
+        // sorted after the other rows that have incidents.
         func rank(_ row: TrafficRow) -> (Int, Double, Double) {
             (
                 row.harm > 0 ? row.isSender ? 2 : 3 : row.health == .warning ? 1 : 0, row.harm,

@@ -72,7 +72,7 @@ struct WorkloadReport {
         return text
     }
 
-    /// A sentence for the worst incident of each kind, or else for the whole range.
+    /// A sentence about the worst incident of each kind or, if there are no incidents, about the whole range.
     private var verdict: Sentence {
         func subject(_ noun: String) -> Sentence {
             own.isSender ? "the \(noun) that it sends" : "its \(noun)"

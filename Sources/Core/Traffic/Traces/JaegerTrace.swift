@@ -45,7 +45,7 @@ struct JaegerTrace {
         }
     }
 
-    /// Finds the service that caused the error of `service` or, without `ofFailure`, took most of its time.
+    /// Finds the service that caused the error of `service` or, if `ofFailure` is false, took most of its time.
     ///
     /// - Returns: nil if `service` has no matching span.
     func summary(for service: String, ofFailure: Bool) -> TraceSummary? {

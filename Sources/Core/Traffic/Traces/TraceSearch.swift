@@ -5,14 +5,16 @@ internal import PromQL
 /// One trace, with the service that has caused its error or taken most of its time.
 package struct TraceSummary: Sendable, JSONConvertible {
     let id: String
-    /// The times are those of the searched service's span, in microseconds.
+    /// The start of the searched service's span, in microseconds since the Unix epoch.
+    ///
+    /// `duration` is the length of that span in microseconds.
     let start: Double
     let duration: Double
     var cause = ""
     var operation = ""
-    /// The part of the time that the cause has taken; nil for a failure.
+    /// The fraction of the time that was spent in the service `cause`; nil if the summary is about a failure.
     var share: Double?
-    /// Whether the cause is a peer that has no span of its own.
+    /// Whether `cause` is a called service that has no span of its own in the trace.
     var isUnanswered = false
 
     package var json: JSON {

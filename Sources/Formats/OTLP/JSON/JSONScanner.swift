@@ -6,7 +6,7 @@ struct JSONScanner: ~Copyable {
 
     private let bytes: Bytes
     private(set) var position: Int
-    /// The last string that had escape sequences.
+    /// The unescaped content of the last string that had escape sequences.
     private var unescaped = ByteBuffer()
 
     init(_ bytes: Bytes) {
@@ -14,7 +14,7 @@ struct JSONScanner: ~Copyable {
         position = bytes.starts(with: [0xef, 0xbb, 0xbf]) ? 3 : 0
     }
 
-    /// - Parameter offset: nil for the current position.
+    /// - Parameter offset: The byte offset to report in the error; nil for the current position.
     func failure(expected: String, at offset: Int? = nil) -> Failure {
         .malformed("JSON of OTLP needs \(expected) (at byte \(offset ?? position))")
     }

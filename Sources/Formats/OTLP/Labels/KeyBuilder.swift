@@ -10,7 +10,7 @@ struct KeyBuilder: ~Copyable {
         var name: Bytes
         /// The position of the attribute in its list.
         var index: Int
-        /// Whether the next slot has the same name.
+        /// Whether the next slot has the same label name.
         var collides = false
     }
 
@@ -21,7 +21,7 @@ struct KeyBuilder: ~Copyable {
     private var names = TextArena()
     /// The attribute keys that the slots were built for; they point into the request.
     private var keys: [Bytes] = []
-    /// The slots, ascending by name, then by key.
+    /// The slots, sorted by label name and then by attribute key.
     private var slots: [Slot] = []
     private var joined = ByteBuffer()
 
@@ -30,7 +30,7 @@ struct KeyBuilder: ~Copyable {
         namer = LabelNamer(options)
     }
 
-    /// - Parameter shared: Sorted.
+    /// - Parameter shared: The labels of the resource, scope and metric, sorted by name.
     mutating func build(_ attributes: [Attribute], _ shared: [SharedLabels.Label]) throws(Fault) {
         if !hasSlots(for: attributes) { try makeSlots(for: attributes) }
         key.removeAll()

@@ -1,6 +1,8 @@
 internal import MetricsModel
 
-/// Makes the keys of the many series of one histogram or summary from the key of the point.
+/// Makes the series keys of the buckets or quantiles, the sum and the count of a histogram or summary data point.
+///
+/// They are derived from the series key of the data point.
 struct PartKeys: ~Copyable {
     /// The maximum number of bounds whose texts are remembered.
     private static let maximumKnownBounds = 4096
@@ -15,7 +17,7 @@ struct PartKeys: ~Copyable {
 
     private var key = ByteBuffer()
     private var suffixed = ByteBuffer()
-    /// Bytes of `key` before the bound.
+    /// The number of bytes in `key` before the bound label (`le` or `quantile`).
     private var prefixSize = 0
 
     /// The bounds of the previous point, which the next one usually has too.
@@ -23,7 +25,8 @@ struct PartKeys: ~Copyable {
     private var knownBounds: [UInt64: Bytes] = [:]
     private var texts = TextArena()
 
-    /// - Parameter point: A canonical key with a metric name, valid until the next call.
+    /// - Parameter point: The canonical series key of the data point, with a metric name. It must stay valid until the
+    ///   next call.
     mutating func begin(point: Bytes, boundName: StaticString) {
         self.point = point
         self.boundName = Bytes(boundName)

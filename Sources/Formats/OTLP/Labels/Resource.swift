@@ -124,9 +124,10 @@ struct Resource: ~Copyable {
     /// Begins a `ScopeMetrics` message whose scope is not turned into labels.
     mutating func skipScope(_ message: Message) { (unlabelledScope, knownSender) = (message, nil) }
 
-    /// An order-independent hash of the scope and all attributes; empty if `job` and `instance` already cover them.
+    /// Returns a hash that identifies the sender, made of the scope and all resource attributes in any order.
     ///
-    /// It is stored in labels, so changing the hash function would create new series.
+    /// The result is empty if `job` and `instance` already identify the sender. The hash is stored in labels, so
+    /// changing the hash function would create new series.
     mutating func sender(budget: inout WorkBudget) throws(Fault) -> Bytes {
         if let knownSender { return knownSender }
         if knownHash == nil {

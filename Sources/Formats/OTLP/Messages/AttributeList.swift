@@ -11,7 +11,7 @@ struct AttributeList: ~Copyable {
     private let limit: Int
     /// The attributes, valid until ``removeAll()``.
     private(set) var items: [Attribute] = []
-    /// The values that were not sent as strings.
+    /// The storage for the text form of values that were not sent as strings.
     private var texts = TextArena()
 
     /// - Parameter limit: The maximum number of attributes.
@@ -34,7 +34,7 @@ struct AttributeList: ~Copyable {
         }
     }
 
-    /// The value of the first attribute with a key.
+    /// The value of the first attribute whose key is `key`.
     func value(of key: StaticString) -> Bytes? { items.first { $0.key.equals(key) }?.value }
 
     /// Reads the common form on a fast path: a key followed by a string value, with all lengths in one byte.

@@ -4,7 +4,7 @@ internal import MetricsModel
 struct DataPoint: ~Copyable {
     /// The buckets of one sign of an exponential histogram.
     struct Side {
-        /// The index of the first count.
+        /// The bucket index of the first element of `counts`.
         var offset = 0
         var counts: [UInt64] = []
     }

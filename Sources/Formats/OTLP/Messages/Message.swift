@@ -46,7 +46,7 @@ struct Message {
         } catch { throw .malformed(error) }
     }
 
-    /// A `sint32`.
+    /// Reads a `sint32`.
     mutating func signedVarint() throws(Fault) -> Int {
         let bits = Int(UInt32(truncatingIfNeeded: try varint()))
         return (bits >> 1) ^ -(bits & 1)
@@ -63,7 +63,7 @@ struct Message {
     @inline(__always)
     mutating func double() throws(Fault) -> Double { Double(bitPattern: try fixed64()) }
 
-    /// A `sfixed64`, rounded to a float.
+    /// Reads an `sfixed64`, and rounds it to a float.
     @inline(__always)
     mutating func integer() throws(Fault) -> Double { Double(Int64(bitPattern: try fixed64())) }
 
@@ -89,7 +89,7 @@ struct Message {
     /// Appends the numbers of a repeated field, packed or not.
     ///
     /// - Parameters:
-    ///   - areFixed: Whether they have eight bytes each, or are varints.
+    ///   - areFixed: Whether the numbers have eight bytes each; otherwise they are varints.
     ///   - limit: The maximum length of the list.
     @inline(__always)
     mutating func appendNumbers(

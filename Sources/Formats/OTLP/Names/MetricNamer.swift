@@ -6,7 +6,7 @@ struct MetricNamer: ~Copyable {
 
     init(_ strategy: TranslationStrategy) { self.strategy = strategy }
 
-    /// The name without `_bucket`, `_sum` or `_count`, in the arena.
+    /// Returns the Prometheus name of the metric, without `_bucket`, `_sum` or `_count`; the text is stored in `arena`.
     mutating func name(of metric: Metric, in arena: inout TextArena) throws(Fault) -> Bytes {
         text.removeAll()
         if strategy.addsSuffixes { words.read(metric.unit, escapes: strategy.escapes) }
@@ -22,7 +22,9 @@ struct MetricNamer: ~Copyable {
         return arena.keep(text.bytes)
     }
 
-    /// The unit for metadata and for the label `__unit__`, in the arena; the same in all strategies.
+    /// Returns the unit for metadata and for the label `__unit__`; the text is stored in `arena`.
+    ///
+    /// The unit is the same in all translation strategies.
     mutating func unit(of metric: Metric, in arena: inout TextArena) -> Bytes {
         text.removeAll()
         words.read(metric.unit, escapes: true)

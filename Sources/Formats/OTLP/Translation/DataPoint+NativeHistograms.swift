@@ -6,7 +6,7 @@ extension DataPoint {
     private static var zeroThreshold: Double { 1e-128 }
     private static var schemas: ClosedRange<Int> { -4...8 }
 
-    /// The exponential histogram; buckets that are finer than the finest schema are merged.
+    /// Converts an exponential histogram to a native histogram, merging buckets that are finer than the finest schema.
     func exponentialHistogram() throws(Fault) -> Histogram {
         guard !isStale else { return .staleMarker }
         guard scale >= Self.schemas.lowerBound else { throw .refused(.scaleTooLow(scale)) }
@@ -81,7 +81,7 @@ extension DataPoint.Side {
         guard let first = counts.firstIndex(where: { $0 != 0 }),
             let last = counts.lastIndex(where: { $0 != 0 })
         else { return .none }
-        // The bucket above 1 has the index 0 in OpenTelemetry, and 1 in Prometheus.
+        // The bucket just above the value 1 has the index 0 in OpenTelemetry, and the index 1 in Prometheus.
         func index(_ position: Int) -> Int { (offset + position) >> halvings + 1 }
         guard let lowest = Int32(exactly: index(first)), let highest = Int32(exactly: index(last))
         else {

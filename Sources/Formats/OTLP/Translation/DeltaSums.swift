@@ -8,9 +8,9 @@ internal import RemoteWrite
 struct DeltaSums: ~Copyable {
     struct Sum {
         var key: Bytes
-        /// The timing of the sum, with the earliest known start.
+        /// The timestamps of the sum; its start is the earliest known start of its deltas.
         var timing: SeriesOutput.Timing
-        /// A staleness marker until a delta has a value.
+        /// The sum of the values; a staleness marker until a delta with a value is added.
         var value = StaleMarker.value
         /// The position in ``DeltaSums/histograms``, if the sum is a histogram.
         var histogram: Int?

@@ -1,12 +1,13 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Samples a few points of a resource by hash, so that all senders of the same series pick the same points.
+/// Picks a few data points of a resource by hash, so that all senders of the same series pick the same points.
 ///
-/// Half of the chosen series are always the same, which detects senders that write rarely. The other half changes with
-/// the time of the points, so that each series is chosen sooner or later.
+/// The points are used to detect series that have several senders. Half of the chosen series are always the same, which
+/// detects senders that write rarely. The other half changes with the time of the points, so that each series is chosen
+/// sooner or later.
 struct SampleChoice {
-    /// The points with the lowest ranks so far, in ascending order.
+    /// The points with the lowest ranks so far, in ascending order; a rank is derived from the hash of the series.
     private struct Ranking {
         var entries: [(rank: UInt64, sample: SenderSample)] = []
 

@@ -8,7 +8,7 @@ struct SeriesOutput: ~Copyable {
         var time: Int64
         var start: Int64 = 0
         var isDelta = false
-        /// Whether the series also gets a zero at the start.
+        /// Whether the series also gets a sample of 0 at the time `start`.
         var addsZero = false
     }
 

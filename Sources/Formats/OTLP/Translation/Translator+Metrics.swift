@@ -3,7 +3,7 @@ internal import RemoteWrite
 
 /// Translation of a metric: its name, labels and metadata, and the refusal of its points.
 extension Translator {
-    /// - Parameter refusal: Why none of the points can be translated; they are still counted.
+    /// - Parameter refusal: If not nil, the reason to refuse all data points of the metric. They are still counted.
     mutating func translate(metric message: Message, refusal: Refusal?) throws(Fault) {
         var metric = try Metric(message)
         var (fields, hasData) = (message, false)

@@ -1,11 +1,11 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// The samples and exemplars of the point that was read last.
+/// Adds the samples and exemplars of the data point that was read last.
 extension Translator {
     private typealias Timing = SeriesOutput.Timing
 
-    /// The maximum age in milliseconds at which a series gets a zero sample at its start time, as in Mimir.
+    /// The maximum age of a series, in milliseconds, at which it gets a zero sample at its start time, as in Mimir.
     ///
     /// An older series is assumed to have been sent before.
     private static var maximumAgeForZero: Int64 { 300_000 }

@@ -107,7 +107,7 @@ struct Translator: ~Copyable {
         if refusal == nil, let span { try addTargetInfo(during: span) }
     }
 
-    /// - Parameter refusal: Why none of the points can be translated; they are still counted.
+    /// - Parameter refusal: If not nil, the reason to refuse all data points of the scope. They are still counted.
     private mutating func translate(scopeMetrics: Message, refusal: Refusal?) throws(Fault) {
         var refusal = refusal
         if refusal == nil, options.promotesScopeMetadata {

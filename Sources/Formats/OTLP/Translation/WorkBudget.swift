@@ -13,7 +13,9 @@ struct WorkBudget {
     static let ofNestedByte = 64
     /// The cost of adding one bucket to a histogram.
     static let ofBucket = 32
-    /// The units of work allowed for each byte of `maximumKeyBytes`; ordinary requests need less than half of them.
+    /// The units of work allowed for each byte of the limit `maximumKeyBytes`.
+    ///
+    /// Ordinary requests need less than half of the resulting budget.
     private static let perKeyByte = 8
 
     private var remaining: Int

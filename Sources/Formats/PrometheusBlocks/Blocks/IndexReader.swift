@@ -41,9 +41,10 @@ package final class IndexReader {
         }
     }
 
-    /// Reads the entry of a series; after an error, the others can still be read.
+    /// Reads the entry of a series; after an error, the other entries can still be read.
     ///
-    /// - Parameter number: Below ``seriesCount``. Reading is fastest in ascending order.
+    /// - Parameter number: The position of the series in the index, below ``seriesCount``. Reading is fastest in
+    ///   ascending order.
     package func read(_ number: Int, into series: inout IndexedSeries) throws(PrometheusFormatError)
     {
         series.reference = try references.uint32(at: referencesOffset + 4 * number)

@@ -4,7 +4,7 @@ internal import MetricsModel
 package struct IndexedSeries {
     /// The location and the time range of a chunk.
     package struct Chunk: Equatable {
-        /// The times of its first and its last sample.
+        /// The timestamp of the chunk's first sample; `maxTime` is that of its last sample.
         package var minTime: Int64
         package var maxTime: Int64
         /// The number of the chunk file in the upper 32 bits, and the offset within it in the lower 32 bits.
@@ -15,7 +15,7 @@ package struct IndexedSeries {
     var reference: UInt32 = 0
     /// The offset of the entry in the index file.
     var offset = 0
-    /// References to symbols.
+    /// The labels, with each name and value as a reference into the symbol table.
     private(set) var labels: [(name: UInt64, value: UInt64)] = []
     package private(set) var chunks: [Chunk] = []
 

@@ -5,7 +5,7 @@ package struct PrometheusBlockReader {
     /// A series or a chunk that cannot be read.
     package struct Damage: Equatable {
         package let error: PrometheusFormatError
-        /// Nil if the entry of the series is damaged.
+        /// The labels of the series; nil if its entry in the index is damaged.
         package let labels: Labels?
         package let chunk: IndexedSeries.Chunk?
     }
@@ -22,7 +22,7 @@ package struct PrometheusBlockReader {
     static let pieceSize = 1 << 18
 
     /// - Parameter openChunks: Opens the chunk file with the given zero-based number.
-    /// - Throws: If no series of the block can be trusted.
+    /// - Throws: If the index or the tombstones are so damaged that no series of the block can be trusted.
     package init(
         index: any ByteSource,
         tombstones: (any ByteSource)?,
@@ -38,11 +38,11 @@ package struct PrometheusBlockReader {
 
     /// Calls `receive` with the samples of a series that lie in a range and are not deleted, if there are any.
     ///
-    /// Chunks outside the range are not touched. Samples are in the order of their chunks, which overlap in the blocks
-    /// of some faulty versions.
+    /// Chunks outside the range are not read. Samples are in the order of their chunks, which may overlap in blocks
+    /// that some faulty versions have written.
     ///
     /// - Parameters:
-    ///   - number: Below ``seriesCount``.
+    ///   - number: The position of the series in the index, below ``seriesCount``.
     ///   - report: Called for each damaged part that is skipped; the other chunks are still read.
     package mutating func read(
         _ number: Int,

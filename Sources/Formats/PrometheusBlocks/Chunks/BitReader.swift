@@ -12,7 +12,7 @@ struct BitReader {
 
     init(_ bytes: UnsafeRawBufferPointer) { self.bytes = bytes }
 
-    /// The next bits at the high end of a word; the first 57 are valid.
+    /// The next unread bits, starting at the most significant bit of the word; the first 57 are valid.
     @inline(__always)
     var ahead: UInt64 {
         let offset = position &>> 3
@@ -32,7 +32,7 @@ struct BitReader {
         return word
     }
 
-    /// - Parameter count: 1…64.
+    /// - Parameter count: The number of bits to read, 1…64.
     @inline(__always)
     mutating func read(_ count: Int) -> UInt64 {
         guard count > 56 else { return readShort(count) }
@@ -108,7 +108,9 @@ struct BitReader {
         guard !isInvalid else { throw failure("the chunk has a number that is not valid") }
     }
 
-    /// Whether a sample is later than the previous one; of several samples with one timestamp, the first is kept.
+    /// Whether a sample is later than the previous sample; throws if it is earlier.
+    ///
+    /// Callers skip a sample that is not later, so of several samples with one timestamp, the first is kept.
     @inline(__always)
     func isLater(_ time: Int64, than previous: Int64) throws(PrometheusFormatError) -> Bool {
         guard time >= previous else { throw failure("the samples of the chunk are out of order") }

@@ -3,12 +3,13 @@ struct StartTimestamps {
     private let firstHasOne: Bool
     /// The number of the first sample whose start timestamp may differ from the one before; 0 if there is none.
     private let firstChange: Int
-    /// The time from the start timestamp to the previous sample.
+    /// The timestamp of the previous sample minus the current start timestamp.
     private var distance: Int64 = 0
     /// The current start timestamp; 0 if unknown.
     private(set) var current: Int64 = 0
 
-    /// - Parameter header: The byte of the chunk's header; 0 for encodings without start timestamps.
+    /// - Parameter header: The byte of the chunk's header that describes the start timestamps; 0 for encodings without
+    ///   them.
     init(header: UInt64) {
         firstHasOne = header & 0x80 != 0
         firstChange = Int(header & 0x7f)

@@ -8,7 +8,7 @@ internal import RemoteWrite
 package struct LogSegmentReader: ~Copyable {
     /// The number of bytes consumed so far.
     package private(set) var offset = 0
-    /// Whether the newest segment ended within a record, as it does while its server writes, or after a crash.
+    /// Whether the newest segment ended within a record, which happens while Prometheus is writing it or after a crash.
     package private(set) var isTorn = false
     private let window: SourceWindow
     private let isNewest: Bool

@@ -25,7 +25,9 @@ package struct PrometheusLogRecord {
     package private(set) var refusal: String?
     private var builder = SeriesKeyBuilder()
 
-    /// The maximum number of entries and buckets in a record; one compressed byte can expand to thousands.
+    /// The maximum number of entries and buckets in a record.
+    ///
+    /// The limit is needed because one compressed byte can expand to thousands.
     package static let maximumElementCount = 1 << 23
 
     private enum Kind: UInt8 {

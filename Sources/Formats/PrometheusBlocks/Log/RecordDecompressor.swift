@@ -42,7 +42,7 @@ struct RecordDecompressor: ~Copyable {
         }
     }
 
-    /// - Returns: The size of the content.
+    /// - Returns: The decompressed size in bytes.
     private mutating func decompressZstd(
         _ stored: UnsafeRawBufferPointer
     ) throws(PrometheusFormatError) -> Int {

@@ -12,7 +12,7 @@ struct IndexWriter {
     }
 
     private var file = BlockFileWriter(PrometheusBlockLayout.indexFile)
-    /// All names and values, sorted; the first is empty.
+    /// All label names and values, sorted; the first symbol is the empty string.
     private let symbols: [[UInt8]]
     private let numbers: [[UInt8]: Int]
     /// The series references for each label, keyed by the symbol numbers of its name (upper 32 bits) and value.
@@ -43,7 +43,7 @@ struct IndexWriter {
         seriesStart = file.position
     }
 
-    /// Adds the next series in the order of labels.
+    /// Adds a series; series must be added in the order of their labels.
     mutating func add(
         _ labels: Labels,
         _ chunks: [ChunkEntry],
@@ -75,7 +75,7 @@ struct IndexWriter {
         let postingsStart = file.position
         var table: [UInt8] = []
         table.appendBigEndian(UInt32(clamping: postings.count))
-        // Symbols are sorted, so this is the order of names and values.
+        // Symbols are numbered in sorted order, so this sorts the postings by label name and value.
         for (pair, references) in postings.sorted(by: { $0.key < $1.key }) {
             table.appendVarint(2)
             table.append(text: symbols[Int(pair >> 32)])

@@ -20,9 +20,9 @@ package struct PrometheusBlockWriter {
     /// Writes a block.
     ///
     /// - Parameters:
-    ///   - series: Sorted, distinct and not empty.
+    ///   - series: The labels of all series, sorted and distinct; there must be at least one series.
     ///   - maximumFileSize: The maximum size in bytes of a file with more than one chunk; by default as in Prometheus.
-    ///   - chunks: The chunks of the series at an index: at least one, in order of time, without overlaps.
+    ///   - chunks: Returns the chunks of the series at an index: at least one, in order of time, without overlaps.
     /// - Throws: ``BlockTooLarge``, or the error of a closure.
     package static func write(
         _ id: ULID,

@@ -3,7 +3,9 @@ internal import CZstd
 
 /// Decompresses gzip, zlib or zstd piece by piece, in bounded memory; several streams may follow each other.
 package final class StreamDecompressor {
-    /// Whether the input so far ends at the end of a stream; false after the last input means that it is truncated.
+    /// Whether the input so far ends at the end of a compressed stream.
+    ///
+    /// If this is false after the last input, the data is truncated.
     package private(set) var isComplete = false
     private let library: Library
 

@@ -17,7 +17,7 @@ public struct CompactSeries: Sendable {
     private let startCount: Int
     private let messages: DecodedMessages
 
-    /// Bytes that the series take after they are read back.
+    /// The size in bytes of the series after they are decompressed.
     public let decompressedSize: Int
 
     /// The approximate memory use in bytes.

@@ -33,7 +33,8 @@ extension DecodedSeries {
     /// Adds a series with one float, without allocating.
     ///
     /// - Parameters:
-    ///   - key: Label bytes as in remote write 1.0; they cost least if they are sorted and have no empty value.
+    ///   - key: The label bytes as in remote write 1.0. They are fastest to process if they are sorted and have no
+    ///     empty value.
     ///   - start: The start timestamp in milliseconds; 0 is unknown.
     package mutating func append(
         key: UnsafeRawBufferPointer,
@@ -49,7 +50,7 @@ extension DecodedSeries {
         appendRow(key: key, histogramCount: 0)
     }
 
-    /// Adds a series with one native histogram; one that cannot be stored is refused later.
+    /// Adds a series with one native histogram; a histogram that cannot be stored is refused later.
     package mutating func append(
         key: UnsafeRawBufferPointer,
         timestamp: Int64,
@@ -62,7 +63,7 @@ extension DecodedSeries {
         appendRow(key: key, histogramCount: 1)
     }
 
-    /// Adds an exemplar to the series that was appended last; one that cannot be stored is refused later.
+    /// Adds an exemplar to the series that was appended last; an exemplar that cannot be stored is refused later.
     package mutating func append(_ exemplar: Exemplar, limits: WriteRequestLimits) {
         precondition(!rows.isEmpty, "an exemplar without a series")
         messages.exemplarCount += 1

@@ -9,16 +9,18 @@ package struct RequestPart: Sendable {
     fileprivate var isFirst = false
     /// The number of float and native histogram samples.
     package fileprivate(set) var sampleCount = 0
-    /// The approximate number of bytes of a copy.
+    /// The approximate size in bytes of a copy of this part.
     package fileprivate(set) var size = 0
 }
 
 /// Dividing a request by the value of a label.
 extension DecodedSeries {
-    /// Assigns each row to a part; part 0 gets the rows without the label, and the metadata that matches no row.
+    /// Divides the rows into parts by the value of a label.
     ///
-    /// - Parameter choose: Returns the index of an existing part, or the next unused index; called once per label
-    ///   value.
+    /// Part 0 gets the rows without the label, and the metadata that matches no row.
+    ///
+    /// - Parameter choose: Returns the part for a label value: the index of an existing part, or the next unused index.
+    ///   It is called once per value.
     package mutating func divide(
         by label: String,
         seed: TenantSeed,

@@ -2,16 +2,16 @@ package import MetricsModel
 
 /// Decoding of remote-write requests, which leaves the labels in the received buffer when possible.
 extension DecodedSeries {
-    /// Whether the labels of some series were not read; see ``confirmLabels(ofRows:limits:)``.
+    /// Whether the labels of some series were hashed without being parsed; see ``confirmLabels(ofRows:limits:)``.
     package var hasAssumedLabels: Bool { columns.hasAssumedLabels }
 
-    /// The hash of each row's label bytes as they were received, if ``hasAssumedLabels``.
+    /// The hash of each row's label bytes as they were received; valid only if ``hasAssumedLabels`` is true.
     package var receivedFingerprints: [Fingerprint] { columns.fingerprints }
 
     /// Checks that the label bytes of some rows contain no protobuf fields other than labels.
     ///
-    /// A series whose fingerprint is known needs no check. If a row has other fields among its labels, the whole
-    /// request is read again, field by field.
+    /// A series whose fingerprint the caller has seen before needs no check. If a row has other fields among its
+    /// labels, the whole request is read again, field by field.
     ///
     /// - Parameter limits: The limits that the request was read with.
     /// - Returns: Whether the request was read again, in which case all rows may have changed.

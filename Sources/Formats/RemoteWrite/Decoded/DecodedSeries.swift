@@ -9,7 +9,9 @@ public import MetricsModel
 public struct DecodedSeries: ~Copyable {
     public typealias Row = DecodedWriteRequest.Row
 
-    /// The decompressed body, which holds the label bytes of all rows that do not use the side buffer.
+    /// The decompressed body, which holds the label bytes of all rows except those that were assembled or rewritten.
+    ///
+    /// Those are in the ``SideBuffer``.
     var received = ReusableBuffer()
     @usableFromInline var columns = DecodedWriteRequest()
     var messages = DecodedMessages()
@@ -62,7 +64,7 @@ extension DecodedSeries {
     /// Whether the protocol forbids a series to have both floats and native histograms.
     public var forbidsMixedSeries: Bool { messages.forbidsMixedSeries }
 
-    /// Bytes of the decompressed body.
+    /// The size of the decompressed body in bytes.
     package var messageSize: Int { received.count }
 
     /// The approximate number of bytes of the decoded histograms, exemplars and metadata.
@@ -106,7 +108,7 @@ extension DecodedSeries {
         columns.replaceKey(ofRow: row, with: labels)
     }
 
-    /// Removes the label with a name from all rows, in place.
+    /// Removes the label `name` from all rows, in place.
     ///
     /// If a series has the label twice, both stay, and ``canonicalise(row:maximumLabels:)`` reports them. The label may
     /// also stay in rows that are not canonical: call ``removeLabel(named:ofRow:)`` after making them canonical.
@@ -114,7 +116,7 @@ extension DecodedSeries {
         columns.removeLabel(named: name, from: &received)
     }
 
-    /// Removes the label with a name from one row, in place.
+    /// Removes the label `name` from one row, in place.
     public mutating func removeLabel(named name: [UInt8], ofRow row: Int) {
         columns.removeLabel(named: name, ofRow: row, from: &received)
     }

@@ -3,9 +3,9 @@ public import MetricsModel
 extension DecodedWriteRequest {
     /// Makes the row's label bytes a canonical series key.
     ///
-    /// Called for unknown series only, because it reads each label. Sorts the labels, removes empty ones and unknown
-    /// fields, and re-encodes overlong varints; the row is then ``Row/isNormalised``. Two labels with the same name are
-    /// an error, because the value would be ambiguous.
+    /// This reads each label, so it is called only for series whose fingerprint has not been seen before. It sorts the
+    /// labels, removes empty labels and unknown fields, and re-encodes overlong varints; the row is then
+    /// ``Row/isNormalised``. Two labels with the same name are an error, because the value would be ambiguous.
     ///
     /// - Returns: Whether the key has changed, and with it the fingerprint.
     /// - Throws: ``SeriesKeyError``; the row is then unchanged.
@@ -52,7 +52,7 @@ extension DecodedWriteRequest {
         }
     }
 
-    /// The canonical key of labels in any order.
+    /// Returns the canonical series key for encoded labels that may be in any order.
     static func rewrite(
         _ bytes: UnsafeRawBufferPointer,
         maximumLabels: Int

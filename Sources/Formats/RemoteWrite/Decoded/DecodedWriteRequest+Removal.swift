@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Removing a label from series keys, and reading some labels, before the keys are hashed.
 extension DecodedWriteRequest {
-    /// Removes the label with a name from all rows, in place.
+    /// Removes the label `name` from all rows, in place.
     ///
     /// In a canonical row it reads the labels only up to the name, and moves only the bytes before the label. If a
     /// series has the label twice, both stay, and ``canonicalise(row:in:maximumLabels:)`` reports them. The label may
@@ -20,7 +20,7 @@ extension DecodedWriteRequest {
         return count
     }
 
-    /// Removes the label with a name from one row; see ``removeLabel(named:from:)``.
+    /// Removes the label `name` from one row; see ``removeLabel(named:from:)``.
     ///
     /// - Returns: Whether the row had the label, so that its key has changed.
     @discardableResult

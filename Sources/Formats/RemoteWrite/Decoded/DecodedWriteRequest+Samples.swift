@@ -1,11 +1,11 @@
 /// Operations of the scanners on the columns.
 extension DecodedWriteRequest {
-    /// Limit on the body, and on the label bytes that are assembled from symbols.
+    /// The maximum size in bytes of the body, and of the label bytes that are assembled from symbols.
     ///
-    /// The side buffer may need twice this size, so that all offsets stay below 2³².
+    /// The limit keeps all offsets below 2³², although the side buffer may need twice this size.
     static let maximumBodySize = 1 << 30
 
-    /// A valid start timestamp, or 0 for one that is after its sample or before 1970.
+    /// Returns `start` if it is a valid start timestamp, or 0 if it is after its sample or before 1970.
     @inline(__always)
     static func start(_ start: Int64, at timestamp: Int64) -> Int64 {
         start > 0 && start <= timestamp ? start : 0
@@ -26,7 +26,7 @@ extension DecodedWriteRequest {
 
     /// Applies a series' created timestamp to its samples and histograms that have no start timestamp of their own.
     ///
-    /// - Parameter created: Milliseconds; 0 is unknown.
+    /// - Parameter created: The created timestamp in milliseconds; 0 if unknown.
     mutating func fillStarts(
         _ created: Int64,
         from first: Int,

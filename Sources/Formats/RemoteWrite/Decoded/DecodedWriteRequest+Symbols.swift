@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The series that a metadata message of a 2.0 request belongs to.
 struct MetadataOwner: Sendable, Equatable {
-    /// The symbol that is the name of the series, or ``noName``.
+    /// The number of the symbol that holds the series' metric name, or ``noName``.
     var name: UInt32
     /// Whether the series has native histograms, in which case its name has no suffix such as `_bucket` to remove.
     var isOfHistograms: Bool
@@ -34,10 +34,10 @@ extension DecodedWriteRequest {
         return start..<start + size
     }
 
-    /// Records the metadata of the current series, unless the last entry of its metric is the same.
+    /// Records the metadata of the current series, unless it equals the last recorded metadata of the same metric.
     ///
-    /// All series of a metric repeat its metadata, usually one after the other. Comparing only the last entry bounds
-    /// the cost.
+    /// All series of a metric repeat its metadata, usually one after the other. Comparing only with the last entry
+    /// bounds the cost.
     mutating func noteSeriesMetadata(
         _ range: Range<Int>,
         in body: UnsafeRawBufferPointer,

@@ -12,7 +12,7 @@ public struct DecodedWriteRequest {
         /// Offset of the label bytes; offsets past the end of the body are in the side buffer.
         public internal(set) var keyOffset: UInt32
         public internal(set) var keySize: UInt32
-        /// One past the row's last sample.
+        /// The index in the sample columns that follows the row's last sample.
         public internal(set) var sampleEnd: UInt32
         /// Number of the row's native histograms.
         public internal(set) var histogramCount: UInt32
@@ -36,15 +36,15 @@ public struct DecodedWriteRequest {
     ///
     /// Never after the sample, and never before 1970. Empty if no sample has a start.
     public internal(set) var startTimestamps: [Int64] = []
-    /// Exemplars found in all rows.
+    /// The number of exemplars in all rows.
     public internal(set) var exemplarCount = 0
     /// The positions of exemplars, by row, up to a limit.
     public internal(set) var exemplarMessages: [ExemplarPlace] = []
     /// The positions of `Histogram` messages in the body, by row.
     public internal(set) var histogramMessages: [Range<Int>] = []
-    /// Metadata entries found.
+    /// The number of metadata entries in the request.
     ///
-    /// In 2.0 each series repeats the metadata of its metric, and only changes are counted.
+    /// In remote write 2.0 each series repeats the metadata of its metric, and only changes are counted.
     public internal(set) var metadataCount = 0
     /// The positions of metadata messages in the body, up to a limit.
     public internal(set) var metadataMessages: [Range<Int>] = []
@@ -58,7 +58,7 @@ public struct DecodedWriteRequest {
     var sideBuffer = SideBuffer()
     /// The symbols of a 2.0 request.
     var symbols = RequestSymbols()
-    /// The label symbols of the current series.
+    /// The symbol numbers of the current series' label names and values.
     var references: [UInt32] = []
     /// For each histogram, the start timestamp of its 2.0 series; histograms beyond the end of this array have none.
     var histogramStarts: [Int64] = []
@@ -67,7 +67,7 @@ public struct DecodedWriteRequest {
     /// For each symbol that is a metric name, the index of that metric's last metadata message plus 1; 0 if none.
     var lastMetadata: [UInt32] = []
 
-    /// Native histograms found in all rows.
+    /// The number of native histograms in all rows.
     public var histogramCount: Int { histogramMessages.count }
 
     /// The number of label bytes in the side buffer.

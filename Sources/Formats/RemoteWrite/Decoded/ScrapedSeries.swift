@@ -35,7 +35,8 @@ struct ScrapedSeries {
         let start = position &+ (low < 0x80 ? 2 : 3)
         let size = low < 0x80 ? low : low & 0x7f | high << 7
         end = start &+ size
-        // Prefetch the boundary between two later series, assuming that they are about as large as this one.
+        // Prefetch the bytes where a later series probably ends and the next begins, assuming that these series are
+        // about as large as the current one.
         engram_prefetch(base + (start &+ 4 &* size))
         guard size < 1 << 14, size > Self.sample.size, end <= body.count,
             body[start] == Self.firstFieldTag,

@@ -15,7 +15,7 @@ struct SideBuffer {
 
     /// Appends bytes that the closure writes to the start of its argument.
     ///
-    /// - Parameter slack: Further bytes that the closure may overwrite.
+    /// - Parameter slack: The number of additional bytes that the closure may overwrite.
     @inline(__always)
     mutating func append(
         count added: Int,

@@ -9,8 +9,8 @@ public struct ExemplarMessage: Sendable {
 
     /// The placeholder label that is stored for an exemplar without labels; responses omit it.
     ///
-    /// An exemplar in a block, the log or an RPC message needs at least one label; earlier versions refuse it
-    /// otherwise.
+    /// An exemplar in a block, the log or an RPC message needs at least one label, because earlier versions of Engram
+    /// refuse an exemplar without labels.
     package static let noLabels: Labels = ["__unlabeled__": "true"]
 
     private enum Field {
@@ -114,7 +114,7 @@ public enum ExemplarFault: Error, Equatable, Sendable, CustomStringConvertible {
     case malformed(WireError)
     /// Never thrown, because the labels of an exemplar are optional.
     case labelsMissing
-    /// `length` is nil if the labels were too long to count their characters.
+    /// The labels are too long; `length` is their number of characters, or nil if they were too long to count.
     case labelsTooLong(length: Int?)
     /// A label is invalid, for the given reason.
     case labelsInvalid(String)

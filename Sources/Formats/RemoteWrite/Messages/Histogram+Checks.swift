@@ -12,14 +12,15 @@ extension Histogram {
         guard customBounds.allSatisfy(\.isFinite),
             zip(customBounds, customBounds.dropFirst()).allSatisfy(<),
             zeroCount == 0, zeroThreshold == 0, negative.isEmpty,
-            // The last bucket has no bound and ends at +Inf.
+            // An index may equal the number of bounds, because the last bucket has no explicit bound and ends at +Inf.
             positive.indexes.allSatisfy({ $0 >= 0 && Int($0) <= customBounds.count })
         else { throw .invalidCustomBuckets }
     }
 
     /// Checks a histogram that no decoder has checked.
     ///
-    /// - Parameter isObserved: false for the result of a rule, which may have negative counts.
+    /// - Parameter isObserved: Whether the histogram counts real observations; false for the result of a rule, which
+    ///   may have negative counts.
     func check(isObserved: Bool) throws(HistogramFault) {
         guard Self.isKnown(schema: schema) else { throw .unknownSchema(Int64(schema)) }
         guard elementCount <= Self.maximumElementCount else {

@@ -49,12 +49,15 @@ struct RequestSymbols {
 }
 
 extension RequestSymbols {
-    /// The fixed size with which short strings are copied; up to this many bytes after a key may be overwritten.
+    /// The number of bytes that are always copied for a short string, whatever its length.
+    ///
+    /// Up to this many bytes after a key may therefore be overwritten.
     fileprivate static let slack = 16
 
-    /// Size of the series key of some labels.
+    /// Returns the size in bytes of the series key for the labels in `references`.
     ///
-    /// - Parameter references: Valid symbol numbers, names and values in turn; an even count of at most 2²⁰.
+    /// - Parameter references: Valid symbol numbers of label names and values, alternating. Their count is even and at
+    ///   most 2²⁰.
     @inline(__always)
     func keySize(of references: [UInt32]) -> Int {
         var size = 0

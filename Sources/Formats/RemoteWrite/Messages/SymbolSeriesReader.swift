@@ -8,7 +8,8 @@ enum SymbolSeriesReader {
         static let histograms: UInt32 = 3
         static let exemplars: UInt32 = 4
         static let metadata: UInt32 = 5
-        /// Start timestamp of all samples of the series, from drafts of the protocol.
+        /// The field with the start timestamp of all samples of the series, which exists only in drafts of the
+        /// protocol.
         static let created: UInt32 = 6
         static let value: UInt32 = 1
         static let timestamp: UInt32 = 2
@@ -147,7 +148,7 @@ enum SymbolSeriesReader {
 }
 
 extension WireReader {
-    /// The end of a field that is a message.
+    /// Reads the length of a field that holds a message, and returns the offset at which the message ends.
     @inline(__always)
     fileprivate mutating func messageEnd(
         _ field: UInt32,

@@ -33,14 +33,14 @@ package struct MessageWriter: Sendable {
         for value in values { bytes.appendFixed(value.bitPattern) }
     }
 
-    /// A string, or a message that is encoded already.
+    /// Writes a string field, or a message that is already encoded.
     package mutating func bytes(_ field: UInt64, _ value: some Collection<UInt8>) {
         bytes.appendVarint(field << 3 | 2)
         bytes.appendVarint(UInt64(value.count))
         bytes.append(contentsOf: value)
     }
 
-    /// Fields that are encoded already.
+    /// Appends fields that are already encoded.
     package mutating func raw(_ fields: [UInt8]) { bytes.append(contentsOf: fields) }
 
     /// Writes a nested message, whose fields the closure writes.

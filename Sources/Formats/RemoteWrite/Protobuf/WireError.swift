@@ -15,11 +15,11 @@ public struct WireError: Error, Equatable, CustomStringConvertible {
     public enum Problem: Error, Equatable, CustomStringConvertible {
         /// The message ends inside a field.
         case truncated
-        /// More than ten bytes, or more than 64 bits.
+        /// A varint has more than ten bytes, or more than 64 bits.
         case varintTooLong
         /// The length of a field is larger than the rest of its message.
         case lengthOutOfBounds(length: UInt64, available: Int)
-        /// Field numbers are 1 to 2²⁹ − 1.
+        /// A field number is outside the valid range of 1 to 2²⁹ − 1.
         case invalidFieldNumber(UInt64)
         /// The field is a group, or has an undefined wire type.
         case unsupportedWireType(UInt8)
@@ -34,9 +34,9 @@ public struct WireError: Error, Equatable, CustomStringConvertible {
         case tooManyLabels(limit: Int)
         /// The request has no symbol with this number.
         case symbolOutOfRange(reference: UInt64, count: Int)
-        /// Each label needs two symbol numbers.
+        /// The count of symbol numbers is odd, although each label needs two.
         case oddReferenceCount(Int)
-        /// Symbol 0 must be the empty string.
+        /// Symbol 0 is not the empty string, as the protocol requires.
         case firstSymbolNotEmpty(size: Int)
         /// The field exists only in remote write 1.0.
         case fieldOfVersionOne(UInt32)

@@ -182,8 +182,8 @@ package struct WireReader {
         timestampTag: UInt8
     ) -> (timestamp: UInt64, bits: UInt64)? {
         let size = messageEnd - position
-        // Two tags, eight bytes of value, and a varint of up to eight bytes, which one load can read. The load may pass
-        // the end of the message, but not the end of the bytes.
+        // The usual form has two tags, eight bytes of value, and a varint of up to eight bytes. The varint is read with
+        // one load, which may go past the end of the message but must stay within the buffer.
         guard size >= 11, size <= 18, count - position >= 18, nextByte == valueTag,
             base.load(fromByteOffset: position + 9, as: UInt8.self) == timestampTag
         else { return nil }

@@ -1,10 +1,10 @@
 package import MetricsModel
 
 extension ReadRequest {
-    /// A compressed request with one query.
+    /// Encodes and compresses a request with one query.
     ///
     /// - Parameters:
-    ///   - range: Not empty.
+    ///   - range: The time range of the query, which must not be empty.
     ///   - forms: The accepted response types, in order of preference.
     package static func compressed(
         _ matchers: [LabelMatcher],

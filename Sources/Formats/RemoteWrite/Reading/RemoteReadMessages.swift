@@ -57,7 +57,7 @@ package enum RemoteReadMessages {
 
     /// A chunk of a streamed response.
     package struct Chunk {
-        /// The first and the last timestamp, in milliseconds.
+        /// The timestamp of the first sample, in milliseconds; `maxTime` is that of the last sample.
         let minTime: Int64
         let maxTime: Int64
         /// The chunk encoding, as numbered by Prometheus.

@@ -3,7 +3,7 @@
 /// Debian's libsnappy takes twice as long for a write request, because it calls a function for each copy. Here an
 /// element moves 16 or 64 bytes, whatever its length; the next element overwrites the excess bytes.
 enum SnappyElements {
-    /// How many bytes after the target may be overwritten.
+    /// The number of bytes after the end of the decompressed data that may be overwritten.
     static let slack = 64
     /// The number of source bytes that must remain so that a tag and the 64 bytes after it can be read.
     private static let margin = 65

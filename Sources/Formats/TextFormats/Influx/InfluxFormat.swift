@@ -27,9 +27,10 @@ package final class InfluxFormat: WriteFormat {
     private let skipped = Mutex<SkippedStrings?>(nil)
 
     /// - Parameters:
-    ///   - precision: nil is ``InfluxPrecision/automatic``.
-    ///   - now: The time of lines that have none, in milliseconds since the Unix epoch; nil refuses them.
-    ///   - extraLabels: Added to each series; they replace tags of the same names.
+    ///   - precision: The unit of the timestamps; nil means ``InfluxPrecision/automatic``.
+    ///   - now: The timestamp for lines without one, in milliseconds since the Unix epoch; if nil, such lines are
+    ///     refused.
+    ///   - extraLabels: Labels that are added to each series; they replace tags of the same names.
     package init(
         precision: InfluxPrecision?,
         now: Int64?,

@@ -10,7 +10,7 @@ struct InfluxLineParser: ~Copyable {
     private(set) var measurement = TextBytes.empty
     /// A series key with the tags, and with the measurement as the name.
     private(set) var key = TextBytes.empty
-    /// Milliseconds since the Unix epoch.
+    /// The timestamp of the last line, in milliseconds since the Unix epoch; nil if the line has none.
     private(set) var timestamp: Int64?
     /// The timestamp as it was written.
     private(set) var timestampText = TextBytes.empty

@@ -14,7 +14,7 @@ package import MetricsModel
 package struct JSONLineParser: ~Copyable {
     package enum Line {
         case nothing
-        /// See ``key``, ``samples`` and ``exemplars``.
+        /// A line with a series, whose content is in ``key``, ``samples`` and ``exemplars``.
         case series
         case metadata(MetricMetadata)
     }

@@ -25,7 +25,7 @@ package struct MetricsLineParser: ~Copyable {
         package var timestamp: Int64?
         /// The start timestamp in milliseconds; 0 if unknown.
         package var start: Int64 = 0
-        /// See ``exemplar(at:)``.
+        /// Whether the line has an exemplar, which ``exemplar(at:)`` returns.
         package var hasExemplar = false
     }
 
@@ -34,7 +34,7 @@ package struct MetricsLineParser: ~Copyable {
     private let extraLabels: Labels
     private let normalisesBounds: Bool
     private var labels: LabelList
-    /// A separate list for the labels of exemplars and comments, so that those of the last series are preserved.
+    /// A separate list for the labels of exemplars and comments, so that the labels of the last series are preserved.
     private var otherLabels: LabelList
     /// The text of the last series, and its key; the bytes of both are stored in the memory of ``labels``.
     private var series: (text: TextBytes, key: TextBytes) = (.empty, .empty)

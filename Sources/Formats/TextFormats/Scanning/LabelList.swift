@@ -55,9 +55,9 @@ struct LabelList: ~Copyable {
         keep(atMost: bytes.count) { $0.update(fromContentsOf: bytes) }
     }
 
-    /// The canonical key of the labels.
+    /// Returns the canonical series key of the labels.
     ///
-    /// - Parameter extra: More labels, which replace those of the same names.
+    /// - Parameter extra: Additional labels, which replace collected labels of the same names.
     mutating func key(
         adding extra: Labels = .empty,
         at position: Int

@@ -20,7 +20,7 @@ extension TextCursor {
         return Int64(truncatingIfNeeded: isNegative ? 0 &- magnitude : magnitude)
     }
 
-    /// Seconds with optional decimals or an exponent, as milliseconds; further decimals are cut off.
+    /// Reads seconds, with optional decimals or an exponent, and returns whole milliseconds; finer digits are cut off.
     @inline(__always)
     mutating func takeSeconds() -> Int64? {
         var cursor = self
@@ -42,7 +42,9 @@ extension TextCursor {
         return isNegative ? -milliseconds : milliseconds
     }
 
-    /// A decimal number as the nearest float, or `NaN`, `Inf` or `Infinity` in any case; nil if it is too large.
+    /// Reads a decimal number as the nearest float, or `NaN`, `Inf` or `Infinity` in any letter case.
+    ///
+    /// Returns nil if the number is too large.
     @inline(__always)
     mutating func takeFloat() -> Double? {
         var cursor = self
@@ -51,7 +53,7 @@ extension TextCursor {
         var (digits, exponent): (UInt64, Int) = (0, 0)
         var count = cursor.takeDigits(into: &digits)
         if cursor.take(".") {
-            // Zeros in front do not count as digits.
+            // Leading zeros after the decimal point do not count as significant digits.
             let zeros = count == 1 && digits == 0 ? cursor.take { $0 == 0x30 }.count : 0
             let decimals = cursor.takeDigits(into: &digits)
             count &+= decimals

@@ -14,7 +14,7 @@ package struct NumberText {
         self.base = base
     }
 
-    /// A point of a query's result, `[seconds,"value"]`, after a comma unless it is the first.
+    /// Writes a point of a query's result as `[seconds,"value"]`, preceded by a comma unless it is the first point.
     package mutating func point(_ timestamp: Int64, _ value: Double) {
         if count > 0 { byte(UInt8(ascii: ",")) }
         byte(UInt8(ascii: "["))
@@ -26,7 +26,7 @@ package struct NumberText {
         byte(UInt8(ascii: "]"))
     }
 
-    /// Milliseconds as seconds, with three decimals unless they are zero.
+    /// Writes milliseconds as seconds, with three decimals unless all three are zero.
     mutating func time(_ milliseconds: Int64) {
         if milliseconds < 0 { byte(UInt8(ascii: "-")) }
         let magnitude = milliseconds.magnitude
@@ -37,7 +37,7 @@ package struct NumberText {
         decimals(fraction)
     }
 
-    /// The shortest exact decimal, `NaN`, `+Inf` or `-Inf`.
+    /// Writes the shortest decimal that represents the value exactly, or `NaN`, `+Inf` or `-Inf`.
     mutating func value(_ value: Double) {
         let magnitude = value.magnitude
         guard magnitude < 0x1p53 else { return text(FloatText.api(value)) }

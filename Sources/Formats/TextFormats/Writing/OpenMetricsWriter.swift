@@ -80,7 +80,7 @@ package struct OpenMetricsWriter: SeriesTextWriter {
         }
     }
 
-    /// - Parameter series: Ends with a space.
+    /// - Parameter series: The text of the metric name and labels, which ends with a space.
     @inline(__always)
     private mutating func sample(_ series: [UInt8], _ value: Double, at timestamp: Int64) {
         bytes.append(contentsOf: series)
@@ -93,9 +93,9 @@ package struct OpenMetricsWriter: SeriesTextWriter {
         if exact / 1000 * 1000 < exact, timestamp % 1000 != 0 { bytes.append(UInt8(ascii: "5")) }
     }
 
-    /// The name and the other labels, with a space behind them.
+    /// Formats the metric name and the other labels, followed by a space.
     ///
-    /// - Parameter name: Empty for an exemplar, to which `__name__` is an ordinary label.
+    /// - Parameter name: The metric name; empty for an exemplar, in which `__name__` is an ordinary label.
     private static func text(of labels: Labels, named name: String) -> [UInt8] {
         let isPlain = MetricsSyntax.isPlain(name, as: .metric)
         var parts = isPlain || name.isEmpty ? [] : [MetricsSyntax.quoted(name)]

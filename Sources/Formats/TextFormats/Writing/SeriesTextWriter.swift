@@ -9,7 +9,7 @@ package protocol SeriesTextWriter {
 
     /// Adds samples of a series; it may be called again with further samples of the same series.
     ///
-    /// - Parameter exemplars: In order of time.
+    /// - Parameter exemplars: The exemplars of the series, in order of time.
     mutating func add(_ labels: Labels, _ samples: SampleColumns, exemplars: [Exemplar])
     mutating func add(_ metadata: MetricMetadata)
     /// Writes the format's trailer, if it has one.
