@@ -5,7 +5,7 @@ public import MetricsModel
 /// A lease covers all merges of a day.
 public struct CompactionDay: Sendable, Hashable {
     public var tenant: TenantID
-    /// Days since 1970-01-01; negative before.
+    /// The number of days since 1970-01-01; negative for earlier days.
     public var number: Int64
 
     static let milliseconds: Int64 = 86_400_000

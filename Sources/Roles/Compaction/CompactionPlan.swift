@@ -3,10 +3,10 @@ internal import MetricsModel
 
 /// Decides which of a day's blocks are merged.
 ///
-/// Once a day is over, its blocks become one block, or several with different series if one would be too large.
-/// Blocks with late samples are merged in batches at first, and later with the whole day. Before the day is over,
-/// only windows with many small blocks are merged. Every job leaves fewer blocks below the day's level, so jobs come
-/// to an end.
+/// Once a day is over, its blocks become one block, or several with different series if one would be too large. Blocks
+/// with late samples are merged in batches at first, and later with the whole day. Before the day is over, only windows
+/// with many small blocks are merged. Every job reduces the number of blocks below ``dayLevel``, so a day cannot
+/// produce jobs forever.
 public struct CompactionPlan: Sendable, Equatable {
     /// A change to live blocks of one day.
     public enum Job: Sendable, Equatable {
@@ -41,9 +41,9 @@ public struct CompactionPlan: Sendable, Equatable {
     public let jobs: [Job]
 
     /// - Parameters:
-    ///   - blocks: The tenant's live blocks in the order of the catalog, also those of other days.
+    ///   - blocks: The tenant's live blocks in the order of the catalog; blocks of other days may be included.
     ///   - held: Blocks that must not be merged now.
-    ///   - now: Milliseconds since the Unix epoch.
+    ///   - now: The current time in milliseconds since the Unix epoch.
     public init(
         day: CompactionDay,
         blocks: [BlockRecord],
@@ -54,7 +54,8 @@ public struct CompactionPlan: Sendable, Equatable {
         self.init(day: day, blocks: blocks, held: held, isQuiet: true, now: now, settings: settings)
     }
 
-    /// - Parameter isQuiet: Whether the late samples of a day in the bucket have stopped coming.
+    /// - Parameter isQuiet: Whether late samples have stopped arriving, which matters if the day is already in the
+    ///   bucket.
     init(
         day: CompactionDay,
         blocks: [BlockRecord],
@@ -106,8 +107,8 @@ public struct CompactionPlan: Sendable, Equatable {
     ) -> [Job] {
         guard let first = fresh.first else { return [] }
         if fresh.count + merged.count > settings.maximumInputs {
-            // Too many blocks for one merge: the new ones are merged first, and their result with the day's blocks
-            // later.
+            // There are too many blocks for one merge. So merge the new blocks first; a later job merges the result
+            // with the day-level blocks.
             return fresh.count > 1
                 ? [.merge(smallest(settings.maximumInputs, of: fresh), level: windowLevel)]
                 : [.promote(first)]
@@ -121,10 +122,11 @@ public struct CompactionPlan: Sendable, Equatable {
         return [.merge(all, level: dayLevel)]
     }
 
-    /// The jobs of a day in the bucket; at most one.
+    /// The jobs of a day that is already in the bucket; at most one.
     ///
-    /// Replaced objects are kept for weeks. So late blocks are merged only with day blocks of at most the same total
-    /// size, and otherwise become a small block beside the others.
+    /// Rewriting is costly there, because replaced objects are kept for weeks. So blocks with late samples are merged
+    /// only with day-level blocks whose total size is at most their own. If there are none, they become a separate
+    /// small day-level block.
     private static func late(
         _ fresh: [BlockRecord],
         beside merged: [BlockRecord],

@@ -19,9 +19,9 @@ public struct CompactionReport: Sendable, Equatable {
 /// The result of one pass over all tenants.
 public struct CompactionPassReport: Sendable, Equatable {
     public var merges = 0
-    /// Blocks that became a day's block without a merge.
+    /// The number of blocks that were raised to the day level without a merge.
     public var promoted = 0
-    /// Days whose lease another worker has.
+    /// The number of days that were skipped because another worker holds their lease.
     public var takenByOthers = 0
     /// Blocks that were retired because their tenant's retention was over.
     public var expired = 0

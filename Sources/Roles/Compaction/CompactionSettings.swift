@@ -9,9 +9,9 @@ public struct CompactionSettings: Sendable {
     public var interval: Duration = .seconds(300)
     /// How long after the end of a day or window ingesters may still flush its blocks.
     public var delay: Int64 = 3_600_000
-    /// The number of milliseconds after its end for which a day still gets many late samples.
+    /// For how many milliseconds after a day has ended it is still expected to get many late samples.
     ///
-    /// Until then they are merged in batches.
+    /// During this time, blocks with late samples are merged in batches.
     public var lateTime: Int64 = 36 * 3_600_000
     /// The maximum number of blocks that one merge reads.
     public var maximumInputs = 64
@@ -26,7 +26,8 @@ public struct CompactionSettings: Sendable {
     public var maximumBlockSize = 128 << 20
     /// The approximate limit in bytes on a series' decoded samples per block; a larger series spans several blocks.
     package var maximumSeriesSize = Int.max
-    /// The size limit in bytes for the directories of all input blocks, and separately for one series of one block.
+    /// The limit in bytes on the directories of all input blocks together; the same limit applies to one series of one
+    /// block.
     package var maximumInputSize = Int.max
     /// Called with the bytes by which the memory of a merge has grown, or shrunk if they are negative.
     package var noteMemory: @Sendable (Int, TenantID) -> Void = { _, _ in }

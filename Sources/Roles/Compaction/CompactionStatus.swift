@@ -13,7 +13,7 @@ public struct CompactionStatus: Sendable, Equatable {
         public var size: Int
         /// The completed fraction, from 0 to 1.
         public var progress = 0.0
-        /// Milliseconds since the Unix epoch.
+        /// When the merge started, in milliseconds since the Unix epoch.
         public var startedAt: Int64
     }
 

@@ -52,8 +52,9 @@ extension Compactor {
             return try await plan(policy, of: tenant, support)
         }
         let sleep: (Duration) async throws -> Void = { [clock] in try await clock.sleep(for: $0) }
-        // Plan only after the check for lost commits. A failover may have lost a policy with a longer retention, and
-        // the check then restarts the delay before the current policy removes samples.
+        // Plan only after the check for lost commits. A failover may have lost the record of a policy with a longer
+        // retention. In that case the check restarts the delay that must pass before the current policy removes
+        // samples.
         return try await follower.inCheckedTerm(sleep: sleep) {
             try await plan(policy, of: tenant, support)
         }

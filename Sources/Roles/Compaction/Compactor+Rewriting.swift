@@ -11,7 +11,7 @@ extension Compactor {
         package var sizeAfter = 0
         /// Blocks that stay as they are, because summaries would take too large a part of them.
         package var unchanged = 0
-        /// Blocks of days whose lease another worker has.
+        /// The number of blocks that were skipped because another worker holds the lease of their day.
         package var takenByOthers = 0
         package var failures: [String] = []
     }

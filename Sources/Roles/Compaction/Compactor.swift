@@ -16,7 +16,9 @@ public final class Compactor: Sendable {
     let store: any Store
     let workers: any WorkerPool
     let retention: Retention
-    /// The support for retention rules and change delays; if nil, only whole blocks are retired, without a delay.
+    /// What the compactor needs to apply retention rules and to delay policy changes.
+    ///
+    /// If it is nil, only whole blocks are retired, and policy changes take effect without a delay.
     let retentionSupport: RetentionSupport?
     private let filter: SampleFilter
     let deletions: DeletionSupport?
@@ -39,11 +41,12 @@ public final class Compactor: Sendable {
     private static let maximumJobsPerDay = 64
 
     /// - Parameters:
-    ///   - filter: The samples that merges drop.
-    ///   - deletions: nil if other compactors process deletion requests.
-    ///   - now: Milliseconds since the Unix epoch.
+    ///   - filter: Decides which samples merges drop.
+    ///   - deletions: What is needed to process deletion requests; nil if other compactors process them.
+    ///   - now: Returns the current time in milliseconds since the Unix epoch.
     ///   - clock: Measures the time until leases are renewed.
-    ///   - order: Sorts the days of a pass; the last one of a tenant is merged first, and tenants are served round-robin.
+    ///   - order: Sorts the days of a pass; the last one of a tenant is merged first, and tenants are served
+    ///     round-robin.
     ///   - onEvent: Called with each event; must return at once.
     public convenience init(
         settings: CompactionSettings,
@@ -162,7 +165,7 @@ public final class Compactor: Sendable {
     /// The days with blocks that may have to be merged, in a new order each time, so that workers begin with
     /// different days.
     private func dueDays() async throws -> [CompactionDay] {
-        /// Bytes of the blocks that may have to be merged.
+        /// For each day, the total size in bytes of its blocks that may have to be merged.
         var days: [CompactionDay: Int] = [:]
         let latestEnd = now() - min(settings.delay, CompactionPlan.comparisonTime)
         var last: BlockRecord?
@@ -262,11 +265,12 @@ public final class Compactor: Sendable {
     }
 
     private func jobs(of day: CompactionDay) async throws -> [CompactionPlan.Job] {
-        // Read the deletions after the blocks, so that the list includes every request that these blocks have seen.
+        // Read the deletion requests after the blocks, so that the list includes every request that has been applied to
+        // these blocks.
         let found = try await store.blocks(of: day.tenant, overlapping: day.range)
         let inForce = try await store.deletionsInForce(of: day.tenant, overlapping: .all)
-        // A block with an unprocessed deletion cannot be merged with one that has seen the deletion: the merged block
-        // would either keep deleted samples or lose samples written after the deletion.
+        // A block to which a deletion still has to be applied cannot be merged with a block to which it no longer
+        // applies. The merged block would either keep deleted samples or lose samples written after the deletion.
         let isMeant = { (block: BlockRecord) in
             inForce.contains { $0.number > block.deletionsSeen && $0.range.overlaps(block.range) }
         }
@@ -280,7 +284,7 @@ public final class Compactor: Sendable {
         ).jobs
     }
 
-    /// Whether no late samples have come lately for a day in the bucket.
+    /// Whether no late samples have arrived recently for a day that is already in the bucket.
     private func isQuiet(_ day: CompactionDay, _ blocks: [BlockRecord]) async throws -> Bool {
         guard let bucket = settings.uploader?.bucket,
             blocks.contains(where: { $0.objectKey != nil }),

@@ -88,7 +88,8 @@ struct DeletionPass {
             let cause = report.failure ?? "the bucket does not answer"
             report.failure = leftCount == 1 ? cause : "\(cause); \(leftCount) blocks are left"
         }
-        // The store refuses to finish a request that a newly stored block has not seen; the next pass retries it.
+        // The store refuses to finish a request that still has to be applied to a newly stored block; the next pass
+        // retries it.
         for deletion in stored where try await store.advance(deletion, to: .done) {
             report.finished += 1
         }
@@ -103,7 +104,7 @@ struct DeletionPass {
         for deletion in ordered { try await store.advance(deletion, to: .stored) }
     }
 
-    /// - Parameter unseen: The requests that concern the block.
+    /// - Parameter unseen: The deletion requests that still have to be applied to the block.
     /// - Returns: The number of samples that were removed from the block; nil if the block would have to be read but
     ///   `mayRead` is false.
     private func apply(

@@ -19,7 +19,7 @@ struct MergeJob {
         directory.memorySize + 256 * directory.labelNameCount
     }
 
-    /// Merges the parents.
+    /// Merges the input blocks (the parents) and replaces them with the result.
     ///
     /// Queries see the change only at the end, all at once.
     ///
@@ -146,7 +146,7 @@ struct MergeJob {
         return directories
     }
 
-    /// The metadata of all parents; if they differ, the latest.
+    /// The metric metadata of all input blocks; if their entries for a metric differ, the newest block wins.
     private func metadata(_ directories: [BlockDirectory]) async throws -> [MetricMetadata] {
         var all: [(end: Int64, entries: [MetricMetadata])] = []
         for (parent, directory) in zip(parents, directories) {

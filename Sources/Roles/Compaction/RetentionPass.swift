@@ -118,7 +118,7 @@ struct RetentionPass {
         }
     }
 
-    /// - Returns: The blocks that have replaced it.
+    /// - Returns: The blocks that have replaced `block`.
     private func rewrite(
         _ block: BlockRecord,
         _ step: RetentionPlan.Step

@@ -6,7 +6,7 @@ internal import MetricsModel
 /// A series is removed from a block only when the whole block is past that series' retention period. So a block is
 /// rewritten once for each distinct retention period.
 struct RetentionPlan: Sendable {
-    /// The blocks that lose the same series.
+    /// A group of blocks from which the same series are removed.
     struct Step: Sendable {
         /// The time range that contains the last sample of each of these blocks.
         let range: TimeRange
@@ -31,8 +31,8 @@ struct RetentionPlan: Sendable {
     let steps: [Step]
 
     /// - Parameters:
-    ///   - policies: The current one first.
-    ///   - now: Milliseconds since the Unix epoch.
+    ///   - policies: The tenant's recent retention policies, the current one first.
+    ///   - now: The current time in milliseconds since the Unix epoch.
     init(policies: [RetentionPolicy], now: Int64) {
         let cutoffs = policies.map { $0.cutoffs(at: now) }
         let times = cutoffs.flatMap(\.times)

@@ -23,13 +23,13 @@ package struct RetentionSupport: Sendable {
 
 /// An event that a compactor reports about the retention of a tenant.
 package enum RetentionEvent: Sendable, Equatable {
-    /// A new policy removes more than an earlier one, from this time on; milliseconds since the Unix epoch.
+    /// A new policy will remove more than an earlier one, starting at `until`, in milliseconds since the Unix epoch.
     case pending(until: Int64)
     /// A new policy is in force, because it needs no delay or its delay is over.
     case inForce
     /// An earlier policy was restored before the delay ended.
     case takenBack
-    /// Blocks were written again without expired series, and have `size` bytes less.
+    /// Blocks were rewritten without expired series, which made them `size` bytes smaller in total.
     case removed(blocks: Int, samples: Int, size: Int)
     /// Blocks are left for the next pass.
     case unfinished

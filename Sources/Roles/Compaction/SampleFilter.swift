@@ -9,7 +9,7 @@ public struct SampleFilter: Sendable {
     private let onDrop: @Sendable (Labels, SampleColumns) -> Void
 
     /// - Parameters:
-    ///   - dropped: The time ranges in which a series loses its samples; called once per series and merge.
+    ///   - dropped: Returns the time ranges in which a series loses its samples; called once per series and merge.
     ///   - onDrop: Called for each series that may lose samples, with all of its samples.
     public init(
         _ dropped: @escaping @Sendable (Labels, Fingerprint) -> [TimeRange],

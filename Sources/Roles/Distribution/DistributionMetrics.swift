@@ -190,7 +190,7 @@ public final class DistributionMetrics: Sendable {
         if metadata > 0 { count(metadata, reason, of: tenant, Self.metadataDiscarded) }
     }
 
-    /// Counts what was received.
+    /// Counts the samples, exemplars and metadata entries that were received in a request.
     func count(_ write: PreparedWrite) {
         count(
             write.tenant,
@@ -216,7 +216,8 @@ public final class DistributionMetrics: Sendable {
         help: "Metadata entries that were refused and that no retry can store, by reason."
     )
 
-    /// Counts refusals that are rare; the factory keeps one counter for each set of labels.
+    /// Counts a rare kind of refusal; the counter is not cached here, because the metrics factory keeps one for each
+    /// set of labels.
     private func count(
         _ count: Int,
         _ reason: String,

@@ -21,8 +21,8 @@ extension Distributor {
     /// Counts a request that was refused as a whole.
     ///
     /// - Parameters:
-    ///   - tenant: Empty if it is not known.
-    ///   - samples: Samples and native histograms of the request, if they are known.
+    ///   - tenant: The name of the request's tenant; empty if it is not known.
+    ///   - samples: The number of samples and native histograms in the request, if it is known.
     public func count(_ error: PushError, of tenant: String, samples: Int = 0) {
         metrics.count(error)
         var samples = samples
@@ -39,9 +39,9 @@ extension Distributor {
         return found.first.map { "\($0.series): \($0.fault)" }
     }
 
-    /// Detects series with several senders that reach different distributors.
+    /// Detects series with several senders whose writes arrive at different distributors.
     ///
-    /// All distributors exchange a tenant's senders through the same ingester.
+    /// To compare the senders that they have seen, all distributors send those of a tenant to the same ingester.
     package func compareSenders(at now: Int64) async {
         for (tenant, keys) in sharedSeries.takeQueued() {
             let targets = ring.current(for: tenant)
@@ -49,7 +49,7 @@ extension Distributor {
             guard !healthy.isEmpty else { continue }
             let hash = Fingerprint(seed: TenantSeed(tenant), labels: .empty).token
             let ingester = targets.clients[healthy[Int(hash) % healthy.count]]
-            // After a failure, the series are queued again with later samples.
+            // Ignore a failure, because the series are queued again when their next samples arrive.
             let found = try? await sharedSeries.compare(
                 keys,
                 of: tenant,
@@ -60,7 +60,7 @@ extension Distributor {
         }
     }
 
-    /// A series with several senders for each tenant that has had one lately.
+    /// Returns one series with several senders for each tenant in which such a series was found recently.
     package func recentSharedSeries(at now: Int64) -> [SharedSeries] {
         sharedSeries.recent(at: now)
     }
@@ -84,9 +84,9 @@ extension Distributor {
     }
 }
 
-/// Too many ingesters are missing for a quorum of most series.
+/// The reason why most writes would fail: too many ingesters are missing for most series to reach a quorum.
 public struct WriteObstacle: Sendable, Equatable {
-    /// An ingester that accepts no writes, by its state, its heartbeat or its connection.
+    /// An ingester that accepts no writes, because of its state, its heartbeat or its connection.
     public struct Missing: Sendable, Equatable {
         public var member: RingMember
         /// Why it cannot be reached; nil if it can.

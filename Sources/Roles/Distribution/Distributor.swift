@@ -17,11 +17,12 @@ public final class Distributor: Sendable {
     let known: KnownSeries
     let relabeled: RelabelCache
     let background: BackgroundWrites
-    /// Nil if HA replicas are not deduplicated.
+    /// The state of HA deduplication; nil if HA replicas are not deduplicated.
     let tracker: HATracker?
-    /// Runs long work of a tenant; nil for the process' default executor.
+    /// Returns the executor for a tenant's long work; nil for the process' default executor.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
-    /// Runs writes of ordinary size, which need not change threads while no other tenant is active.
+    /// Returns the executor for a tenant's writes of ordinary size, which need not change threads while no other tenant
+    /// is active.
     let shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)?
     package let ledger: MemoryLedger
     private let pool: WriteScratchPool
@@ -103,7 +104,7 @@ public final class Distributor: Sendable {
 
     /// A tenant's series for which this distributor has recently refused something, newest first.
     ///
-    /// - Parameter reason: nil for all reasons.
+    /// - Parameter reason: The only reason to list; nil for all reasons.
     public func discarded(of tenant: TenantID, reason: DiscardReason?) -> [DiscardedSeries] {
         discarded.series(of: tenant.name, reason: reason)
     }
@@ -211,10 +212,10 @@ public final class Distributor: Sendable {
         }
     }
 
-    /// Returns when all replica writes that continued after their requests have ended; for a graceful stop.
+    /// Waits until all replica writes that continue after their requests were answered have ended, for a graceful stop.
     public func waitForBackgroundWrites() async { await background.waitUntilNone() }
 
-    /// Runs a preparation, and counts the error if it fails.
+    /// Runs a closure that prepares a write, and counts its error in the metrics if it fails.
     func counted<Value>(
         _ tenant: TenantID,
         _ prepare: () throws(PushError) -> Value
@@ -250,13 +251,14 @@ public final class Distributor: Sendable {
         } catch {
             throw PushError(error)
         }
-        // Reserve more memory if needed: assembled labels, and the tables for short series, may be far larger than the
-        // body.
+        // Reserve more memory if needed. The labels that were assembled during decoding may be far larger than the
+        // body, and so may the per-series tables if the series are short.
         let tables = request.scratch.series.rows.count * DistributorSettings.bytesPerSeries
         let needed =
             max(tables, request.scratch.series.messageSize) + request.scratch.series.entrySize
         let labels = request.scratch.series.sideSize
-        // The charge for tables and message is capped, so that a request is accepted if it is the only one in flight.
+        // Cap the charge for the tables and the message at what the in-flight limit leaves room for, so that a request
+        // is accepted if it is the only one in flight.
         let more =
             labels + max(0, min(needed, settings.maximumInFlightBytes - body.count - labels) - size)
         guard more > 0 else { return ReceivedRequest(request, reservation) }

@@ -12,8 +12,8 @@ public struct DistributorSettings: Sendable, Equatable {
     ///
     /// A request counts until its last replica has answered.
     ///
-    /// A single larger request is accepted while there is no other. Tenants with less than their share may exceed the
-    /// limit by a quarter; the same holds for the limit on requests.
+    /// A request that is larger than the limit is accepted if no other request is in flight. Tenants that use less than
+    /// their share may exceed the limit by a quarter; the same holds for ``maximumInFlightRequests``.
     public var maximumInFlightBytes = 512 << 20
     /// The maximum number of requests that are received and processed at the same time.
     public var maximumInFlightRequests = 2000

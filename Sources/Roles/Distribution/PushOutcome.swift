@@ -1,12 +1,12 @@
 /// The result of a request that was decoded and that a quorum has answered.
 public struct PushOutcome: Sendable, Equatable {
-    /// Samples that a quorum has stored, now or before.
+    /// The number of samples that a quorum has stored, in this request or an earlier one.
     public internal(set) var samplesWritten = 0
-    /// Native histograms that a quorum has stored, now or before.
+    /// The number of native histograms that a quorum has stored, in this request or an earlier one.
     public internal(set) var histogramsWritten = 0
-    /// Exemplars that a quorum has stored, now or before.
+    /// The number of exemplars that a quorum has stored, in this request or an earlier one.
     public internal(set) var exemplarsWritten = 0
-    /// Metadata entries that a quorum has stored, now or before.
+    /// The number of metadata entries that a quorum has stored, in this request or an earlier one.
     public internal(set) var metadataWritten = 0
     /// The data that was dropped on purpose, by the tenant's settings.
     public internal(set) var dropped = IntendedDrops()
@@ -26,7 +26,7 @@ public struct PushOutcome: Sendable, Equatable {
     /// Whether the request comes from an HA replica that is not elected, so that nothing of it had to be stored.
     public internal(set) var isDeduplicated = false
 
-    /// Whether a replica may have kept a sample that was refused, instead of the acknowledged value.
+    /// Whether a replica may still hold a refused sample in place of the value that was acknowledged for its timestamp.
     package private(set) var mayKeepRefusedValue = false
 
     mutating func noteUnconfirmedWithdrawal() {
@@ -69,7 +69,8 @@ public enum PushError: Error, Equatable, CustomStringConvertible {
     case tooLarge(String)
     /// A limit of this process is reached; a later try succeeds.
     case overloaded(what: String, limit: Int, retryAfterSeconds: Int)
-    /// The tenant has exceeded its rate limit, and a retry is accepted later; or the tenant may not write at all.
+    /// The tenant has exceeded its rate limit, or may not write at all; only in the first case can a later retry
+    /// succeed.
     case rateLimited(RateLimited)
     /// A quorum of ingesters did not store it. A later try may succeed, and stores nothing twice.
     case unavailable(accepted: Int, required: Int, cause: String, retryAfterSeconds: Int)

@@ -77,7 +77,8 @@ package final class BlockUploader: Sendable {
     /// Uploads a new block if its day belongs in the bucket.
     ///
     /// - Returns: The block with the key of its object, or the unchanged block if it is to be stored in the database.
-    /// - Throws: `StoreError`. If `source` is `.bucket`, also the errors of the bucket and ``NotOwner``.
+    /// - Throws: `StoreError`. Unless `source` is `.database`, it also throws the errors of the bucket and
+    ///   ``NotOwner``.
     package func place(_ block: NewBlock, from source: Source) async throws -> NewBlock {
         // A restored catalog may have a block with the same bytes, whose object was retired or removed after the backup.
         // The new block must not depend on that object, so its bytes go into the database.

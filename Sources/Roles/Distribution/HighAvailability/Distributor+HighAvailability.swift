@@ -64,7 +64,9 @@ extension Distributor {
         tracker?.adopt(rows, areAll: false, at: now)
     }
 
-    /// Refreshes the store's outdated records of when each elected replica last sent; stops at the first failure.
+    /// Writes to the store when each elected replica last sent a request, if the store's record of that is outdated.
+    ///
+    /// It stops at the first failure.
     public func writeElections(at now: Int64) async throws {
         guard let tracker else { return }
         metrics.record(haKeptBytes: tracker.pruneKept(at: now))

@@ -40,7 +40,9 @@ struct FailoverBuffer: Sendable {
     /// - Parameter limit: The maximum size in bytes of the buffer, for all HA clusters together.
     init(limit: Int) { self.limit = limit }
 
-    /// The bytes left for decoded requests, which may fill only a quarter of the buffer as they are ten times larger.
+    /// The number of bytes left for requests that stay decoded.
+    ///
+    /// Decoded requests may fill only a quarter of the buffer, because they are ten times larger than compacted ones.
     var roomForDecoded: Int { max(0, limit / 4 - decodedSize) }
 
     /// - Returns: How many requests were dropped to make room; the new one may be among them.
@@ -81,7 +83,8 @@ struct FailoverBuffer: Sendable {
         receivedBefore time: Int64,
         upTo newestSample: Int64
     ) {
-        // Check before filtering: usually no request matches, or the oldest ones do and end the search early.
+        // Check first whether any request has to be removed, which is cheaper than filtering. Usually none has to, or
+        // the oldest ones do and the search ends early.
         guard let queue = queues[cluster],
             queue.requests.contains(where: {
                 $0.receivedAt < time || $0.newestSample <= newestSample
@@ -121,7 +124,7 @@ enum BufferedSeries: Sendable {
     /// A request with fewer series is always compacted, because that is quick and may save a lot of memory.
     private static let fewSeries = 256
 
-    /// - Parameter room: Bytes that may stay decoded.
+    /// - Parameter room: The maximum size in bytes up to which the request may stay decoded; a larger one is compacted.
     init(_ request: DecodedRequest, room: Int) {
         let size = request.scratch.series.capacity
         let staysDecoded = request.scratch.series.rows.count >= Self.fewSeries && size <= room

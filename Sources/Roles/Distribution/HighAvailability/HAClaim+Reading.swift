@@ -5,7 +5,7 @@ extension WriteScratch {
     /// The HA cluster and replica that a request comes from, by the labels of its first series; nil if one of the
     /// labels is absent.
     ///
-    /// - Throws: ``PushError/invalidHALabel(name:problem:)`` if the store could not hold a value.
+    /// - Throws: ``PushError/invalidHALabel(name:problem:)`` if the value of either label cannot be saved in the store.
     func claim(
         by labels: HALabels,
         tenant: TenantID,
@@ -16,7 +16,7 @@ extension WriteScratch {
         do throws(SeriesKeyError) {
             try series.canonicalise(row: 0, maximumLabels: maximumLabels)
         } catch {
-            // The series is refused later, with a reason for the client.
+            // The first series is invalid. It is refused later, with a reason for the client.
             return nil
         }
         let values = series.values(of: [labels.cluster, labels.replica], ofRow: 0)

@@ -9,16 +9,18 @@ internal import MetricsModel
 /// - *Sample time*: the other replica's newest sample is newer than the elected one's newest by more than the sample
 ///   failover timeout.
 ///
-/// With the first condition alone, a replica that lags behind could be elected. Its samples would be older than stored
-/// ones. And if two servers scrape a counter at nearly the same time, the value that is stored second may be smaller,
-/// which every rate takes for a reset. An election would also follow each jump of this machine's clock, and each pause
-/// after which a client sends its backlog. Sample times are limited to the time of receipt: a sample from the future
-/// must not keep its replica elected.
+/// With the first condition alone, a replica that lags behind could be elected, and its samples would be older than
+/// those already stored. Also, if two servers scrape a counter at nearly the same time, the value that is stored second
+/// may be smaller, which `rate` would treat as a counter reset. An election would also follow each jump of this
+/// machine's clock, and each pause after which a client sends its backlog. Sample times are capped at the time of
+/// receipt, because a sample from the future must not keep its replica elected.
 ///
-/// The store decides the election: if several distributors write, one that has seen the newest version wins. This type
-/// says what to write, and adopts what was written. The time of the elected replica's last request is written when the
-/// store's record is older than the update timeout. So other distributors see the replica alive before the failover
-/// timeout ends. Times are milliseconds by the caller's clock, which may jump; ages in rows are by the store's clock.
+/// The store decides the election: if several distributors write a change, one of those that have seen the newest
+/// version wins. This type says what to write, and adopts what was written. The time of the elected replica's last
+/// request is written whenever the store's record is older than the update timeout. That way, other distributors learn
+/// that the replica is alive before the failover timeout ends.
+///
+/// Times are milliseconds by the caller's clock, which may jump; ages in rows are by the store's clock.
 struct HAElection: Sendable, Equatable {
     /// The decision on how to handle a request.
     enum Decision: Sendable, Equatable {
@@ -63,9 +65,9 @@ struct HAElection: Sendable, Equatable {
 
     init(_ cluster: HAClusterID) { tenantCluster = cluster }
 
-    /// Records a request and decides about it.
+    /// Records a request, and decides how to handle it.
     ///
-    /// - Parameter newestSample: nil if the request has no samples.
+    /// - Parameter newestSample: The timestamp of the request's newest sample; nil if it has no samples.
     mutating func receive(
         from replica: String,
         newestSample: Int64?,
@@ -83,8 +85,8 @@ struct HAElection: Sendable, Equatable {
 
     /// Records that samples of a replica are stored.
     ///
-    /// This happens only after they are stored: if storing fails and this replica goes away, the other replica must
-    /// deliver them.
+    /// Call it only after the samples are stored. If storing fails and this replica goes away, the other replica must
+    /// still be allowed to deliver them.
     mutating func noteStored(from replica: String, newestSample: Int64) {
         guard let current = elected, ByteString(current.replica) == ByteString(replica) else {
             return
@@ -207,14 +209,14 @@ struct HAElection: Sendable, Equatable {
         return !isSame
     }
 
-    /// Notes that the store has lost the row, which is written again when the elected replica sends.
+    /// Notes that the store has lost the election's row, which is written again at the elected replica's next request.
     mutating func forgetRow() {
         elected?.version = 0
         elected?.storedReceivedAt = .min
         elected?.storedNewestSample = .min
     }
 
-    /// Whether no replica has sent anything for longer than a time.
+    /// Whether no replica has sent anything for longer than `time` milliseconds.
     func isSilent(for time: Int64, at now: Int64) -> Bool {
         let last = max(elected?.receivedAt ?? .min, seen.last?.receivedAt ?? .min)
         return Self.isMore(now, than: last, by: time)
@@ -227,7 +229,8 @@ struct HAElection: Sendable, Equatable {
 
     /// Adjusts the times after the clock was set back, because future times would keep a silent replica elected.
     ///
-    /// The times of concurrent requests may differ slightly.
+    /// Only a step back by more than the failover timeout counts, because concurrent requests may have slightly
+    /// different times.
     private mutating func followClock(to now: Int64, by settings: HATrackerSettings) {
         guard let current = elected,
             Self.isMore(current.receivedAt, than: now, by: settings.failoverTimeoutMilliseconds)

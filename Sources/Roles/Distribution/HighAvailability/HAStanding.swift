@@ -20,7 +20,8 @@ struct UnsettledWrite: Sendable {
 enum Admission {
     /// The election of its HA cluster decides.
     case byElection
-    /// The request comes from the failover buffer, and its replica was elected since; samples up to a time are dropped.
+    /// The request comes from the failover buffer, and its replica has since been elected; samples up to the time
+    /// `after` are dropped.
     case replay(after: Int64)
     /// This process has produced the samples itself. They have no HA replica, and are exempt from the rate limit.
     case own

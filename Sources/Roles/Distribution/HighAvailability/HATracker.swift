@@ -33,7 +33,8 @@ public final class HATracker: Sendable {
         var jitter: Int64
         /// Whether a task writes an election or replays the buffer.
         var isBusy = false
-        /// Requests of the elected replica are in the buffer, and have to be stored before new ones.
+        /// Whether the failover buffer has requests of the elected replica, which have to be stored before new
+        /// requests.
         var awaitsReplay = false
         var waiters: [CheckedContinuation<Void, Never>] = []
     }
@@ -96,8 +97,10 @@ public final class HATracker: Sendable {
         }
     }
 
-    /// Bytes of decoded requests for which the failover buffer has room; nil if no failover can need a request with this
-    /// newest sample.
+    /// The number of bytes that the failover buffer has left for decoded requests.
+    ///
+    /// It is nil if no failover can need a request whose newest sample is at `newestSample`, or if the buffer is turned
+    /// off.
     func roomForDecoded(upTo newestSample: Int64, of cluster: HAClusterID) -> Int? {
         guard settings.maximumKeptBytes > 0 else { return nil }
         return state.withLock { state in
@@ -322,8 +325,8 @@ public final class HATracker: Sendable {
         let hasChanged =
             state.clusters[id]?.election.adopt(row, insteadOf: expected, at: now) ?? false
         if hasChanged {
-            // This also cancels the pending replay of a replica that was elected only for a moment, so that its
-            // buffered requests may be dropped.
+            // If the buffer has no request of the newly elected replica, this clears the flag. That cancels the pending
+            // replay of a replica that was elected only for a moment, so that its buffered requests may be dropped.
             state.clusters[id]?.awaitsReplay =
                 state.kept.first(of: id, from: row.replica) != nil
         }

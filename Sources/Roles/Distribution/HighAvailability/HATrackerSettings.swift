@@ -2,8 +2,10 @@
 public struct HATrackerSettings: Sendable, Equatable {
     /// How long the elected replica must be silent before another one is elected.
     public var failoverTimeoutMilliseconds: Int64 = 30_000
-    /// How much newer than the elected replica's newest sample another replica's must be before that one is elected; 0
-    /// checks the silence only.
+    /// How far another replica's newest sample must be ahead of the elected replica's before the other replica is
+    /// elected.
+    ///
+    /// If it is 0, an election requires only that the elected replica is silent.
     public var sampleFailoverTimeoutMilliseconds: Int64 = 30_000
     /// How old the store's record of the last request of an elected replica may become.
     public var updateTimeoutMilliseconds: Int64 = 15_000
@@ -22,7 +24,8 @@ public struct HATrackerSettings: Sendable, Equatable {
 
     public init() {}
 
-    /// How long a request stays in the failover buffer: until any distributor would have decided on an election.
+    /// How long a request stays in the failover buffer, which is long enough for any distributor to decide on an
+    /// election.
     var keptMilliseconds: Int64 {
         failoverTimeoutMilliseconds + sampleFailoverTimeoutMilliseconds
             + updateTimeoutMilliseconds + updateJitterMilliseconds

@@ -21,9 +21,11 @@ public struct DiscardedSeries: Sendable, Equatable {
     public var fault: String
     /// The limit that was reached; nil if no limit caused the refusal.
     public var limit: MetLimit?
-    /// How many were refused for this reason; the real number may be higher.
+    /// The number of samples, exemplars or metadata entries that were refused for this reason; the real number may be
+    /// higher.
     public var count: Int
-    /// When it was first and last refused for this reason, in milliseconds since the Unix epoch.
+    /// When the series was first refused for this reason, in milliseconds since the Unix epoch; ``lastTime`` is the
+    /// latest time.
     public var firstTime: Int64
     public var lastTime: Int64
     /// Whether the tenant may not write at all; the reason is then ``DiscardReason/rateLimited``.
@@ -121,7 +123,7 @@ final class DiscardLog: Sendable {
 
     /// The last refused series of a tenant, newest first.
     ///
-    /// - Parameter reason: nil for all reasons.
+    /// - Parameter reason: The only reason to list; nil for all reasons.
     func series(of tenant: String, reason: DiscardReason?) -> [DiscardedSeries] {
         let entries = state.withLock { $0.tenants[bytesOf: tenant]?.entries ?? [] }
         return entries.reversed().filter { reason == nil || $0.reason == reason }

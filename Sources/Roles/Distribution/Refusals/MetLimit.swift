@@ -27,7 +27,7 @@ public struct MetLimit: Sendable, Equatable {
 }
 
 extension DiscardReason {
-    /// The limits behind this reason.
+    /// The limits that can cause a refusal for this reason.
     var limits: [LimitDefinition] { Self.limits[self] ?? [] }
 
     private static let limits: [DiscardReason: [LimitDefinition]] = {
@@ -40,7 +40,7 @@ extension DiscardReason {
         return limits
     }()
 
-    /// The limits of this reason that are set, with their values: `limits.maxSeries 5 on each ingester`.
+    /// Describes the configured limits that can cause this reason, as in `limits.maxSeries 5 on each ingester`.
     func description(of limits: TenantLimits) -> String {
         let set = self.limits.compactMap { definition in
             definition.text(in: limits).map { value in

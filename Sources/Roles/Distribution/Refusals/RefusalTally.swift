@@ -24,12 +24,13 @@ struct RefusalTally: Sendable {
     static let describedLength = 1000
     /// The maximum number of examples per request; the first one of each reason is kept beyond this number.
     private static let maximumExamples = 16
-    /// The maximum number of refusals per request that are described in search of distinct examples.
+    /// The maximum number of refusals per request for which a description is built, while looking for distinct
+    /// examples.
     private static let maximumDescribed = 64
 
     /// - Parameters:
-    ///   - count: Samples, histograms, exemplars or metadata entries refused.
-    /// - describe: The fault as a text, and the series; called only for some refusals.
+    ///   - count: The number of samples, histograms, exemplars or metadata entries that were refused.
+    ///   - describe: Returns the fault and the series as texts; called only for some refusals.
     mutating func add(
         _ reason: DiscardReason,
         count: Int,
@@ -46,7 +47,7 @@ struct RefusalTally: Sendable {
         keep(Example(reason: reason, fault: fault, series: series, count: count))
     }
 
-    /// Counts refusals without a series.
+    /// Counts refusals that do not concern a single series.
     mutating func add(_ reason: DiscardReason, count: Int, fault: @autoclosure () -> String) {
         guard count > 0 else { return }
         let isFirst = note(reason, count)
@@ -98,12 +99,12 @@ struct RefusalTally: Sendable {
         }
     }
 
-    /// How many were refused, for any reason.
+    /// The number of samples, exemplars or metadata entries that were refused, for any reason.
     var total: Int { counts.values.reduce(0, +) }
 
-    /// The first refusal, then the count of each reason.
+    /// The message for the client, which has the first refusal and then the count of each reason.
     ///
-    /// Less than 1024 bytes: Prometheus logs no more of a response.
+    /// It is shorter than 1024 bytes, because Prometheus logs no more of a response than that.
     func message(received: Int) -> String? {
         guard let first else { return nil }
         let reasons = counts.sorted { ($1.value, $0.key.rawValue) < ($0.value, $1.key.rawValue) }

@@ -2,7 +2,7 @@ internal import Synchronization
 
 /// Writes of one tenant that were refused for one reason, since they were last reported.
 public struct RefusedWrites: Sendable, Equatable {
-    /// Empty if the request was refused before its tenant was known.
+    /// The name of the tenant; empty if the request was refused before its tenant was known.
     public internal(set) var tenant: String
     /// The reason, as in the labels `reason` and `outcome` of metrics.
     public internal(set) var reason: String
@@ -59,7 +59,7 @@ final class RefusalReports: Sendable {
         let due = entries.withLock { entries in
             let due = entries.filter { now >= $0.value.quietUntil }
             for (key, entry) in due {
-                // After a minute without a refusal, the next one is reported at once.
+                // Forget an entry that has had no refusal for a minute, so that its next refusal is reported at once.
                 guard entry.refused.requests > 0 else {
                     entries[key] = nil
                     continue

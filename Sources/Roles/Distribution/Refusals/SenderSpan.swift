@@ -1,11 +1,11 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// The time in which one sender has written to a series, as one distributor has seen it.
+/// The time range in which one sender has written to a series, as one distributor has seen it.
 struct SenderSpan: Sendable {
-    /// A hash of the labels.
+    /// A hash of the series' labels.
     let series: UInt64
-    /// A hash of the attributes and the start timestamp.
+    /// A hash of the sender's resource attributes and start timestamp, which identifies the sender.
     let sender: UInt64
     /// The timestamps of the first and the last sample.
     var first: Int64
@@ -27,7 +27,7 @@ struct SenderSpan: Sendable {
         (first, last) = (Int64(bitPattern: numbers[2]), Int64(bitPattern: numbers[3]))
     }
 
-    /// The form for `IngesterClient.exchangeSenders(_:of:)`.
+    /// The span as a line of text, as `IngesterClient.exchangeSenders(_:of:)` takes it.
     var line: String {
         ([series, sender, UInt64(bitPattern: first), UInt64(bitPattern: last)] + attributes)
             .map { String($0, radix: 16) }.joined(separator: " ")

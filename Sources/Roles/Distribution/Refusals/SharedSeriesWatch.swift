@@ -4,7 +4,7 @@ internal import RemoteWrite
 internal import Scheduling
 internal import Synchronization
 
-/// A series to which several senders write, so that its values jump between theirs.
+/// A series to which several senders write, so that its value jumps between the values of the different senders.
 package struct SharedSeries: Sendable {
     /// The label that the list of refusals shows instead of a reason.
     package static let label = "shared_series"
@@ -12,7 +12,7 @@ package struct SharedSeries: Sendable {
     package let tenant: TenantID
     /// The labels, shortened if they are long.
     package let series: String
-    /// An attribute in which the resources differ; nil if only the start timestamps do.
+    /// A resource attribute in which the senders differ; nil if they differ only in their start timestamps.
     package let attribute: String?
     /// Whether the senders are short-lived jobs that each send one cumulative total, so that the series shows no
     /// growth.
@@ -31,16 +31,17 @@ package struct SharedSeries: Sendable {
     }
 }
 
-/// Finds series whose senders alternate, write at the same time, or send one total each.
+/// Finds series that several senders write to.
 ///
-/// A sender that replaces another does none of these.
+/// It reports senders that alternate, that write at the same time, or that each send a single cumulative total. A
+/// sender that simply replaces another does none of these things, and is not reported.
 final class SharedSeriesWatch: Sendable {
     private struct History: Sendable {
         let last: SenderSample
         let span: SenderSpan
         /// Hashes of the recent senders, the last one at the end.
         let senders: [UInt64]
-        /// The number of consecutive short-lived senders that began to count after the previous sample.
+        /// The number of consecutive short-lived senders that each began to count after the series' previous sample.
         let restarts: Int
         /// When the series was last queued for a comparison with other distributors.
         let queuedAt: Int64
@@ -50,8 +51,8 @@ final class SharedSeriesWatch: Sendable {
             guard next.start != last.start, last.time <= next.start, next.start <= next.time else {
                 return false
             }
-            // Some senders set each start timestamp to the time of its sample or the previous one, which is not a
-            // restart.
+            // Some senders set each start timestamp to the time of the sample itself or of the previous sample. That is
+            // not a restart.
             let mayMoveStart = next.start == last.time || next.start == next.time
             return !mayMoveStart || next.attributes != last.attributes || span.first < span.last
         }
@@ -75,7 +76,8 @@ final class SharedSeriesWatch: Sendable {
     private static let maximumFindings = 100
     /// The number of consecutive restarts that indicates short-lived jobs.
     private static let jobCount = 3
-    /// A job may send several totals within this many milliseconds.
+    /// A sender that sends several totals still counts as a short-lived job if they all fall within this many
+    /// milliseconds.
     private static let jobTime: Int64 = 30_000
     /// How long a finding is shown, in milliseconds.
     private static let shownTime: Int64 = 900_000

@@ -7,7 +7,7 @@ struct TimestampFault {
     private let accepted: ClosedRange<Int64>
 
     /// - Parameters:
-    ///   - timestamp: Milliseconds since the Unix epoch; it is outside of the accepted ones.
+    ///   - timestamp: The refused timestamp in milliseconds since the Unix epoch, which is outside of `accepted`.
     ///   - accepted: The result of ``TenantLimits/acceptedTimestamps(now:)``.
     init(_ timestamp: Int64, accepted: ClosedRange<Int64>) {
         self.timestamp = timestamp
@@ -18,7 +18,7 @@ struct TimestampFault {
         timestamp > accepted.upperBound ? .tooFarInFuture : .tooOldByAge
     }
 
-    /// The reason for exemplars.
+    /// The discard reason to use if the timestamp is that of an exemplar.
     var exemplarReason: DiscardReason {
         switch reason {
         case .tooFarInFuture: .exemplarTooFarInFuture

@@ -263,7 +263,8 @@ extension WritePlan {
         of write: PreparedWrite
     ) throws(AnswerError) -> [QuorumWrite.RefusedSample] {
         guard answer.unknownRows.allSatisfy({ Int($0) < target.batch.rowCount }),
-            // Each row may be named at most once; otherwise the second batch could be larger than the first.
+            // Each row may be named at most once; otherwise the batch that resends these rows could be larger than the
+            // original batch.
             answer.unknownRows.count <= target.batch.rowCount
         else { throw .outOfRange }
         var refused: [QuorumWrite.RefusedSample] = []
@@ -336,7 +337,7 @@ extension WritePlan.Target {
 }
 
 extension PreparedWrite {
-    /// All samples and exemplars of the request.
+    /// The counts of all samples, histograms and exemplars of the request, for when HA deduplication drops all of it.
     fileprivate var all: IntendedDrops {
         var drops = IntendedDrops()
         drops.samples = received - histogramCount
@@ -361,7 +362,8 @@ extension PreparedWrite {
                 "timestamp \(timestamp) is out of order and older than the out-of-order window of "
                 + "\(window) (limits.lateWindow)"
         case .newValueForTimestamp:
-            // Keep the first words: Grafana matches them to recognise an error that it may ignore.
+            // Do not change the first words of this message: Grafana matches them to recognise an error that it may
+            // ignore.
             return "duplicate sample for timestamp \(timestamp), which keeps its earlier value"
         case .perTenantSeriesLimit:
             return

@@ -12,9 +12,10 @@ public import HashRing
 public struct QuorumWrite: Sendable {
     /// Rows that share their replicas.
     public struct Group: Sendable, Equatable {
-        /// Positions in the request's list of targets.
+        /// The replicas of the group, as positions in the request's list of targets.
         public var targets: ReplicaSet
-        /// Failure domains that have to acknowledge: from 1 to the number that the targets are in.
+        /// The number of failure domains that have to acknowledge; at least 1, and at most the number that the targets
+        /// are in.
         public var required: Int
 
         public init(targets: ReplicaSet, required: Int) {
@@ -125,7 +126,7 @@ public struct QuorumWrite: Sendable {
 
     /// The number of failure domains that will have acknowledged if all outstanding writes succeed.
     ///
-    /// - Parameter refusals: Targets that do not count.
+    /// - Parameter refusals: The targets to leave out of the count, because they have refused the sample in question.
     private func mostPossible(
         in group: Int,
         without refusals: TargetMask = TargetMask()

@@ -46,7 +46,7 @@ public final class TenantTargets: RingView {
         state = Mutex(State(all: all))
     }
 
-    /// An initializer for callers that name the size of each shard themselves; see ``targets(of:size:)``.
+    /// Creates the targets for callers that pass the size of each shard to ``targets(of:size:)`` themselves.
     public convenience init(
         _ all: WriteTargets,
         replicationFactor: Int,

@@ -17,7 +17,8 @@ struct Withdrawal {
     /// Whether a replica may hold a conflicting value that it cannot be asked to withdraw.
     private(set) var isIncomplete = false
 
-    /// Whether a sample that is refused for this reason could take the place of an acknowledged one.
+    /// Whether a refused sample has to be withdrawn, because its reason shows that it could displace an acknowledged
+    /// sample.
     static func concerns(_ sample: QuorumWrite.RefusedSample) -> Bool {
         switch sample.reason {
         case .newValueForTimestamp, .outOfOrder, .tooOld: true
@@ -27,7 +28,7 @@ struct Withdrawal {
 
     /// - Parameters:
     ///   - refused: The refused samples of the request, ascending.
-    ///   - replies: One for each target.
+    ///   - replies: The reply of each target.
     init(
         of refused: [QuorumWrite.RefusedSample],
         groups: [QuorumWrite.Group],

@@ -27,9 +27,9 @@ struct WritePlan {
     private(set) var groups: [QuorumWrite.Group] = []
     /// For each target, the failure domain it is in.
     private(set) var domains: [UInt32] = []
-    /// For each row of the request, its group; nil if there is only one.
+    /// For each row of the request, its group; nil if there is only one group.
     private(set) var groupOfRow: [UInt32]?
-    /// For each metadata entry of the request, its group; nil if there is only one.
+    /// For each metadata entry of the request, its group; nil if there is only one group.
     private(set) var groupOfMetadata: [Int]?
 
     /// - Throws: ``PlanError`` if a row has healthy ingesters in fewer failure domains than its quorum needs.
@@ -104,7 +104,8 @@ struct WritePlan {
             let group = try group(of: replicas, &numbers, &targetOfMember, write, ring, quorum)
             groupOfRow.append(UInt32(group))
         }
-        // The metadata of a metric has its own place on the ring, because the metric's series are on all ingesters.
+        // Metadata is placed on the ring by the hash of its metric name. It cannot follow the metric's series, because
+        // those are spread over all ingesters.
         let metadataGroups = try write.metadata.map { entry throws(PlanError) in
             let replicas = ring.replicas(
                 for: Fingerprint(metricName: entry.name, seed: write.seed).token,
@@ -165,7 +166,7 @@ struct WritePlan {
         ring.failureDomain(of: member, replicationFactor: quorum.replicationFactor)
     }
 
-    /// - Parameter members: Positions in ``targets``.
+    /// - Parameter members: The replicas of the group, as positions in ``targets``.
     private mutating func addGroup(_ members: ReplicaSet, quorum: Quorum) throws(PlanError) {
         let reachable = Set(members.map { domains[$0] }).count
         guard reachable >= quorum.write else {
@@ -223,7 +224,7 @@ extension WritePlan.Target {
                 batch.exemplarEnds.append(UInt32(batch.exemplars.count))
             }
         }
-        // The rows of this batch may have no start timestamps.
+        // Even if the request has start timestamps, the rows in this batch may have none.
         batch.startTimestamps.emptyIfUnknown()
         batch.histograms.startTimestamps.emptyIfUnknown()
     }

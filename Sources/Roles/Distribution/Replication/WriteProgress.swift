@@ -5,7 +5,7 @@ internal import Synchronization
 final class WriteProgress: Sendable {
     private struct State {
         var quorum: QuorumWrite
-        /// Targets that have not answered yet.
+        /// The number of targets that have not answered yet.
         var outstanding: Int
         var replies: [Withdrawal.Reply]
         /// Whether the client got its response before all replicas had responded.
@@ -13,7 +13,8 @@ final class WriteProgress: Sendable {
         /// Whether the outcome is certain and the request may be answered.
         var isReleased = false
         var waiter: CheckedContinuation<Void, Never>?
-        /// The error of the first replica that failed, or of a replica that lacks memory for the tenant.
+        /// The error of the first replica that failed, unless a later replica reported that it lacks memory for the
+        /// tenant.
         var cause = ""
         var isTooLarge = false
     }
@@ -65,7 +66,7 @@ final class WriteProgress: Sendable {
         waiter?.resume()
     }
 
-    /// Returns once the outcome is certain and either all replicas have answered or the others may finish in the
+    /// Returns once the outcome is certain, and the replicas that have not answered yet, if any, may finish in the
     /// background.
     func waitForOutcome() async {
         await withCheckedContinuation { continuation in

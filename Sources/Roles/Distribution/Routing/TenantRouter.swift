@@ -10,13 +10,14 @@ package final class TenantRouter: Sendable {
     package struct Divided: Sendable {
         fileprivate let request: ReceivedRequest
         fileprivate let sender: TenantID
-        /// The tenant is nil for the series of all tenants beyond the limit.
+        /// The parts with their destination tenants; one part, with the tenant nil, holds the series of all tenants
+        /// beyond the limit.
         fileprivate let parts: [(tenant: TenantID?, part: RequestPart)]
         fileprivate let firstBeyondLimit: String
         fileprivate let now: Int64
     }
 
-    /// Labels that the list of refused series shows instead of a ``DiscardReason``.
+    /// This label and ``noMemory`` appear in the list of refused series in place of a ``DiscardReason``.
     package static let tooManyTenants = "too_many_tenants"
     package static let noMemory = "ingester_memory"
     /// The maximum number of parts of one request that are written at the same time.

@@ -3,9 +3,10 @@ internal import Synchronization
 
 /// Records which series this distributor has checked, and to which ingesters it has sent their labels.
 ///
-/// Only a cache: a forgotten series is checked and sent with labels again, and an ingester that does not know a series
-/// asks for its labels. One table serves all ingesters: each has one of 63 slots, which is a bit in the entry of a
-/// series. If two ingesters share a slot, one of them has to ask more often.
+/// It is only a cache. A forgotten series is checked and sent with its labels again, and an ingester that does not know
+/// a series asks for its labels. One table serves all ingesters. Each ingester is assigned one of 63 slots, and each
+/// slot is one bit in the entry of a series. If two ingesters share a slot, one of them has to ask for labels more
+/// often.
 ///
 /// The size is limited, see ``StripedSeriesCache``. A request takes a lock once to look up its series and once to
 /// record them.
@@ -20,7 +21,7 @@ final class KnownSeries: Sendable {
     /// - Parameter maximumSeries: How many series are remembered, in two generations together; 21 to 43 bytes each.
     init(maximumSeries: Int) { memory = StripedSeriesCache(maximumEntries: maximumSeries) }
 
-    /// The entry of each series; 0 if it is not known.
+    /// Writes the slot mask of each series into `masks`; the mask is 0 if the series is not in the cache.
     ///
     /// - Parameter salt: Entries that were made with another salt are ignored.
     func masks(
@@ -32,7 +33,7 @@ final class KnownSeries: Sendable {
         memory.withMemory(of: tenant) { $0.find(fingerprints, salt: salt, into: &masks) }
     }
 
-    /// The entry of one series; 0 if it is not known.
+    /// The slot mask of one series; 0 if the series is not in the cache.
     func mask(of fingerprint: Fingerprint, tenant: TenantSeed, salt: UInt64) -> UInt64 {
         var masks: [UInt64] = []
         self.masks(of: [fingerprint], tenant: tenant, salt: salt, into: &masks)

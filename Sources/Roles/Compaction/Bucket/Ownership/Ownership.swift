@@ -9,7 +9,7 @@ internal import JSONCoding
 /// worked for the former owner has reconnected to this database, because running processes switch to a promoted standby
 /// but never to a snapshot.
 struct Ownership: Equatable, Sendable {
-    /// The mark that a database in a new term has found.
+    /// The owner mark that a database found in a new term, and is watching to see whether anyone still renews it.
     struct Watch: Equatable, Sendable {
         var term: String
         /// When the watch began, by the clock of the database.
@@ -22,9 +22,9 @@ struct Ownership: Equatable, Sendable {
     /// The next step after reading the mark.
     enum Step: Equatable {
         case stay(BucketRight)
-        /// The database is the owner, even if the mark cannot be written.
+        /// Renew the mark; the database is the owner even if the write fails.
         case renew(OwnerMark)
-        /// The database is the owner once the mark is written.
+        /// Write the mark; the database is the owner only once the write has succeeded.
         case claim(OwnerMark)
     }
 
@@ -37,7 +37,7 @@ struct Ownership: Equatable, Sendable {
     /// How much the clocks of two servers may differ, in milliseconds.
     private static let clockTolerance: Int64 = 10_000
 
-    /// - Parameter text: ``BucketState/ownership``.
+    /// - Parameter text: The saved state as JSON, from ``BucketState/ownership``.
     init(_ text: String) {
         guard let json = try? JSONReader.read(Array(text.utf8)) else { return }
         own = json["own"].flatMap { OwnerMark($0) }
@@ -60,7 +60,7 @@ struct Ownership: Equatable, Sendable {
     /// - Parameters:
     ///   - found: The mark in the bucket.
     ///   - fresh: A new mark with the identity and the current time of this database.
-    ///   - former: The database for which this process has last owned the bucket.
+    ///   - former: The identity that the database had when this process last found it to be the owner.
     mutating func look(
         at found: OwnerMark?,
         as fresh: OwnerMark,
@@ -117,8 +117,8 @@ struct Ownership: Equatable, Sendable {
             since: fresh.time
         )
         var watch = watch.flatMap { $0.term == begun.term ? $0 : nil } ?? begun
-        // A changed mark shows a rival only if it was written after the watch began. A renewal from this database's
-        // former term may reach the bucket late, but has an earlier time.
+        // A changed mark proves that there is a rival only if it was written after the watch began. A renewal from this
+        // database's former term may reach the bucket late, but has an earlier time.
         hasRival = found != watch.mark && found.time > watch.began + Self.clockTolerance
         if found != watch.mark || watch.since > fresh.time {
             (watch.mark, watch.since) = (found, fresh.time)

@@ -5,9 +5,9 @@ internal import MetricsModel
 struct BlockRewriter {
     let recovery: CatalogRecovery
 
-    /// Writes a block again without deleted samples, and lets `replace` make the result live.
+    /// Rewrites a block without deleted samples, and calls `replace` to make the new blocks live.
     ///
-    /// - Returns: The new blocks; nil if the block loses nothing.
+    /// - Returns: The new blocks; nil if no sample of the block is deleted.
     func stage(
         _ block: BlockRecord,
         without unseen: [SeriesDeletion],

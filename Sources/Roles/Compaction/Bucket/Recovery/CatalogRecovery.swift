@@ -99,7 +99,8 @@ package struct CatalogRecovery: Sendable {
         )
         if !options.isDryRun, keys == state.keys { try await reclaim(state) }
         try await run.repeatDeletions(onProgress)
-        // The keys are adopted last, or a repeated recovery would mistake the other store's requests for this store's.
+        // Adopt the other store's object keys only after `repeatDeletions`. Otherwise a recovery that is interrupted
+        // and run again would mistake the other store's deletion requests for this store's.
         if !options.isDryRun, keys != state.keys { try await adopt(keys) }
         try await run.enterObjects(of: survey.blockCount, onProgress)
         report = run.report
@@ -187,11 +188,12 @@ package struct CatalogRecovery: Sendable {
         return ObjectKeys(store: chosen.name, formerStores: former.map(\.description).sorted())
     }
 
-    /// Makes a restored database the successor of the bucket's owner, which is the same database before the restore.
+    /// Makes a restored database the successor of the bucket's owner, which is this same database as it was before the
+    /// restore.
     private func reclaim(_ state: BucketState) async throws {
         let owner = BucketOwner(bucket)
         guard !bucket.settings.isReadOnly else { return }
-        // A database that has seen another one renew the owner mark is a copy, even if that owner is down now.
+        // A database that has seen another database renew the owner mark is a copy, even if that owner is down now.
         let right = try await owner.right(in: state)
         guard right != .owner, right != .copy(.rival) else { return }
         try await owner.succeed(to: state.keys)

@@ -11,10 +11,10 @@ struct FoundBlock: Sendable {
     /// The size in bytes of the first read, which covers the whole directory of most blocks.
     private static let firstReadSize = 64 << 10
 
-    /// - Parameter tenants: The tenants to try for an object without a description, besides the one in its key; nil
-    ///   to try none.
-    /// - Returns: nil if the tenant is not known.
-    /// - Throws: An error that concerns one block if the object is lost or damaged.
+    /// - Parameter tenants: The tenants to try if the object has no description, besides the tenant named in its key;
+    ///   nil not to guess the tenant at all.
+    /// - Returns: nil if the object's tenant cannot be determined.
+    /// - Throws: An error for which `concernsOneBlock` is true, if the object is lost or damaged.
     static func read(
         _ key: String,
         size: Int,

@@ -115,7 +115,7 @@ struct RecoveredDeletions: Sendable {
         )
     }
 
-    /// The unconfirmed requests that are not to be ignored.
+    /// Returns the unconfirmed deletion requests that the operator's options say to apply.
     private static func chosen(
         of all: [Listed],
         by options: RecoveryOptions

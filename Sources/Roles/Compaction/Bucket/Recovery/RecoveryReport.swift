@@ -40,7 +40,7 @@ package struct RecoveryOptions: Sendable {
 package struct RecoveryReport: Sendable, Equatable {
     /// The store (key prefix) of another database whose objects this database has adopted.
     package var adoptedStore: String?
-    /// Stores of further databases that seem to be gone.
+    /// The stores (key prefixes) of any further databases that seem to be gone.
     package var otherStores: [String] = []
     /// Deletion requests that the database lacked.
     package var deletionCount = 0
@@ -49,12 +49,12 @@ package struct RecoveryReport: Sendable, Equatable {
     package var times: TimeRange?
     /// The number of blocks that lost samples to deletions; in a dry run, the number that might.
     package var rewrittenCount = 0
-    /// The number of blocks in the catalog that recovered blocks had replaced.
+    /// The number of blocks that were retired from the catalog because recovered blocks replace them.
     package var replacedCount = 0
     /// The number of objects that are not needed, and will be removed after ``MovingSettings/keepingTime``.
     package var releasedCount = 0
     package var undescribedCount = 0
-    /// One line for each damaged record of a retention that the operator has chosen to discard.
+    /// One line for each damaged retention policy record that the operator has chosen to discard.
     package var skippedRetentions: [String] = []
     /// One line for each object that could not be added to the catalog, up to a hundred.
     package var failures: [String] = []

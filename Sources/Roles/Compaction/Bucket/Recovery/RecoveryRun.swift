@@ -76,7 +76,8 @@ struct RecoveryRun {
         }
     }
 
-    /// Records a possible data loss for each repeated deletion that overlaps blocks stored after it was requested.
+    /// Records a possible data loss for each deletion that is applied again, if it overlaps blocks that were stored
+    /// after it was requested.
     ///
     /// Call it after each listing of the blocks, because servers keep storing new blocks during the recovery.
     private func noteRepeating(_ repeated: [SeriesDeletion], on blocks: [BlockRecord]) async throws
@@ -110,7 +111,7 @@ struct RecoveryRun {
         return true
     }
 
-    /// - Returns: The blocks that have replaced it.
+    /// - Returns: The IDs of the blocks that have replaced `block`.
     private mutating func repeatDeletions(on block: BlockRecord) async throws -> [BlockID] {
         let unseen = try await unseen(by: block).filter(\.isRepeated).map(\.deletion)
         guard !unseen.isEmpty else { return [] }
@@ -149,8 +150,8 @@ struct RecoveryRun {
         let isNew = marks.successors(of: key).contains {
             ObjectKeys.block(in: $0).map { entered.contains($0.id) } ?? false
         }
-        // Keep a block that this run has added: it may have been moved back to the database, and then into a new
-        // object.
+        // Do not retire a block that this run has added. Its successor may be the same block, if it was moved back to
+        // the database and then into a new object.
         guard isNew, !entered.contains(block.id), try await isReplaced(key),
             try await !unseen(by: block).contains(where: \.isUndone)
         else { return }
@@ -270,8 +271,8 @@ struct RecoveryRun {
         if let same, try await isOutdated(same, by: found) { lostKey = same.objectKey }
         if same == nil || lostKey != nil { report.add(record) } else { report.releasedCount += 1 }
         guard !options.isDryRun else { return }
-        // If a deletion is undone, have the description rewritten; otherwise the next recovery would apply the
-        // deletion.
+        // If this recovery undoes a deletion, have the block's description rewritten. Otherwise the next recovery would
+        // apply that deletion after all.
         let isRight = found.isDescribed && !deletions.all.contains(where: \.isUndone)
         try await bucket.catalog.enter(found.block, isDescribed: isRight, insteadOf: lostKey)
     }
@@ -291,8 +292,8 @@ struct RecoveryRun {
             report.undescribedCount += 1
             return
         }
-        // Check directly that the object is missing: a service that lists keys in another order than S3 may list a
-        // description apart from its object.
+        // Ask the bucket directly whether the object is missing. A service that lists keys in a different order than S3
+        // may list a description separately from its object.
         guard try await !bucket.objects.has(object.key, size: 1) else { return }
         report.fail("the bucket has the description of \(object.key), but the object is lost")
     }

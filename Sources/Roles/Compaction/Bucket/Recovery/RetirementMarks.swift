@@ -11,7 +11,8 @@ struct RetirementMarks: Sendable {
 
     /// The successors of each object whose mark is intact and lists all of them.
     ///
-    /// A full mark may have left out a successor that is damaged, so its object counts as having no mark.
+    /// A mark that lists the maximum number of successors may have omitted one, and that one could be damaged. So an
+    /// object with such a mark counts as having no mark.
     private let marks: [ByteString: [String]]
     private let allSuccessors: Set<ByteString>
 

@@ -16,7 +16,7 @@ struct SuccessorCheck {
         unknownSizes = Dictionary(sizes) { first, _ in first }
     }
 
-    /// - Throws: An error that concerns one block if the object is lost or damaged.
+    /// - Throws: An error for which `concernsOneBlock` is true, if the object is lost or damaged.
     mutating func verify(_ block: BlockRecord) async throws {
         let key = ByteString(block.objectKey ?? "")
         guard !verified.contains(key) else { return }
@@ -24,7 +24,8 @@ struct SuccessorCheck {
         verified.insert(key)
     }
 
-    /// Whether an object is unknown and intact, so that it stays in the bucket until a recovery adds it to the catalog.
+    /// Whether an object is intact but unknown to the catalog, so that it stays in the bucket until a recovery adds it
+    /// to the catalog.
     mutating func willBeEntered(_ key: String) async throws -> Bool {
         if verified.contains(ByteString(key)) { return true }
         do {

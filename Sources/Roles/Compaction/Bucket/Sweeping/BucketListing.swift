@@ -9,7 +9,7 @@ struct BucketListing {
     struct Block: Sendable {
         let store: String
         let key: String
-        /// Bytes of the block's own object; nil if the list lacks it.
+        /// The size in bytes of the object that holds the block's data; nil if the listing lacks that object.
         var size: Int?
         var isDescribed = false
         var isRetired = false
@@ -21,7 +21,7 @@ struct BucketListing {
         }
     }
 
-    /// A part of the list; keys that Engram does not write are omitted.
+    /// One page of the listing; keys that Engram does not write are omitted.
     struct Page {
         var blocks: [Block] = []
         var deletions: [(store: String, name: String, key: String)] = []

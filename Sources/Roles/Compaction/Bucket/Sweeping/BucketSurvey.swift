@@ -10,7 +10,7 @@ package struct BucketSurvey {
         var mark: OwnerMark?
     }
 
-    /// The blocks of a page that belong to this store, by what the catalog knows of them.
+    /// The blocks of a listing page that belong to this store, grouped by what the catalog knows of them.
     struct SortedPage {
         var named: [(listed: BucketListing.Block, record: BlockRecord)] = []
         var released: [BucketListing.Block] = []
@@ -21,7 +21,7 @@ package struct BucketSurvey {
 
     private let bucket: ManagedBucket
     private let state: BucketState
-    /// The unknown objects of this store, without deletion requests.
+    /// This store's objects that the catalog has never known, not counting deletion requests.
     private(set) var own = UnknownObjects()
     private(set) var others: [OtherStore] = []
     /// The deletion requests of all stores.
@@ -109,8 +109,10 @@ package struct BucketSurvey {
         return sorted
     }
 
-    /// The objects that a recovery could add: those of this store, and of databases that have been silent since
-    /// this one was created.
+    /// Returns the unknown objects that a recovery could add to the catalog.
+    ///
+    /// These are the objects of this store, and those of other databases that have not written their owner mark since
+    /// this database was created.
     mutating func finish() async throws -> UnknownObjects {
         for index in others.indices {
             others[index].mark = try await BucketOwner(bucket).intactMark(
@@ -150,7 +152,8 @@ package struct BucketSurvey {
 
     private var past: TimeRange { TimeRange(start: 0, end: state.now) }
 
-    /// The times in which queries may show the series of a deletion request that the catalog lacks.
+    /// The time range in which queries may still show series that a deletion request has deleted, because the catalog
+    /// lacks the request.
     private func times(ofDeletionAt key: String) async throws -> TimeRange? {
         do {
             return try await bucket.objects.document(SeriesDeletion.self, at: key).map {
@@ -199,7 +202,7 @@ extension UnknownObjects {
 }
 
 extension BlockRecord {
-    /// A record that only names a block.
+    /// Creates a placeholder record that only identifies a block.
     init(_ id: BlockID, of tenant: TenantID, range: TimeRange = .all) {
         self.init(
             tenant: tenant,

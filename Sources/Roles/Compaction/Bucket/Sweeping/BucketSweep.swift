@@ -3,12 +3,12 @@ internal import MetricsModel
 
 /// Compares the bucket with the catalog, and removes the objects that the catalog has released.
 ///
-/// An object is deleted only ``MovingSettings/keepingTime`` after its release, so a database backup up to that age
-/// references only objects that exist. Release times are in the database, and restoring a backup brings back outdated
-/// ones. To detect a restore, each sweep writes its random name to the bucket. If the next sweep finds a name that its
-/// database does not know, it resets the release times.
+/// An object is deleted only when ``MovingSettings/keepingTime`` has passed since its release, so a database backup up
+/// to that age references only objects that exist. Release times are in the database, and restoring a backup brings
+/// back outdated release times. To detect a restore, each sweep writes its random name to the bucket. If the next sweep
+/// finds a name that its database does not know, it resets the release times.
 package struct BucketSweep: Sendable {
-    /// The result of a sweep, in numbers of objects of blocks.
+    /// The result of a sweep; its counts refer to the objects that hold blocks.
     package struct Report: Sendable, Equatable {
         /// The number of listed objects of this store.
         package var listed = 0
@@ -30,7 +30,7 @@ package struct BucketSweep: Sendable {
     /// The differences between the bucket and the catalog that need repair.
     private struct Repairs {
         var undescribed: [BlockRecord] = []
-        /// Retirement marks of objects that the catalog names.
+        /// The retirement marks of objects that the catalog still refers to.
         var staleMarks: [String] = []
     }
 
@@ -40,8 +40,8 @@ package struct BucketSweep: Sendable {
 
     package init(_ bucket: ManagedBucket) { self.bucket = bucket }
 
-    /// - Parameter onlyIfDue: Whether to heed ``MovingSettings/sweepInterval``.
-    /// - Returns: nil if it is not due, or if another process sweeps.
+    /// - Parameter onlyIfDue: Whether to skip the sweep unless it is due; see ``MovingSettings/sweepInterval``.
+    /// - Returns: nil if the sweep is not due, or if another process is sweeping.
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
     package func run(onlyIfDue: Bool) async throws -> Report? {
         if onlyIfDue, try await !isDue(catalog.state()) { return nil }
@@ -64,7 +64,8 @@ package struct BucketSweep: Sendable {
         if state.awaitsFirstSweep || mayHaveMetNeighbour(state) { return true }
         guard !bucket.settings.isReadOnly else { return false }
         if bucket.settings.isSweepDue(state) { return true }
-        // Sweep again on becoming the owner, or a database that restarts every day would never remove an object.
+        // Sweep again once the database has become the owner, because only the owner's sweeps remove objects. Otherwise
+        // a database that restarts every day would never remove any.
         return try await state.isSweptByOwner
             ? false : BucketOwner(bucket).right(in: state) == .owner
     }
@@ -106,7 +107,8 @@ package struct BucketSweep: Sendable {
                 }
             }
             guard isOwner, bucket.settings.removesObjects else { continue }
-            // An unfinished upload may be the replacement of a missing object, if the catalog is from an old backup.
+            // While objects are missing, do not remove uploads that the catalog lists as unfinished. If the catalog is
+            // from an old backup, such an upload may be the replacement of a missing object.
             let kept = state.missingCount > 0 ? Set(sorted.uploaded.map { ByteString($0.key) }) : []
             let released = sorted.released.filter { !kept.contains(ByteString($0.key)) }
             report.removed += try await remove(released, in: name)
@@ -175,8 +177,8 @@ package struct BucketSweep: Sendable {
             try await catalog.deletions(of: nil, overlapping: .all).map { ByteString($0.name) }
         )
         settled.formIntersection(survey.deletions.map { ByteString($0.name) })
-        // Keep the requests while descriptions are missing or objects are unknown: the bucket records an undone
-        // deletion only through descriptions and the absence of retirement marks.
+        // Keep the requests while descriptions are missing or objects are unknown. The bucket has no document for an
+        // undone deletion, and shows it only through the descriptions and the absence of retirement marks.
         if try await !catalog.undescribedBlocks(limit: 1).isEmpty || survey.own.count > 0 {
             settled = []
         }

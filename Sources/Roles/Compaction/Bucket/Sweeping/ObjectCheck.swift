@@ -9,7 +9,10 @@ package struct ObjectCheck: Sendable {
 
     package init(_ bucket: ManagedBucket) { self.bucket = bucket }
 
-    /// Checks the objects that are due, at most twice the average per round, to spread out the checks after an import.
+    /// Checks the objects that are due.
+    ///
+    /// A round checks only about twice the bytes that an average round has to check, which spreads out the checks after
+    /// an import.
     ///
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
     package func checkDueObjects() async throws -> [Damage] {
@@ -35,7 +38,7 @@ package struct ObjectCheck: Sendable {
         } ?? []
     }
 
-    /// Checks the damaged objects again, which an operator may have put back.
+    /// Checks the damaged objects again, because an operator may have restored them.
     package func checkDamagedObjects() async throws -> [Damage] {
         try await check(bucket.catalog.state().damagedBlocks[...])
     }
