@@ -15,7 +15,7 @@ package final class AlertSender: Service {
     private let transport: AlertTransport
     private let lookupInterval: Duration
 
-    /// - Parameter externalURL: Where users reach Engram or Grafana.
+    /// - Parameter externalURL: The URL at which users reach Engram or Grafana.
     package init(
         _ settings: AlertSettings,
         externalURL: String = "",

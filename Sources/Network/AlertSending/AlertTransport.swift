@@ -10,7 +10,7 @@ internal import Ruling
 struct AlertTransport: Sendable {
     let requests: OutgoingRequests
     let credentials: AlertCredentials
-    /// Where users reach Engram or Grafana.
+    /// The URL at which users reach Engram or Grafana.
     let externalURL: String
 
     /// The maximum number of bytes that are read from the body of an error response.
@@ -72,7 +72,8 @@ struct AlertTransport: Sendable {
     ) async throws {
         let status = response.status.code
         if (200..<300).contains(status) {
-            // A webhook may send any response, but a web page shows that the URL is not that of an Alertmanager.
+            // A webhook may respond with any body. But if a supposed Alertmanager responds with a web page, its URL is
+            // wrong.
             guard !endpoint.isWebhook, await isWebPage(response) else { return }
             throw AlertsRefused(status: status, detail: "a web page answers, not an Alertmanager")
         }

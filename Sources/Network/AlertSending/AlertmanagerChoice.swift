@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Ruling
 
-/// Passes the alerts of a tenant to its own Alertmanagers, or else to the common ones.
+/// Passes the alerts of a tenant to its own Alertmanagers if it has any, and otherwise to those that all tenants share.
 struct AlertmanagerChoice: AlertSink {
     let common: [any AlertSink]
     let own: [TenantID: [any AlertSink]]

@@ -82,7 +82,7 @@ final class AlertmanagerSet: AlertSink {
                         tasks.addTask { await transport.serve(receiver, at: endpoint) }
                     }
                 } catch  where isFirst {
-                    // Fail the queued alerts, so that they count as undelivered.
+                    // The first lookup has failed. Fail the queued alerts, so that they count as undelivered.
                     for (_, unknown) in state.withLock({ $0.members }) {
                         tasks.addTask { await unknown.run { _, _ in throw error } }
                     }
@@ -144,7 +144,8 @@ final class AlertmanagerSet: AlertSink {
                 address: server.address
             ) != nil
         } catch {
-            // Treat an invalid proxy setting as a proxy, so that each request fails with an error about it.
+            // If the proxy setting is invalid, act as if a proxy is used, so that each request fails with an error
+            // about the setting.
             return true
         }
     }
@@ -153,7 +154,8 @@ final class AlertmanagerSet: AlertSink {
         func stays(_ member: Member) -> Bool { member.server.map(found.contains) ?? false }
         let gone = state.members.filter { !stays($0) }.map(\.receiver)
         for receiver in gone { receiver.leave() }
-        // An Alertmanager that comes back with another address inherits its queued alerts.
+        // An Alertmanager may come back with another address. So new receivers inherit the queued alerts of the removed
+        // receiver that has the most.
         let former = gone.max { $0.count < $1.count }
         var known = Set(state.members.compactMap(\.server))
         let new = found.filter { known.insert($0).inserted }.map { server -> Member in

@@ -38,7 +38,9 @@ package struct ServerLookup: Sendable {
         }
     }
 
-    /// Whether the host is an IP address or `localhost`, whose two addresses belong to a single server.
+    /// Whether the host is an IP address, or is `localhost`.
+    ///
+    /// `localhost` is not looked up because its IPv4 and IPv6 addresses belong to a single server.
     private static func needsNoLookup(_ host: String) -> Bool {
         var address = in6_addr()
         return host.lowercased() == "localhost" || inet_pton(AF_INET, host, &address) == 1

@@ -41,7 +41,7 @@ enum IngesterMethod: String, CaseIterable {
     case read = "Read"
     /// Takes a ``SelectMessage`` whose `label` holds a rule evaluator's heartbeat; returns all recent heartbeats.
     case ruleHeartbeats = "RuleHeartbeats"
-    /// Asks for the stamp of the ingester's log, which reveals whether it runs on an old copy of its disk.
+    /// Asks for the stamp of the ingester's log, which reveals whether the ingester runs on an old copy of its disk.
     ///
     /// Takes a ``SelectMessage`` whose `label` holds the last stamp that the caller has seen; returns a list with one
     /// stamp.
@@ -50,7 +50,8 @@ enum IngesterMethod: String, CaseIterable {
     case missedWrites = "MissedWrites"
     /// Takes a ``SelectMessage`` whose `label` holds one line of sender information for each series.
     ///
-    /// Returns a list of the stored lines that these replace; see ``IngesterClient/exchangeSenders(_:of:)``.
+    /// The ingester stores the new lines, and returns a list of the lines that they replace; see
+    /// ``IngesterClient/exchangeSenders(_:of:)``.
     case senders = "Senders"
 
     private static let service = "/engram.Ingester/"
@@ -84,7 +85,8 @@ enum IngesterMethod: String, CaseIterable {
     /// The header that carries ``SelectRequest/limit``; earlier versions ignore it.
     static let limitHeader = "engram-limit"
 
-    /// The header that marks a push stream whose samples Engram has produced itself instead of receiving them.
+    /// The header that marks a push stream whose samples Engram has produced itself, instead of receiving them from
+    /// clients.
     static let ownWritesHeader = "engram-own-writes"
     /// The header that asks for a receipt in each push reply, with which the client can withdraw the write's samples.
     static let withdrawalsHeader = "engram-withdrawals"

@@ -9,7 +9,8 @@ struct Payload: Sendable {
 
     /// The message with its prefix.
     let bytes: ByteBuffer
-    /// For a sampled write, the ``TraceMessage`` that may be sent before it, with its prefix.
+    /// The ``TraceMessage``, with its prefix, that may be sent before this message; set only for a write that is
+    /// traced.
     var trace: ByteBuffer?
 
     init(bytes: ByteBuffer) { self.bytes = bytes }

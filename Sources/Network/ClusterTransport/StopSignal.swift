@@ -30,8 +30,8 @@ final class StopSignal: Sendable {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 let waits = state.withLock { state in
-                    // A cancellation handler that ran earlier found no waiter to resume, so check
-                    // for cancellation here.
+                    // If the task was cancelled before this point, its cancellation handler found no waiter to resume.
+                    // So check for cancellation here.
                     guard !state.isSet, !Task.isCancelled else { return false }
                     state.waiters[number] = continuation
                     return true

@@ -48,7 +48,7 @@ package struct TransportSettings: Sendable, Equatable {
     package var keepaliveTime: Duration = .seconds(10)
     /// How long running calls may continue after a server was told to stop.
     package var drainTimeout: Duration = .seconds(30)
-    /// False if this process writes only samples that it has made itself.
+    /// Whether this process writes samples from clients; false if it writes only samples that it has produced itself.
     ///
     /// The value is sent as a header of the push stream, because earlier versions would reject an unknown batch flag.
     package var writesForClients = true

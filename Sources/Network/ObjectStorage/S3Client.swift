@@ -110,9 +110,10 @@ package struct S3Client: ObjectStore {
         }
     }
 
-    /// The key with the prefix.
+    /// Returns the key with the prefix.
     ///
-    /// - Throws: If the key would name the bucket itself, or something outside the prefix once a proxy resolves `..`.
+    /// - Throws: If the key is too long, would name the bucket itself, or would name something outside the prefix once
+    ///   a proxy resolves `..`.
     private func whole(_ key: String) throws(ObjectStoreError) -> String {
         let parts = key.utf8.split(separator: UInt8(ascii: "/"))
         let whole = url.prefix + key

@@ -11,7 +11,7 @@ extension HTTPClient.Configuration {
         )
         // Disable the HTTP client's tracing, because its spans would contain the URL, which may hold a secret.
         configuration.tracing.tracer = nil
-        // The callers report each failure, and decide whether to try again.
+        // Do not retry connections here, because the callers report each failure and decide whether to try again.
         configuration.connectionPool.retryConnectionEstablishment = false
         return configuration
     }

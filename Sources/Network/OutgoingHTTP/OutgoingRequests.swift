@@ -26,13 +26,14 @@ package struct OutgoingRequests: Sendable {
         self.timeLimit = timeLimit
     }
 
-    /// Runs the body with a client for one server.
+    /// Runs `body` with a client for one server.
     ///
-    /// If the proxy for the server is invalid, each request fails and says so.
+    /// If the proxy setting for the server is invalid, each request fails with an error that says so.
     ///
     /// - Parameters:
-    ///   - url: Its scheme, host and port decide which proxy is used.
-    ///   - address: Connects to this IP address, but expects a certificate for the host of the URL.
+    ///   - url: The URL of the server; its scheme, host and port decide which proxy is used.
+    ///   - address: The IP address to connect to instead of resolving the host. The certificate must still be for the
+    ///     host of the URL.
     package func withClient<Value>(
         for url: String,
         address: String? = nil,

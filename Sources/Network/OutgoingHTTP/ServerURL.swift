@@ -8,7 +8,7 @@ package struct ServerURL: Sendable, Equatable, CustomStringConvertible {
     package let port: Int
     /// The path prefix before `/api/v1`, without a trailing slash.
     package private(set) var prefix: String
-    /// Whether the URL had no path.
+    /// Whether ``prefix`` is the default, because the URL had no path.
     private var isPrefixAssumed: Bool
     /// The user in `https://USER:PASSWORD@HOST`.
     package let user: String?
@@ -50,7 +50,7 @@ package struct ServerURL: Sendable, Equatable, CustomStringConvertible {
         password = parts.password
     }
 
-    /// The same server with nothing before `/api/v1`; nil if the URL had a path.
+    /// The same server with an empty prefix before `/api/v1`; nil if the URL had an explicit path.
     package var atRoot: ServerURL? {
         guard isPrefixAssumed else { return nil }
         var root = self

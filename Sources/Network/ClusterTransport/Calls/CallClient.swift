@@ -62,13 +62,13 @@ final class CallClient: Sendable {
         state.withLock { $0.current }?.retire(cause: "the client has been stopped")
     }
 
-    /// Makes a call, which ends when the body returns.
+    /// Makes a call, which ends when `body` returns.
     ///
     /// - Parameters:
     ///   - timeout: The maximum duration of the call, including the wait for a connection.
-    ///   - message: The only message of the request; nil if the body sends messages and ends the request.
-    ///   - isPatient: Whether to wait for a connection even if attempts fail.
-    /// - Throws: ``CallError``, ``TransportError/stopped(peer:)``, or an error of the body.
+    ///   - message: The only message of the request; nil if `body` sends the messages and ends the request.
+    ///   - isPatient: Whether to keep waiting for a connection even after attempts to connect have failed.
+    /// - Throws: ``CallError``, ``TransportError/stopped(peer:)``, or an error of `body`.
     func call<Result: Sendable>(
         _ path: String,
         _ custom: HPACKHeaders,

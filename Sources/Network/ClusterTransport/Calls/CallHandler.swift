@@ -19,7 +19,7 @@ final class CallHandler: ChannelDuplexHandler {
     /// The timer for the call's deadline; it runs on the event loop, so that no other thread is woken.
     private var deadline: Scheduled<Void>?
 
-    /// - Parameter limit: Maximum size of a received message.
+    /// - Parameter limit: The maximum size of a received message, in bytes.
     init(_ call: RPCCall, _ role: Role, limit: Int) {
         self.call = call
         self.role = role
@@ -66,7 +66,7 @@ final class CallHandler: ChannelDuplexHandler {
                 code == .cancel ? .cancelled : .unavailable,
                 "the other end reset the stream: \(code)"
             )
-            // RFC 9113, section 8.7.
+            // REFUSED_STREAM guarantees that the server has not processed the call (RFC 9113, section 8.7).
             error.isUnprocessed = code == .refusedStream
             call.end(error)
         default: break

@@ -11,7 +11,7 @@ enum CallHeaders {
     ///
     /// - Parameters:
     ///   - authority: `host:port` of the server.
-    ///   - custom: Headers of our own.
+    ///   - custom: Engram's own headers, which are added to those of gRPC.
     static func request(
         path: String,
         authority: String,
@@ -55,7 +55,7 @@ enum CallHeaders {
 
     /// Builds the "Trailers" of a response, or "Trailers-Only" if nothing was sent before.
     ///
-    /// - Parameter error: Nil for success.
+    /// - Parameter error: The error to report; nil for success.
     static func trailers(_ error: CallError?, isWholeAnswer: Bool) -> HPACKHeaders {
         var trailers = isWholeAnswer ? answer(custom: [:]) : [:]
         trailers.add(name: "grpc-status", value: "\(error?.code.rawValue ?? 0)")

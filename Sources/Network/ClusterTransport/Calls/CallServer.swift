@@ -132,8 +132,8 @@ final class CallServer: Sendable {
             CallHandler(call, .server, limit: settings.maximumMessageSize)
         )
         change { $0.taskCount += 1 }
-        // Use an unstructured task: a child task that joins a group and watches the stream would wake three more
-        // threads.
+        // Use an unstructured task. A child task would have to join a task group and watch the stream, which would wake
+        // three more threads.
         let task = Task {
             await answer(call)
             change { $0.taskCount -= 1 }

@@ -60,10 +60,10 @@ final class ClientConnection: Sendable {
         idle?.close(promise: nil)
     }
 
-    /// Makes a call, which ends when the body returns.
+    /// Makes a call, which ends when `body` returns.
     ///
     /// - Parameters:
-    ///   - message: The only message of the request; nil if the body sends messages and ends the request.
+    ///   - message: The only message of the request; nil if `body` sends the messages and ends the request.
     func call<Result: Sendable>(
         _ headers: HPACKHeaders,
         _ message: Payload?,

@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// The parts that were received for a call and not yet taken by its task.
+/// The headers and messages that were received for a call, and that its task has not taken yet.
 struct Inbox<Reader> {
     /// The number of buffered message bytes at which reading from the stream stops, so that flow control stops the sender.
     private let capacity: Int
@@ -17,7 +17,8 @@ struct Inbox<Reader> {
 
     /// Takes the next part, or stores the reader so that it is resumed when a part arrives.
     ///
-    /// - Returns: The result, and whether receiving had stopped and has to continue.
+    /// - Returns: The result, which is nil if the reader has to wait. `wasFull` is whether reading from the stream had
+    ///   stopped for lack of room, and has to resume.
     mutating func next(
         _ reader: Reader
     ) -> (result: Result<RPCCall.Part?, CallError>?, wasFull: Bool) {

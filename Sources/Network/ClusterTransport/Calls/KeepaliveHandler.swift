@@ -63,10 +63,12 @@ enum RawFrame {
         bytes: [0, 0, 8, 6, 0, 0, 0, 0, 0] + [UInt8](repeating: 0, count: 8)
     )
 
-    /// Asks the client to begin no more calls, and to close the connection after those that it has begun.
+    /// A GOAWAY frame, which asks the client to begin no more calls and to close the connection once its calls have
+    /// ended.
     ///
-    /// No stream is excluded, because the client may begin some before it receives the frame. The HTTP/2 handler would
-    /// refuse excluded streams, and close the whole connection when their DATA frames arrive.
+    /// The frame names the highest possible stream ID, so it excludes no stream. The client may begin more streams
+    /// before it receives the frame. If these were excluded, the HTTP/2 handler would refuse them, and close the whole
+    /// connection when their DATA frames arrive.
     static let goAway = ByteBuffer(
         bytes: [0, 0, 8, 7, 0, 0, 0, 0, 0] + [0x7f, 0xff, 0xff, 0xff] + [0, 0, 0, 0]
     )

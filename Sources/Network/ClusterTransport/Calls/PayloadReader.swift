@@ -5,7 +5,7 @@ internal import NIOCore
 /// A message that arrives in one piece is not copied, and any other message is copied once. A size over the limit is an
 /// error before memory is allocated for it.
 struct PayloadReader {
-    /// Maximum size of a message without its prefix.
+    /// The maximum size of a message in bytes, without its prefix.
     let limit: Int
     /// The beginning of a message whose rest has not arrived.
     private var partial = ByteBuffer()

@@ -18,7 +18,7 @@ final class RPCCall: Sendable {
         var inbox: Inbox<CheckedContinuation<Part?, any Error>>
         /// Whether the headers of the response have been sent; only for servers.
         var hasAnswered = false
-        /// Size of the messages that have not left this process.
+        /// The size in bytes of the messages that have not left this process yet.
         var unsentSize = 0
         /// Frames that are held back to be sent together with the next frame.
         var held: [HTTP2Frame.FramePayload] = []
@@ -61,7 +61,7 @@ final class RPCCall: Sendable {
 
     /// Waits for the next message; nil after the last one.
     ///
-    /// - Throws: ``CallError`` if the stream did not end properly, or with an error of the server.
+    /// - Throws: ``CallError`` if the stream did not end properly, or if the server has reported an error.
     func message() async throws -> Payload? {
         switch try await next() {
         case .message(let payload): return payload
@@ -85,7 +85,7 @@ final class RPCCall: Sendable {
 
     /// Ends the receiving half of the stream; calling this method again has no effect.
     ///
-    /// - Parameter error: Nil if everything was received.
+    /// - Parameter error: Why the stream has ended; nil if everything was received.
     func end(_ error: CallError?) {
         let reader = state.withLock { $0.inbox.end(error) }
         if let error { reader?.resume(throwing: error) } else { reader?.resume(returning: nil) }
@@ -118,7 +118,8 @@ final class RPCCall: Sendable {
             state.heldSize += message.size
             return true
         }
-        // The higher limit lets the caller prepare the next message while this message is being sent.
+        // Allow more unsent bytes than usual, so that the caller can prepare the next message while this message is
+        // being sent.
         if !isHeld { try await send(message, waitingAbove: TransportSettings.frameSize) }
     }
 
@@ -144,7 +145,7 @@ final class RPCCall: Sendable {
 
     /// Ends a response.
     ///
-    /// - Parameter error: Nil for success.
+    /// - Parameter error: The error to report to the client; nil for success.
     func endAnswer(_ error: CallError?) {
         let hasAnswered = state.withLock { $0.hasAnswered }
         let trailers = CallHeaders.trailers(error, isWholeAnswer: !hasAnswered)

@@ -5,8 +5,9 @@ internal import MetricsModel
 struct BatchPart {
     private(set) var batch: WriteBatch
     private let firstRow: Int
-    /// The ranges of sample numbers that this part's floats, histograms, exemplars and metadata
-    /// have in the whole batch.
+    /// The sample numbers that this part's floats, histograms, exemplars and metadata have in the whole batch.
+    ///
+    /// A batch numbers these four kinds of items consecutively, in this order.
     private let numbers: [Range<Int>]
 
     /// Splits a batch in two, or returns nil if that is impossible; each half is copied only when it is read.
@@ -53,7 +54,8 @@ struct BatchPart {
     /// Merges this part's response into the response for the whole batch, translating row and sample numbers.
     func add(_ answer: WriteAnswer, to whole: inout WriteAnswer) {
         whole.unknownRows += answer.unknownRows.map { $0 &+ UInt32(firstRow) }
-        // Parts are sent in order, and the earliest receipt covers all parts.
+        // Keep the receipt of the first part. Parts are sent in order, and withdrawing with the earliest receipt covers
+        // all parts.
         if firstRow == 0 { whole.receipt = answer.receipt }
         for var refusal in answer.refusals {
             if refusal.row != WriteAnswer.Refusal.noRow { refusal.row &+= UInt32(firstRow) }

@@ -163,7 +163,8 @@ final class PushQueue: Sendable {
     {
         let now = ContinuousClock.now
         let refusal: (any Error)? = change { state in
-            // A cancellation handler that ran earlier found no pending write to fail, so check for cancellation here.
+            // If the task was cancelled before this point, its cancellation handler found no pending write to fail. So
+            // check for cancellation here.
             if Task.isCancelled { return CancellationError() }
             if let refusal = state.window.refusal(ofSize: payload.size, of: tenant, at: now) {
                 return refusal

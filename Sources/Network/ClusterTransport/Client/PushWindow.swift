@@ -36,7 +36,9 @@ struct PushWindow<Waiter> {
     private var nextNumber: UInt64 = 0
     private var nextToSend: UInt64 = 0
     private var nextToExpire: UInt64 = 0
-    /// Whether a write has expired and none was answered since; then only one write at a time is sent, as a probe.
+    /// Whether a write has timed out and no write has been answered since.
+    ///
+    /// If so, only one write at a time is sent, to probe the server.
     private var isOnTrial = false
     private var answeredAt: ContinuousClock.Instant?
 

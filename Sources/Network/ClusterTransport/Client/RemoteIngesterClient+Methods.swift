@@ -76,7 +76,7 @@ extension RemoteIngesterClient {
         forQueryFrom start: Int64
     ) async throws -> Int64? {
         let range = TimeRange(start: departure, end: start)
-        // The names travel as matchers, which ingesters of earlier versions ignore.
+        // The names of the known ingesters are sent as matchers, which ingesters of earlier versions ignore.
         let names = try known.map {
             try LabelMatcher(name: "instance", operation: .equal, value: $0)
         }

@@ -64,8 +64,9 @@ package final class RemoteIngesterClient: IngesterClient {
         pushes.abandon()
     }
 
-    /// Whether a write may succeed: false after a failed connection until the next successful one, and while the
-    /// ingester is leaving.
+    /// Whether a write may succeed.
+    ///
+    /// This is false from a failed connection until the next successful one, and while the ingester is leaving.
     package var isReachable: Bool {
         switch pushes.link {
         case .connecting, .connected: true
@@ -106,7 +107,7 @@ package final class RemoteIngesterClient: IngesterClient {
         }
     }
 
-    /// Returns when the stream has ended: whether it was open, and why it ended.
+    /// Runs one push stream until it ends, and returns whether it was ever open and why it ended.
     private func pushThroughOneStream() async -> (opened: Bool, cause: String) {
         // The first attempt to open the stream must fail quickly, because writes wait for it. Once an attempt has
         // failed, writes are rejected immediately, so later attempts can wait for a connection.

@@ -3,7 +3,7 @@ internal import MetricsModel
 
 extension CountedSeries: ListItem {
     static let listKind: UInt8 = 10
-    /// The bytes of the chunk count, the time range and the four column lengths.
+    /// The minimum size of an item in bytes: the chunk count, the time range and the four column lengths.
     static let leastSize = 40
 
     var encodedSize: Int {

@@ -3,7 +3,8 @@ internal import MetricsModel
 
 extension SelectedExemplars: ListItem {
     static let listKind: UInt8 = 8
-    /// The bytes of three fields: the size of the labels, the exemplar count and the size of the exemplars.
+    /// The minimum size of an item in bytes: the fields for the labels' size, the exemplar count and the exemplars'
+    /// size.
     static let leastSize = 12
 
     var encodedSize: Int { labels.encodedSize + 8 + exemplars.encoded.count }
@@ -54,7 +55,8 @@ extension SelectedExemplars: ListItem {
 
 extension SeenMetadata: ListItem {
     static let listKind: UInt8 = 9
-    /// The bytes of `lastSeen`, the entry count (always 1), the size field and the smallest entry.
+    /// The minimum size of an item in bytes: `lastSeen`, the entry count (always 1), the size field and the smallest
+    /// entry.
     static let leastSize = 8 + 8 + MetadataBytes.minimumSize
 
     var encodedSize: Int { 8 + MetadataEntries([metadata]).size }

@@ -39,7 +39,7 @@ extension SelectedSeries: ListItem {
     static let listKind: UInt8 = 5
     static let leastSize = 8
 
-    /// The bytes of a chunk's header: minimum and maximum time, sample count and data size.
+    /// The size in bytes of a chunk's header: minimum and maximum time, sample count and data size.
     private static let chunkHeaderSize = 24
 
     var encodedSize: Int {

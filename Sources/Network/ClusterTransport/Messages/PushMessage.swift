@@ -13,11 +13,11 @@ struct PushMessage: WireMessage {
     let sequence: UInt64
     let batch: WriteBatch
     private let layout: BatchLayout
-    /// Nil if no row has histograms.
+    /// The histograms of the batch; nil if no row has any.
     private let histograms: HistogramRows?
-    /// Nil if no row has exemplars.
+    /// The exemplars of the batch; nil if no row has any.
     private let exemplars: ExemplarRows?
-    /// Nil if there is no metadata.
+    /// The metadata of the batch; nil if it has none.
     private let metadata: MetadataEntries?
 
     /// Bits of the flags byte.
@@ -195,7 +195,7 @@ struct PushMessage: WireMessage {
 private struct BatchLayout {
     /// Whether some row does not have exactly one sample.
     var hasSampleEnds: Bool
-    /// Bytes of a timestamp: 0, 2, 4 or 8.
+    /// The number of bytes per timestamp: 0, 2, 4 or 8.
     var width: UInt8
     /// The smallest timestamp, which is subtracted from all others, in milliseconds; 0 if the width is 8.
     var base: Int64

@@ -13,7 +13,7 @@ enum PushReply: WireMessage, Equatable {
     static let kind: UInt8 = 2
 
     private static let refusalSize = 9
-    /// The bytes of the status, the sequence number, and the counts of unknown rows and refusals.
+    /// The size in bytes of the status, the sequence number, and the counts of unknown rows and refusals.
     private static let fixedSize = 1 + 8 + 8
 
     var bodySize: Int {

@@ -7,7 +7,7 @@ enum RPCMessageError: Error, Equatable, CustomStringConvertible {
     case truncated(offset: Int, needed: Int, left: Int)
     /// The message has a version that this process cannot read.
     case unsupportedVersion(found: UInt8)
-    /// The message needs features that this process does not have; these are their bits.
+    /// The message needs features that this process does not have; the value has one bit set for each such feature.
     case unknownNeeds(UInt16)
     case unexpectedKind(expected: UInt8, found: UInt8)
     /// A field has a value that this version never writes.

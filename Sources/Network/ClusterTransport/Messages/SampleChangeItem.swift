@@ -3,7 +3,7 @@ internal import MetricsModel
 
 extension SampleChange: ListItem {
     static let listKind: UInt8 = 13
-    /// The bytes of three 64-bit fields: the start and end of the range, and the change number.
+    /// The size in bytes of three 64-bit fields: the start and end of the range, and the change number.
     static let leastSize = 24
 
     var encodedSize: Int { Self.leastSize }

@@ -3,7 +3,8 @@ internal import MetricsModel
 
 extension TenantStatistics: ListItem {
     static let listKind: UInt8 = 12
-    /// The bytes of the size field of the tenant's name, the two series counts and the sample rate.
+    /// The minimum size of an item in bytes: the size field of the tenant's name, the two series counts and the sample
+    /// rate.
     static let leastSize = 28
 
     var encodedSize: Int { Self.leastSize + tenant.name.utf8.count }

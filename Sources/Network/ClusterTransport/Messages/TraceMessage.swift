@@ -1,9 +1,10 @@
 internal import NIOHPACK
 internal import Telemetry
 
-/// The trace context of the next batch on the push stream; it is a message because headers are sent only once.
+/// The trace context of the next batch on the push stream.
 ///
-/// Earlier versions refuse this message, so it is sent only to a server whose response has ``header``.
+/// It is a message because the headers of a stream are sent only once. Earlier versions refuse this message, so it is
+/// sent only to a server whose response has ``header``.
 struct TraceMessage: WireMessage {
     static let kind: UInt8 = 14
     /// The header by which a server says that it records traces.

@@ -11,7 +11,8 @@ struct IdentityContexts: Sendable {
     /// The serial number of this process' certificate, in hexadecimal digits.
     let serialNumber: String
 
-    /// - Parameter now: Milliseconds since 1970; expired certificates are an error.
+    /// - Parameter now: The current time in milliseconds since 1970; a certificate chain that has expired by then is an
+    ///   error.
     init(
         _ bytes: IdentityBytes,
         _ files: IdentityFiles,

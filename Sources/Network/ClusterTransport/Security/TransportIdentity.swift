@@ -45,9 +45,9 @@ package final class TransportIdentity: Sendable {
     /// Reads the files.
     ///
     /// - Parameters:
-    ///   - now: Milliseconds since 1970.
+    ///   - now: The current time in milliseconds since 1970.
     ///   - onRefusal: Called for each connection whose TLS handshake failed. It must not block.
-    /// - Throws: If other processes could not accept the identity.
+    /// - Throws: If the files cannot be read, or are not a valid identity that other processes would accept.
     package init(
         _ files: IdentityFiles,
         for purpose: Purpose = .rpc,

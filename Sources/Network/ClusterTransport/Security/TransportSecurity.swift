@@ -68,7 +68,7 @@ package enum TransportSecurity: Sendable, Equatable {
     }
 }
 
-/// The certificate of the server that was called has another name.
+/// The certificate of the server that was called does not have the expected name.
 struct WrongNameError: Error, CustomStringConvertible {
     /// The expected host name; nil if an IP address was called.
     let name: String?

@@ -7,12 +7,14 @@ package final class IngesterServer: Sendable {
 
     /// - Parameters:
     ///   - ingester: The ingester that handles the calls.
-    ///   - admission: Refuses calls for other ingesters, and reads of lost samples; nil admits all.
+    ///   - admission: Refuses calls that are meant for other ingesters, and reads of lost samples; nil admits all
+    ///     calls.
     ///   - positions: Provides the position of the database, which is sent with each response.
-    ///   - executors: Where the calls for a tenant run, so that they do not hold up other tenants; nil for the default
-    ///     executor.
-    ///   - shortWorkExecutors: Where small writes run; nil for the thread of their connection.
-    ///   - accounts: Makes the memory account for one response, which lasts until the response was sent.
+    ///   - executors: Returns the executor for a tenant's calls, so that they do not hold up other tenants; nil for the
+    ///     default executor.
+    ///   - shortWorkExecutors: Returns the executor for a tenant's small writes; nil for the thread of their
+    ///     connection.
+    ///   - accounts: Makes the memory account for one response, which lasts until the response has been sent.
     ///   - address: `host:port`. The host is an address of this machine, or empty for all; port 0 chooses a free port.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
     package init(

@@ -14,7 +14,8 @@ package final class RPCServer: Sendable {
 
     /// - Parameters:
     ///   - address: `host:port`. The host is an address of this machine, or empty for all; port 0 chooses a free port.
-    ///   - service: Gets a signal that is set when no more calls are accepted.
+    ///   - service: Creates the service that answers the calls. Its argument is a signal that is set when no more calls
+    ///     are accepted.
     init(
         address: String,
         settings: TransportSettings,

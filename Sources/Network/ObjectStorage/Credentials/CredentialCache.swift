@@ -6,7 +6,9 @@ actor CredentialCache {
     private let clock: SigningClock
     private let logger: Logger
     private var renewal = CredentialRenewal()
-    /// The running fetch, shared by all requests; no request cancels it, so only the transport's timeouts limit it.
+    /// The running fetch, which all requests share.
+    ///
+    /// No request cancels it, so only the transport's timeouts limit its duration.
     private var fetch: Task<Void, Never>?
 
     init(_ fetcher: CredentialFetcher, clock: SigningClock, logger: Logger) {
@@ -41,7 +43,7 @@ actor CredentialCache {
                 return renewal.record(.success(fresh), at: clock.now)
             } catch {
                 let failure = error as? AttemptFailure ?? AttemptFailure(.refusal, "\(error)")
-                // A timeout is not retried, because the service has had enough time.
+                // Retry only faults. A timeout is not retried, because the service has already had enough time.
                 if failure.reason == .fault,
                     case .retry(let wait) = retries.step(
                         after: .fault,

@@ -2,13 +2,15 @@
 ///
 /// Times are milliseconds since the Unix epoch.
 struct CredentialRenewal {
-    /// How long before expiry credentials are renewed, but never earlier than halfway through their lifetime.
+    /// How many milliseconds before their expiry credentials are renewed.
+    ///
+    /// They are never renewed earlier than halfway through their lifetime.
     private static let lead: Int64 = 15 * 60_000
-    /// How often credentials without a known expiry time are read again.
+    /// The interval in milliseconds at which credentials without a known expiry time are read again.
     private static let interval: Int64 = 10_000
-    /// Shortest time between two fetches.
+    /// The shortest time between two fetches, in milliseconds.
     private static let pause: Int64 = 1000
-    /// The time between failing fetches while the old credentials are valid.
+    /// The time in milliseconds until a failed fetch is repeated, as long as the old credentials are valid.
     private static let retryInterval: Int64 = 10_000
 
     private var credentials: S3Credentials?

@@ -11,7 +11,7 @@ final class SigningClock: Sendable {
     /// Milliseconds since the Unix epoch.
     var now: Int64 { clock.wallClock + offset.load(ordering: .relaxed) }
 
-    /// - Returns: Milliseconds that the bucket is ahead of this machine.
+    /// - Returns: The number of milliseconds by which the bucket's clock is ahead of this machine's clock.
     func set(to time: Int64) -> Int64 {
         let difference = time - clock.wallClock
         offset.store(difference, ordering: .relaxed)

@@ -17,7 +17,7 @@ struct RequestQueue<Request> {
 
     func waitingCount(of tenant: TenantID?) -> Int { waiting[tenant]?.count ?? 0 }
 
-    /// Counts a request as in flight, if it need not wait.
+    /// Counts a request as in flight and returns true if it may run at once; otherwise returns false.
     mutating func begin(for tenant: TenantID?) -> Bool {
         guard mayRun(tenant) else { return false }
         count(1, for: tenant)
@@ -32,11 +32,12 @@ struct RequestQueue<Request> {
 
     /// Ends a request in flight.
     ///
-    /// - Returns: The request that is now in flight instead.
+    /// - Returns: The waiting request that takes its place in flight; nil if none may run.
     mutating func end(for tenant: TenantID?) -> Request? {
         count(-1, for: tenant)
         guard let index = order.firstIndex(where: mayRun) else { return nil }
-        // Only background work can be skipped; the swap keeps it at the front of the order.
+        // Only background work can be skipped, when it is at its own limit. The swap keeps it at the front of the
+        // order.
         order.swapAt(index, order.startIndex)
         let next = order.removeFirst()
         let request = waiting[next]?.popFirst()

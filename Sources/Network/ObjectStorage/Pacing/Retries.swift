@@ -6,9 +6,9 @@ struct Retries {
         case fail
         case retry(after: Duration)
         case follow(location: String)
-        /// Sign with the server's time from now on, in milliseconds since the Unix epoch.
+        /// Retry, and from now on sign with the server's time, which is given in milliseconds since the Unix epoch.
         case setClock(Int64)
-        /// Retry if there are other credentials by now.
+        /// Renew the credentials, and retry if that gives different ones.
         case renewCredentials
     }
 

@@ -1,7 +1,7 @@
 /// Tells whether the bucket has stopped answering, so that queries need not wait for the full time limits.
 ///
-/// Requests still go out, and the first response ends the silence. It also ends after a minute, so that a bucket that
-/// is only slow gets the full time again. Times are milliseconds of a monotonic clock.
+/// Requests are still sent in this state, and the first response ends it. It also ends after a minute, so that a bucket
+/// that is merely slow gets the full time limits again. Times are milliseconds of a monotonic clock.
 struct Silence {
     private static let duration: Int64 = 60_000
 

@@ -13,9 +13,11 @@ struct AttemptFailure: Error, Equatable {
         case redirect(location: String)
         /// The clocks differ; the server's time is in milliseconds since the Unix epoch.
         case wrongClock(serverTime: Int64)
-        /// Other credentials may help.
+        /// The credentials may be outdated, so a retry with renewed credentials may succeed.
         case staleCredentials
-        /// The status is an error, but the body with the error code is lost; that code might allow a retry.
+        /// The response has an error status, but its body was lost.
+        ///
+        /// The S3 error code in that body might have allowed a retry.
         case cutRefusal
         case refusal
         case missing

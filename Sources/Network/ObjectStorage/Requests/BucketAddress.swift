@@ -10,7 +10,7 @@ struct BucketAddress: Sendable, Equatable {
     /// Redirects may lead only to this host and its subdomains.
     private let domain: String
 
-    /// - Parameter endpoint: nil for AWS.
+    /// - Parameter endpoint: The URL of the S3 service; nil for AWS.
     init(bucket: String, endpoint: ServiceURL?, region: String, usesFIPS: Bool = false) {
         // The wildcard certificates of AWS cover one DNS label, so a bucket name with dots has to go into the path.
         let fitsInHost = bucket.wholeMatch(of: /[a-z0-9\-]{3,63}/) != nil
@@ -31,7 +31,7 @@ struct BucketAddress: Sendable, Equatable {
 
     var origin: String { "\(scheme)://\(authority)" }
 
-    /// The address after a redirect; nil if that leaves the service or its scheme.
+    /// Returns the address after a redirect; nil if `location` has another scheme or lies outside the service.
     func redirected(to location: String) -> BucketAddress? {
         guard let target = ServiceURL(String(location.prefix { $0 != "?" })),
             target.scheme == scheme, target.host == domain || target.host.hasSuffix("." + domain),

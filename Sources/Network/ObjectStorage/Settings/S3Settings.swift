@@ -1,10 +1,10 @@
 /// Where a bucket is, and how to sign in to it.
 ///
-/// Empty settings come from the usual `AWS_…` variables.
+/// A setting that is empty is taken from the usual `AWS_…` environment variable.
 package struct S3Settings: Sendable, Equatable {
-    /// nil if there is no bucket.
+    /// The bucket and the key prefix; nil if there is no bucket.
     package var url: BucketURL?
-    /// nil for AWS.
+    /// The URL of the S3 service; nil for AWS.
     package var endpoint: ServiceURL?
     package var region = ""
     package var accessKeyID = ""
@@ -15,9 +15,9 @@ package struct S3Settings: Sendable, Equatable {
     package var profile = ""
     package var stsEndpoint: ServiceURL?
     package var tlsTrustRootsFile = ""
-    /// Empty for the default of the bucket.
+    /// The storage class of new objects; empty for the default of the bucket.
     package var storageClass = ""
-    /// `AES256`, `aws:kms` or the ARN of a KMS key; empty for the default of the bucket.
+    /// The encryption of new objects: `AES256`, `aws:kms` or the ARN of a KMS key; empty for the default of the bucket.
     package var encryption = ""
     /// The maximum number of requests in flight.
     package var concurrency = 64

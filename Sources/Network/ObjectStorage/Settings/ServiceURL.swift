@@ -6,7 +6,7 @@ package struct ServiceURL: Sendable, Equatable, CustomStringConvertible {
     let scheme: String
     /// The host in lower case; an IPv6 address has brackets.
     let host: String
-    /// nil for the default port of the scheme.
+    /// The port; nil for the default port of the scheme.
     let port: Int?
     /// The path, percent-encoded as request signing requires, without a trailing slash.
     let path: String
