@@ -11,7 +11,8 @@ enum LargeTexts {
     /// The bytes of a label or annotation in memory, besides its name and text.
     static let sizeOfEntry = 32
 
-    /// The excess that one rule may still use, after subtracting the excess of the other rules of its group.
+    /// The amount of excess (see ``LargeTexts``) that one rule may still use, given the excess of the other rules of
+    /// its group.
     struct Room: Sendable {
         private var size: Int
         /// Limits all bytes of the rule, and not only their excess.
@@ -42,7 +43,7 @@ enum LargeTexts {
 
     static func excess(size: Int) -> Int { max(0, size - ordinarySize) }
 
-    /// The excess of an alert.
+    /// The number of bytes by which an alert's labels and annotations exceed ``ordinarySize``.
     static func excess(_ labels: Labels, _ annotations: TextMap) -> Int {
         excess(size: labels.key.count + annotations.size + sizeOfEntry * annotations.count)
     }

@@ -3,7 +3,7 @@ struct MissingSeries: Sendable, Equatable, Codable {
     /// How long series must be missing before this is reported, in milliseconds.
     static let patience: Int64 = 86_400_000
 
-    /// The first and the last evaluation time, in milliseconds since the Unix epoch.
+    /// The first evaluation time of the period, in milliseconds since the Unix epoch; `until` is the last.
     var since: Int64
     var until: Int64
     var isReported = false
@@ -12,7 +12,7 @@ struct MissingSeries: Sendable, Equatable, Codable {
 }
 
 extension RuleState {
-    /// Since when the query has found no series; nil if that is less than a day.
+    /// The time since which the query has found no series; nil unless that has lasted for at least a day.
     package var noSeriesSince: Int64? {
         missingSeries.flatMap { $0.isLong ? $0.since : nil }
     }

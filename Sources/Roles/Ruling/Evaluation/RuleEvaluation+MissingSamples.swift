@@ -2,9 +2,9 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Distinguishes results that have ended from results whose samples have not arrived yet.
+/// Distinguishes series that have really left a rule's result from series whose samples have not arrived yet.
 ///
-/// Prometheus has no need for this, because it scrapes. Here a sender may be down, or its writes may be refused.
+/// Prometheus has no need for this, because it scrapes. In Engram a sender may be down, or its writes may be refused.
 extension RuleEvaluation {
     /// Why the result of a rule cannot be trusted to be complete.
     struct MissingSamples {
@@ -19,11 +19,11 @@ extension RuleEvaluation {
     /// The maximum time for which rules wait for a sender that is down, in milliseconds.
     static let maximumSilence: Int64 = 3_600_000
 
-    /// The next ``RuleState/gapSearchStart``, if this evaluation has found no missing samples.
+    /// The next value of ``RuleState/gapSearchStart``, for the case that this evaluation finds no missing samples.
     ///
-    /// During an outage it does not advance, because a recording rule may have stopped without affecting this rule's
-    /// result yet. It lags by at most ``maximumSilence``, because a tenant that rarely sends samples always appears to
-    /// be in an outage.
+    /// During an outage the time does not advance, because a recording rule may have stopped without affecting this
+    /// rule's result yet. But it falls behind by at most ``maximumSilence``, because a tenant that rarely sends samples
+    /// always appears to be in an outage.
     var nextGapSearchStart: Int64 {
         guard options.mayLackRecording != nil else { return sampleTime }
         return max(gapSearchStart, sampleTime - Self.maximumSilence)
@@ -63,13 +63,13 @@ extension RuleEvaluation {
                 at: start...sampleTime
             )
         }
-        // During a store outage this read can fail although the rule's own query succeeded, so fall back to its sample
-        // count.
+        // During a store outage this read can fail although the rule's own query succeeded. In that case, treat the
+        // series as stopped if that query read no samples.
         guard let current = try? await ending(since: sampleTime) else {
             return state.samplesRead == 0
         }
         guard current == .noSample else { return false }
-        // The margin covers the time until an outage is noticed.
+        // Start the search earlier by a margin, which covers the time that it takes to notice an outage.
         let earlier = try? await ending(since: gapSearchStart - 2 * max(interval, Self.silence))
         return earlier == nil || earlier == .value
     }

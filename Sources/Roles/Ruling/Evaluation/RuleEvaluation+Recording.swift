@@ -6,7 +6,10 @@ extension RuleEvaluation {
     /// The maximum number of labels that a recording rule adds; the time for adding them is quadratic in their number.
     static let maximumRecordedLabelCount = 1000
 
-    /// Writes the results; while samples are missing it writes nothing, and catches up when they have arrived.
+    /// Writes the results of a recording rule.
+    ///
+    /// While samples are missing, it writes nothing. Once they have arrived, it catches up on the skipped evaluation
+    /// times.
     ///
     /// - Returns: The error message; empty on success.
     func record(_ elements: [SampledSeries], _ state: inout RuleState) async throws -> String {

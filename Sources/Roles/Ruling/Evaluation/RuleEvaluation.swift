@@ -6,7 +6,7 @@ struct RuleEvaluation {
     let context: GroupEvaluator
     var options: EvaluationOptions
     let rule: Rule
-    /// nil unless the group was made from an objective.
+    /// The evaluation of the service level objective that the group was generated from; nil for an ordinary group.
     let objective: ObjectiveEvaluation?
     /// The maximum number of series or alerts; 0 for no limit.
     let limit: Int
@@ -20,7 +20,8 @@ struct RuleEvaluation {
     let interval: Int64
     /// The evaluation time.
     var slot: Int64
-    /// The evaluation time minus the query offset; the query runs at this time, and written samples have it.
+    /// The evaluation time minus the query offset, which is both the time of the query and the timestamp of written
+    /// samples.
     var sampleTime: Int64
     /// The rule's ``RuleState/gapSearchStart`` before this evaluation.
     let gapSearchStart: Int64

@@ -4,7 +4,7 @@ internal import Traffic
 
 /// Charges a group's memory claim for the state of one rule: its alerts, and the series that it has written.
 struct RuleMemory: Sendable {
-    /// nil if nothing is charged.
+    /// The memory claim of the group; nil if memory is not charged.
     private let claim: MemoryClaim?
     /// The bytes of the other rules of the group.
     private let othersSize: Int

@@ -88,7 +88,8 @@ enum GroupForm {
         }
     }
 
-    /// The fields that are not empty and that `change` keeps, in a fixed order.
+    /// A mapping with the non-empty fields in the order of `names`, each transformed by `change` or dropped if it
+    /// returns nil.
     private static func selected(
         _ names: [ByteString],
         of node: YAMLNode,
@@ -109,7 +110,8 @@ enum GroupForm {
         }
     }
 
-    /// A duration in its canonical form, or a text as it is; nil for a duration that is the default.
+    /// The stored form of a field: a duration in canonical form, or other text unchanged; nil if a zero duration can be
+    /// omitted.
     private static func scalar(_ name: ByteString, _ value: YAMLNode) -> YAMLNode? {
         guard durationFields.contains(name),
             let milliseconds = try? RuleDuration.milliseconds(value.text ?? "")

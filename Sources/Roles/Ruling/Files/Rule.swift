@@ -12,7 +12,7 @@ package struct Rule: Sendable {
     package struct Field: Sendable {
         package var name: String
         package var text: String
-        /// nil for labels of recording rules, which are plain text.
+        /// The parsed template; nil for labels of recording rules, which are plain text.
         package var template: Template?
 
         package init(name: String, text: String, template: Template? = nil) {
@@ -70,7 +70,7 @@ package struct Rule: Sendable {
 package struct RuleGroup: Sendable {
     /// Unique within its namespace.
     package var name: String
-    /// Milliseconds; nil for the default of the tenant.
+    /// The evaluation interval in milliseconds; nil for the default of the tenant.
     package var interval: Int64?
     /// How much older than the evaluation time the queried data is, in milliseconds; nil for the default of the tenant.
     package var queryOffset: Int64?

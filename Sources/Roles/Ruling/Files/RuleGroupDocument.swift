@@ -58,7 +58,8 @@ package struct RuleGroupDocument: Sendable {
 
     /// Reads the body of a request: one group or objective, or a file with objectives.
     ///
-    /// - Parameter charge: Gets the bytes of each objective of a file, and returns false to refuse the file.
+    /// - Parameter charge: Called with the memory size in bytes of each objective of a file; returns false to refuse
+    ///   the file.
     package static func posted(
         _ yaml: String,
         charge: @escaping (Int) -> Bool = { _ in true }
@@ -129,9 +130,10 @@ package struct RuleGroupDocument: Sendable {
         YAMLWriter.text(of: try node(of: document, hasGroupLabels: false))
     }
 
-    /// A rule file with groups.
+    /// The text of a rule file with the given groups.
     ///
-    /// - Parameter namespace: nil for a file that Prometheus can read too.
+    /// - Parameter namespace: The value of the file's `namespace` field; nil omits the field, so that Prometheus can
+    ///   read the file too.
     package static func file(_ groups: [RuleGroupDocument], namespace: String?) -> String {
         let name = namespace.map { [YAMLNode.Entry("namespace", YAMLNode(.scalar($0, .quoted)))] }
         let lists = [("groups", false), ("objectives", true)].compactMap { key, isObjective in

@@ -1,16 +1,17 @@
 internal import MetricsModel
 
-/// Repeats the firing alerts of a group that no evaluation has sent in time, before Alertmanager considers them
+/// Resends a group's firing alerts if no evaluation has sent them in time, so that Alertmanager does not consider them
 /// resolved.
 ///
 /// Times are milliseconds since the Unix epoch.
 struct AlertReminder: Sendable {
-    /// How late an evaluation may be before its alerts are sent without it.
+    /// How many milliseconds an evaluation may be late before the reminder resends the group's alerts.
     private static let tolerance: Int64 = 5000
-    /// How long alerts that have already expired in Alertmanager are held back, so that evaluations can catch up first.
+    /// How many milliseconds alerts that have already expired in Alertmanager are held back, so that evaluations can
+    /// catch up first.
     private static let catchUpTime = BacklogWait.patience + 30_000
 
-    /// Whether the previous process may have left alerts unsent.
+    /// Whether the group was just taken over from another process, which may have left alerts unsent.
     private var isTakenOver = false
     /// The earliest time at which firing alerts are sent.
     private var quietUntil: Int64 = 0

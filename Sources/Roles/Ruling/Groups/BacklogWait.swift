@@ -11,8 +11,9 @@ struct BacklogWait: Sendable {
 
         mutating func renewPatience(at now: Int64) { last = (last?.position ?? .min, now) }
 
-        /// - Parameter patience: The maximum wait while the source makes no progress.
-        /// - Returns: The source's position; nil if it is not waited for any longer.
+        /// - Parameter patience: The maximum wait in milliseconds while the source makes no progress.
+        /// - Returns: `position`, the time up to which the source has caught up; nil if the group no longer waits for
+        ///   the source.
         mutating func limit(
             _ position: Int64,
             patience: Int64,
@@ -31,10 +32,10 @@ struct BacklogWait: Sendable {
     static let patience: Int64 = 60_000
     /// The maximum total wait.
     static let maximumWait: Int64 = 600_000
-    /// How much more than usual a source may lag and still count as having caught up.
+    /// How many milliseconds more than usual a source may lag and still count as having caught up.
     static let slack: Int64 = 5000
 
-    /// When the cluster answered again; nil until it does.
+    /// The time at which the wait began, which is when the cluster answered again after an outage; nil until then.
     private var start: Int64?
     private var senders = Source()
     private var recordings = Source()
@@ -47,12 +48,13 @@ struct BacklogWait: Sendable {
         recordings.renewPatience(at: now)
     }
 
-    /// Records the progress of the sources.
+    /// Records the progress of the senders and recording groups, and returns how far the group may be evaluated.
     ///
     /// - Parameters:
-    ///   - recordedUntil: The earliest next evaluation time of the groups whose recordings are read; nil if there are none.
+    ///   - recordedUntil: The earliest next evaluation time of the groups whose recordings this group reads; nil if
+    ///     there are none.
     ///   - offset: The query offset of the group.
-    /// - Returns: The last evaluation time that need not wait; nil if the wait is over.
+    /// - Returns: The latest evaluation time that may run now; nil if the wait is over.
     mutating func limit(
         _ arrival: SampleArrival?,
         recordedUntil: Int64?,
@@ -63,8 +65,9 @@ struct BacklogWait: Sendable {
         self.start = start
         guard now - start < Self.maximumWait else { return nil }
         var limits: [Int64?] = []
-        // Wait for senders that lag more than usual, unless they have been silent for very long. The usual lag is the
-        // smaller of the last and the learned lag, because a large lag may stem from an earlier outage.
+        // Wait for senders that lag more than usual, unless they have been silent for very long. As the usual lag, take
+        // the lag at the last evaluation or the one that `LagHistory` has learned, whichever is smaller, because a
+        // large lag may stem from an earlier outage.
         if let arrival, arrival.lag < RuleEvaluation.maximumSilence,
             arrival.newest < now - min(arrival.lag, arrival.usualLag ?? .max) - Self.slack
         {

@@ -11,8 +11,8 @@ package struct DueGroup: Sendable {
     package let times: [Int64]
     /// The number of earlier evaluation times that are too old to catch up on.
     package let missedCount: Int
-    /// Whether the stored state is marked before the evaluation, so that a crash of the process is attributed to the
-    /// group.
+    /// Whether an "evaluation in progress" mark is saved in the stored state first, so that a crash is attributed to
+    /// the group.
     ///
     /// That costs a second write. So it is done only for the first evaluation in a process or after a change, and for
     /// groups that take long.
@@ -24,6 +24,7 @@ package struct DueGroup: Sendable {
     /// See ``ScheduledGroup/unfinishedCount``.
     let unfinishedCount: Int?
 
-    /// Whether at least as many evaluation times are due now as in the group's previous, unfinished turn.
+    /// Whether the group is not catching up: its previous turn ran out of time, and at least as many evaluations are
+    /// due now.
     var isFallingBehind: Bool { unfinishedCount.map { times.count >= $0 } ?? false }
 }

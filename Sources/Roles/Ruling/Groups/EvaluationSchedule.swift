@@ -1,6 +1,7 @@
 internal import CHashing
 
-/// The times at which a group is evaluated: multiples of its interval, and an offset that spreads the groups.
+/// The times at which a group is evaluated: multiples of its interval, plus an offset that spreads the groups over
+/// time.
 ///
 /// Times are milliseconds since the Unix epoch.
 package struct EvaluationSchedule: Sendable, Equatable {
@@ -24,10 +25,10 @@ package struct EvaluationSchedule: Sendable, Equatable {
         return past - (past % interval + interval) % interval + offset
     }
 
-    /// The evaluation times after `last`, in order, and the number of those that are too old.
+    /// The evaluation times that are due after `last`, in order, and the number of times that were skipped as too old.
     ///
     /// - Parameters:
-    ///   - last: The last evaluation, perhaps of a schedule with another interval.
+    ///   - last: The time of the last evaluation, which may come from a schedule with another interval.
     ///   - oldest: Missed evaluations before this time are skipped.
     package func due(
         after last: Int64,

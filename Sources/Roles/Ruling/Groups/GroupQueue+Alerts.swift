@@ -3,9 +3,9 @@ internal import MetricsModel
 
 /// What happens to the alerts and states of groups between their evaluations.
 extension GroupQueue {
-    /// The alerts that are to be sent without an evaluation.
+    /// The alerts that have to be resent because no evaluation has sent them in time.
     ///
-    /// - Parameter isHeld: Whether this worker holds a partition now.
+    /// - Parameter isHeld: Returns whether this worker currently holds the given partition.
     mutating func takeReminders(
         at now: Int64,
         if isHeld: (HeldPartition) -> Bool

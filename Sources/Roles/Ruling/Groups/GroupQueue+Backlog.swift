@@ -10,9 +10,10 @@ extension GroupQueue {
         }
     }
 
-    /// Lets a group wait if the senders may have a backlog although no evaluation has failed.
+    /// Makes a group wait if the senders may have a backlog although no evaluation has failed.
     ///
-    /// That is so if their samples are later than usual, or if the ingesters have restarted and no sample has come since.
+    /// They may have one if their samples are later than usual, or if the ingesters have restarted and no sample has
+    /// arrived since.
     ///
     /// - Parameter newestSent: The timestamp of the newest sample that the ingesters have accepted since they started.
     /// - Returns: Whether the group may have to wait, and whether its tenant's samples have just become late.
@@ -53,7 +54,8 @@ extension GroupQueue {
         Set(metrics.flatMap { recorders[key.tenant]?[$0] ?? [] }).subtracting([key])
     }
 
-    /// The earliest next evaluation time of some groups; nil if none of them is known to be evaluated.
+    /// The earliest next evaluation time among the given groups; nil if none of them is known to be evaluated by any
+    /// worker.
     ///
     /// - Parameter stored: The last evaluation times of groups that other workers evaluate.
     func nextEvaluation(of keys: Set<RuleGroupKey>, stored: [RuleGroupKey: Int64]) -> Int64? {

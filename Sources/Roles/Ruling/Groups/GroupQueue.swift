@@ -7,9 +7,10 @@ package import MetricsModel
 package struct GroupQueue: Sendable {
     /// The delay before retrying after the cluster did not respond.
     package static let retryInterval: Int64 = 5000
-    /// How far the clock of the previous worker may have been ahead.
+    /// How many milliseconds the clock of the worker that had a group before may have been ahead.
     ///
-    /// Its evaluations are not repeated; the next ones wait until they are due by the clock of this worker.
+    /// Within this tolerance, the evaluations of that worker are not repeated. The next ones wait until they are due by
+    /// the clock of this worker.
     static let clockTolerance: Int64 = 60_000
 
     /// The duration from which an evaluation counts as long, so that storing its state twice adds little.
@@ -20,15 +21,15 @@ package struct GroupQueue: Sendable {
     private(set) var groups: [RuleGroupKey: RuleGroup] = [:]
     /// The time at which each stored group was written.
     private var storedAt: [RuleGroupKey: Int64] = [:]
-    /// The groups of each tenant that record a metric, by its name.
+    /// For each tenant and metric name, the groups that record that metric.
     private(set) var recorders: [TenantID: [ByteString: Set<RuleGroupKey>]] = [:]
     /// The partitions of this worker, by number.
     private var partitions: [Int: HeldPartition] = [:]
     var entries: [RuleGroupKey: ScheduledGroup] = [:]
     private var removed: [RuleGroupKey: RemovedGroup] = [:]
-    /// The tenants that may have more groups than those in ``groups``.
+    /// The tenants whose stored groups are still being parsed, so that ``groups`` may lack some of them.
     private var loading: Set<TenantID> = []
-    /// The stored states of loading tenants that have no group yet.
+    /// The stored states whose groups are not known yet, because their tenant's groups are still being loaded.
     private var unmatched: [RuleGroupKey: GroupState] = [:]
     /// The groups that are being evaluated or stored, possibly including removed groups.
     var running: Set<RuleGroupKey> = []
@@ -57,9 +58,9 @@ package struct GroupQueue: Sendable {
     ///
     /// - Parameters:
     ///   - storedAt: When groups were written to the store; groups from files have no entry.
-    ///   - loading: Tenants that may have more groups than these; their stored states without a group are kept for a
-    ///     later call.
-    /// - Returns: The groups that this call has resumed from such kept states and that are quarantined.
+    ///   - loading: The tenants whose groups are still being parsed. Their stored states that match no group yet are
+    ///     kept for a later call.
+    /// - Returns: The quarantined groups among those that this call has resumed from states that an earlier call kept.
     @discardableResult
     package mutating func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
@@ -158,7 +159,7 @@ package struct GroupQueue: Sendable {
     ) {
         let schedule = schedule(key, group)
         var state = known ?? GroupState()
-        // The first evaluation is the next one that is due.
+        // A new group starts with its next scheduled time, and does not catch up on earlier times.
         state.lastSlot = state.lastSlot ?? schedule.latest(at: now)
         var entry = ScheduledGroup(
             group: group,
@@ -238,7 +239,7 @@ package struct GroupQueue: Sendable {
     ///
     /// - Parameters:
     ///   - count: The usual maximum of concurrent evaluations; see ``limitFactor(for:running:)``.
-    ///   - mayBegin: Whether this worker may evaluate a partition now.
+    ///   - mayBegin: Returns whether this worker may begin evaluating groups of the given partition now.
     package mutating func takeDue(
         at now: Int64,
         atMost count: Int,
@@ -283,9 +284,9 @@ package struct GroupQueue: Sendable {
         return running.values.contains { $0 > 2 * own } ? 2 : 1
     }
 
-    /// The tenant with the fewest running evaluations, and among equals with the earliest time in `last`.
+    /// The tenant with the fewest running evaluations; ties go to the tenant with the earliest time in `last`.
     ///
-    /// - Parameter last: For each tenant, the last turn of its first waiting group.
+    /// - Parameter last: For each tenant, the time at which the first of its waiting groups last had its turn.
     private static func next(_ last: [TenantID: Int64], running: [TenantID: Int]) -> TenantID? {
         last.min { left, right in
             (running[left.key] ?? 0, left.value, left.key.name)
@@ -325,7 +326,7 @@ package struct GroupQueue: Sendable {
     /// Records the state after an evaluation.
     package mutating func evaluated(_ due: DueGroup, _ state: GroupState, at now: Int64) {
         guard var entry = entries[due.key], entry.partition == due.partition else { return }
-        // The group may have changed meanwhile.
+        // Compare the versions, because the group's definition may have changed during the evaluation.
         entry.isProven = state.standing?.version == entry.version && !state.isStopped
         entry.state = state
         entry.isUnsaved = true
@@ -367,7 +368,7 @@ package struct GroupQueue: Sendable {
 
     // MARK: Groups that are gone
 
-    /// Takes the groups that have been gone for two intervals.
+    /// Takes the groups that were removed at least two evaluation intervals ago.
     package mutating func takeRemoved(
         at now: Int64,
         if mayBegin: (HeldPartition) -> Bool

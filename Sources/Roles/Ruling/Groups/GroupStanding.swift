@@ -5,9 +5,9 @@ struct GroupStanding: Sendable, Equatable, Codable {
     var version: GroupVersion
     /// Since when this version is in force, in milliseconds since the Unix epoch.
     var since: Int64
-    /// The process that is in the middle of an evaluation.
+    /// The ID of the process that is in the middle of evaluating the group; nil between evaluations.
     ///
-    /// If another process finds this mark in the stored state, the marked process has died.
+    /// If another process finds this ID in the stored state, the process with that ID has died.
     var evaluator: String?
     /// How many processes in a row have died during an evaluation.
     var deathCount = 0
@@ -30,7 +30,8 @@ extension GroupState {
     /// Whether the group is not evaluated until it changes.
     var isStopped: Bool { isQuarantined || standing?.isTenantDeleted == true }
 
-    /// Whether this state may replace a stored one, because its last evaluation is later.
+    /// Whether this state may replace a stored one: its last evaluation is later, and the stored state is not
+    /// suspended.
     func continues(_ stored: GroupState) -> Bool {
         !stored.isStopped && lastSlot ?? .min > stored.lastSlot ?? .min
     }
@@ -48,7 +49,7 @@ extension GroupState {
         if isComplete { standing?.deathCount = 0 }
     }
 
-    /// Counts a death if another process has left the state in the middle of an evaluation.
+    /// Counts a crash if the state shows that another process ended in the middle of an evaluation.
     package mutating func resume(in process: String) {
         if let evaluator = standing?.evaluator, evaluator != process { standing?.deathCount += 1 }
         standing?.evaluator = nil
@@ -73,12 +74,14 @@ extension GroupState {
 
     /// Records the version of the group that is in force.
     ///
-    /// A new version is evaluated even if the previous version was stopped.
+    /// A new version is evaluated even if the previous version was suspended.
     ///
-    /// - Parameter latestSlot: The last evaluation time up to now. The time while a group was stopped is not caught up on.
+    /// - Parameter latestSlot: The last evaluation time up to now. A suspended group resumes after this time, without
+    ///   catching up on the evaluations that it has missed.
     mutating func take(_ version: GroupVersion, at now: Int64, latestSlot: Int64) {
         guard let old = standing else {
-            // Tenant deletions from before the group was known here do not affect it.
+            // Start no earlier than now, so that a deletion of the tenant from before the group was first seen does not
+            // suspend the group.
             standing = GroupStanding(version: version, since: max(now, version.storedAt ?? now))
             return
         }

@@ -4,7 +4,7 @@ internal import Traffic
 /// A rule that was removed from its group while it had active alerts.
 package struct DepartedRule: Sendable, Equatable, Codable {
     var state: RuleState
-    /// The last evaluation in its group.
+    /// The time of the rule's last evaluation in its former group.
     var lastSlot: Int64
 }
 
@@ -30,11 +30,12 @@ package struct GroupState: Sendable, Equatable, Codable {
     var departed: [DepartedRule] = []
     /// Whether the group may be evaluated; nil until it is in a ``GroupQueue``, and in states from earlier releases.
     var standing: GroupStanding?
-    /// The arrival progress of the tenant's samples; nil until a client has sent one.
+    /// How far the tenant's samples have arrived, and how much they lag; nil until a client has sent a sample.
     var arrival: SampleArrival?
     /// Why alerts of the tenant do not reach a receiver; nil if they do, or if the group has no alerts.
     package internal(set) var deliveryError: String?
-    /// The older counts of the group's objective; they are not stored, but counted again.
+    /// The earlier event counts of the group's objective, which are not saved in the store and are recounted when
+    /// missing.
     var past: ObjectivePast?
 
     private enum CodingKeys: String, CodingKey {

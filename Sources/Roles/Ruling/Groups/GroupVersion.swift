@@ -2,9 +2,10 @@ internal import CHashing
 internal import MetricsModel
 internal import Traffic
 
-/// Tells whether a group has changed, also after a restart and in another process.
+/// Identifies a version of a group's definition, so that changes are detected even after a restart or in another
+/// process.
 struct GroupVersion: Sendable, Equatable, Codable {
-    /// A hash of all its fields and rules.
+    /// A hash of all fields and rules of the group.
     let digest: String
     /// When the group was written to the store, by the store's clock; nil for a group from a file.
     let storedAt: Int64?

@@ -8,7 +8,7 @@ struct LagHistory: Sendable {
     /// How many gaps between samples are remembered.
     private static let length = 32
 
-    /// The largest lag of each gap that has ended, the oldest first.
+    /// For each past gap between two arrivals of samples, the largest lag that was observed in it; oldest first.
     private var peaks: [Int64] = []
     private var current: (newest: Int64, peak: Int64, isLate: Bool)?
 

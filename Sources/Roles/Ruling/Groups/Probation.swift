@@ -7,7 +7,7 @@ internal import ClusterInterface
 ///
 /// Times are milliseconds since the Unix epoch.
 struct Probation: Sendable {
-    /// The maximum time for which one evaluation blocks others.
+    /// The maximum time in milliseconds for which one evaluation blocks others.
     static let maximumWait: Int64 = 30_000
 
     private var running: [RuleGroupKey: (since: Int64, isSuspect: Bool)] = [:]

@@ -8,15 +8,16 @@ package struct RuleState: Sendable, Equatable, Codable {
         case failed = "err"
     }
 
-    /// Together with ``name`` and ``labels`` this tells which rule the state belongs to.
+    /// The kind of the rule, which together with ``name`` and ``labels`` identifies the rule that the state belongs to.
     var kind: Rule.Kind
     var name: String
     var labels: TextMap
-    /// Tells rules with the same name and labels apart; nil in the states of earlier releases.
+    /// A hash of the expression and `for`, to distinguish rules with the same name and labels; nil in states of earlier
+    /// releases.
     var digest: String?
 
     package internal(set) var health = Health.unknown
-    /// Empty unless the last evaluation failed.
+    /// The error message of the last evaluation; empty if it did not fail.
     package internal(set) var lastError = ""
     /// Why the last result may mislead, although the evaluation has succeeded.
     package internal(set) var warning: String?
@@ -37,9 +38,10 @@ package struct RuleState: Sendable, Equatable, Codable {
     var written: [Labels] = []
     /// The first evaluation time that a recording rule has left out, and has to catch up on.
     var waitingSince: Int64?
-    /// The query time from which the next evaluation searches for recordings that an outage has stopped.
+    /// The query time from which the next evaluation searches for recorded series that an outage has interrupted.
     ///
-    /// It is the time of the last result before the outage, and does not advance while the rule fails or is held.
+    /// It is the time of the last result before the outage. It does not advance while the rule fails or waits for
+    /// missing samples.
     var gapSearchStart: Int64?
     /// Whether the last evaluation failed with a transient error.
     var wasUnavailable: Bool?

@@ -15,9 +15,10 @@ package struct RulingSettings: Sendable {
     /// Labels that the alerts of a tenant get unless they have them; templates see them too.
     package var externalLabels: @Sendable (TenantID) -> TextMap = { _ in [:] }
 
-    /// The name of a label with the tenant that all alerts get; if it is empty, see ``Alert/hasTenantLabel``.
+    /// The name of a label that every alert gets, with the tenant as its value; if it is empty, see
+    /// ``Alert/hasTenantLabel``.
     package var tenantLabel = ""
-    /// The IDs of the webhooks in the states of alerts.
+    /// The IDs of the configured webhooks, under which the states of alerts store delivery receipts.
     package var webhooks: [String] = []
 
     package init() {}

@@ -1,8 +1,9 @@
-/// The arrival progress of the samples of a group's tenant; times are milliseconds since the Unix epoch.
+/// Tracks how far the samples of a group's tenant have arrived; times are milliseconds since the Unix epoch.
 struct SampleArrival: Sendable, Equatable, Codable {
-    /// The timestamp of the newest sample of a client; stored, because ingesters forget it when they start.
+    /// The timestamp of the newest sample from a client, which is saved in the store because ingesters forget it on a
+    /// restart.
     var newest: Int64
-    /// How much older than the evaluation time that sample was at the last evaluation, in milliseconds.
+    /// How far ``newest`` was behind the evaluation time at the last evaluation, in milliseconds.
     var lag = Int64.max
     /// The lag that the senders often reach, in milliseconds; nil until ``LagHistory`` has learned it.
     var usualLag: Int64?

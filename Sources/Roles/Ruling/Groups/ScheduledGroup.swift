@@ -2,7 +2,8 @@
 ///
 /// Times are milliseconds since the Unix epoch.
 struct ScheduledGroup: Sendable {
-    /// How long rules that cannot read or write hold up their group; then the other rules continue without them.
+    /// How many milliseconds rules that cannot read or write may hold up their group, before the other rules continue
+    /// without them.
     static let patience: Int64 = 20_000
 
     var group: RuleGroup
@@ -18,9 +19,9 @@ struct ScheduledGroup: Sendable {
     var unfinishedCount: Int?
     /// Whether the cluster did not answer in the last evaluation.
     var isPostponed = false
-    /// Whether a rule may have had alerts in another group, which are looked for before the next evaluation.
+    /// Whether a new rule may have had alerts in another group, so that these are looked up before the next evaluation.
     var awaitsAlerts = false
-    /// Whether this process has completed an evaluation of this version.
+    /// Whether this process has completed an evaluation of the group's current definition.
     var isProven = false
     /// Whether the store has an older state.
     var isUnsaved = false
@@ -31,7 +32,8 @@ struct ScheduledGroup: Sendable {
     /// The wait for delayed samples; nil unless the evaluations were interrupted or samples are late.
     var backlog: BacklogWait?
     var lags = LagHistory()
-    /// Whether the ingesters knew a sample of the tenant's senders when the group was last due.
+    /// Whether, when the group was last due, the ingesters had received a sample from the tenant's clients since their
+    /// start.
     var hadSentSamples = false
     var reminder = AlertReminder()
     /// The receipts that arrived during an evaluation, which works on a copy of the state.
@@ -46,7 +48,8 @@ struct ScheduledGroup: Sendable {
         awaitsAlerts = state.rules.contains(where: \.mayHaveEarlierAlerts)
     }
 
-    /// Switches to a new schedule, skipping its evaluation times before the next one of the old schedule.
+    /// Switches to a new schedule, skipping those of its evaluation times that come before the old schedule's next
+    /// evaluation.
     mutating func reschedule(_ new: EvaluationSchedule, at now: Int64) {
         defer { schedule = new }
         guard new != schedule, let last = state.lastSlot else { return }

@@ -4,8 +4,9 @@ internal import PromQL
 internal import Synchronization
 internal import Traffic
 
-/// Counts the events of a service level objective once per evaluation of its group, and supplies the results of rules
-/// that read only its series.
+/// Counts the events of a service level objective once per evaluation of its group.
+///
+/// From these counts it supplies, without a query, the results of the rules that read only the objective's series.
 final class ObjectiveEvaluation: Sendable {
     private let rules: ObjectiveRules
     private let namespace: String
@@ -14,7 +15,8 @@ final class ObjectiveEvaluation: Sendable {
     private let known: ObjectivePast?
     /// The counts by evaluation time; a rule also asks for an earlier time if samples seem to be missing.
     private let samples = Mutex<[Int64: Result<ObjectiveSample, any Error>]>([:])
-    /// The time for which the series of both recording rules are stored.
+    /// The evaluation time for which the series of both recording rules (burn rates and error budgets) were already
+    /// written.
     private let writtenAt = Mutex<Int64?>(nil)
 
     init(

@@ -37,7 +37,8 @@ enum ObjectiveForm {
 extension YAMLNode {
     typealias Pairs = [(String, YAMLNode?)]
 
-    /// A mapping without the values that are nil or null; of equal keys the last one counts.
+    /// Creates a mapping, leaving out values that are nil or null; if a key occurs more than once, the last such value
+    /// is used.
     init(_ pairs: Pairs, at origin: YAMLNode) {
         var seen: Set<ByteString> = []
         let entries = pairs.reversed().compactMap { name, value -> Entry? in

@@ -12,7 +12,8 @@ final class ObjectiveRules: Sendable {
 
         /// The series of one metric of the objective.
         case series(String)
-        /// The budgets whose burn rate exceeds the factor in both windows of any pair.
+        /// The error budgets whose burn rate exceeds the factor in both the short and the long window of any of these
+        /// pairs.
         case burning([Windows])
         /// The result of `absent()` on the counters of total events.
         case absent
@@ -42,7 +43,7 @@ final class ObjectiveRules: Sendable {
     /// The shortcuts, by the text of their expression.
     let shortcuts: [ByteString: Shortcut]
 
-    /// - Parameter shortcuts: One for each rule, or nil if the rule was not generated.
+    /// - Parameter shortcuts: The shortcut of each rule, with nil for a rule that was not generated from the objective.
     init(_ objective: Objective, rules: [Rule], shortcuts: [Shortcut?]) {
         self.objective = objective
         self.shortcuts = zip(rules, shortcuts).reduce(into: [:]) { all, pair in

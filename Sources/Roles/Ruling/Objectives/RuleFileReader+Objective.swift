@@ -86,7 +86,7 @@ extension RuleFileReader {
         return length
     }
 
-    /// Warns if the objective or one of its alerts overwrites a label that tells its budgets apart.
+    /// Warns if the objective or one of its alerts overwrites a label that distinguishes the objective's error budgets.
     private mutating func warnOfReplacedLabels(
         in objective: Objective,
         _ rules: [ObjectiveRule],
@@ -128,7 +128,8 @@ extension RuleFileReader {
         func query(_ name: ByteString) throws -> Expression {
             try Indicator.query(value(name), by: grouping, over: length, features: features)
         }
-        // The result of a query may be a rate or a count, so it cannot be compared with the events of a selector.
+        // Queries (recognised by `.window`) and selectors cannot be mixed. A query may return a rate or a count, so its
+        // result cannot be compared with the events that a selector counts.
         if Set(["total", "good", "bad"].compactMap { node.value($0)?.text?.contains(".window") })
             .count > 1
         {

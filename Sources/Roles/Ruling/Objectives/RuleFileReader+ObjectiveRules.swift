@@ -3,7 +3,7 @@ internal import PromQL
 internal import Traffic
 internal import YAMLCoding
 
-/// An alert fires if the burn rate is above a factor in both of two windows.
+/// A short and a long window with a factor; an alert fires if the burn rate exceeds the factor in both windows.
 struct BurnWindows {
     let long: String
     let short: String

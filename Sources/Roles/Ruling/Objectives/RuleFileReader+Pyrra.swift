@@ -192,7 +192,8 @@ extension RuleFileReader {
                 labels
             )
         }
-        // As in Pyrra, an absence alert waits as long as a total outage would take to raise the first burn rate alert.
+        // As in Pyrra, an absence alert stays pending for as long as a total outage would take to raise the first burn
+        // rate alert.
         let (first, allowed) = (
             Self.pyrraAlerts[0], 1 - (Double(spec["target"]?.text ?? "") ?? 100) / 100
         )

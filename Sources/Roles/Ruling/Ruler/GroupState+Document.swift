@@ -33,8 +33,8 @@ extension RuleStore {
     /// The stored states of groups; states that cannot be decoded are logged and omitted.
     ///
     /// - Parameters:
-    ///   - tenant: nil for the groups of all tenants.
-    ///   - isWanted: Says which groups are read.
+    ///   - tenant: The tenant whose groups are read; nil for all tenants.
+    ///   - isWanted: Returns whether the state of a group is to be included.
     func groupStates(
         of tenant: TenantID?,
         logger: Logger,

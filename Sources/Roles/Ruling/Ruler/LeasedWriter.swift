@@ -1,9 +1,9 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Writes results of rules as long as this process may evaluate them.
+/// Writes the results of rules only while this process has the right to evaluate their group.
 struct LeasedWriter: SampleWriter {
-    /// Another process may evaluate the group now.
+    /// The error for a write after the lease has run out, when another process may be evaluating the group.
     struct Expired: Error, CustomStringConvertible {
         var description: String { "the right to evaluate the group could not be renewed in time" }
     }

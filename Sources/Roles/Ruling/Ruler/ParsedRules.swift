@@ -35,7 +35,7 @@ final class ParsedRules: Sendable {
 
     /// Begins to parse rows; an empty document removes its group.
     ///
-    /// - Parameter isFirstRead: Whether the rows were stored before this process knew any groups.
+    /// - Parameter isFirstRead: Whether the rows come from this process's first read of the stored groups.
     func add(_ rows: [RuleGroupRow], isFirstRead: Bool) {
         state.withLock { state in
             for row in rows {

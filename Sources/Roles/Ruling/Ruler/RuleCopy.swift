@@ -10,7 +10,8 @@ struct RuleCopy: Codable {
     /// The number of stored groups for which there was no room.
     private(set) var omittedCount = 0
 
-    /// The maximum number of bytes for groups, and separately for states; the largest ones are left out.
+    /// The maximum total size in bytes of the groups, and separately of the states; beyond it, the largest are left
+    /// out.
     private static let maximumSize = 4 << 20
     private static let pageSize = 100
 

@@ -40,7 +40,7 @@ package final class RuleFolder: Sendable {
     private let path: String
     /// The tenant of files that are in no subfolder.
     private let tenant: TenantID
-    /// The time of a monotonic clock, in milliseconds.
+    /// Returns the time of a monotonic clock, in milliseconds.
     private let uptime: @Sendable () -> Int64
     private let logger: Logger
     private let refused = Gauge(
@@ -75,7 +75,7 @@ package final class RuleFolder: Sendable {
             state.polledAt = now
             let listing = RuleFolderListing(path)
             note(listing.unused, &state)
-            // A folder that cannot be read keeps its rules.
+            // If a folder cannot be read, keep the rules that were last read from it.
             var files = state.files.filter { listing.isUnreadable(folderOf: $0.key.string) }
             var isChanged = false
             for name in listing.files {

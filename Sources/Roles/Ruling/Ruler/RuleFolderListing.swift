@@ -6,7 +6,7 @@ struct RuleFolderListing {
     private(set) var files: [String] = []
     /// The folders that cannot be read; an empty path is the folder itself.
     private(set) var unreadable: [String] = []
-    /// Why entries are not read.
+    /// The entries that are not read as rule files, each with the reason.
     private(set) var unused: [ByteString: String] = [:]
 
     private let root: String

@@ -103,7 +103,9 @@ package final class RuleSources: Sendable {
         }
     }
 
-    /// Whether groups have changed since the last call; if so, it logs the stored groups that files hide.
+    /// Whether groups have changed since the last call.
+    ///
+    /// If so, it logs the stored groups that are ignored because a file has a group with the same namespace and name.
     func takeChange() -> Bool {
         let isProvided = builtIn.withLock { exchange(&$0.isChanged, with: false) }
         guard [isProvided, stored.takeChange(), folder?.takeChange()].contains(true) else {

@@ -15,7 +15,7 @@ extension Ruler {
     private static let recoveryTime: Int64 = 300_000
     /// After this time, a group that is catching up goes back into the queue, so that other groups get their turn.
     private static let turnSeconds = 2.0
-    /// The delay in milliseconds from which the rules of a group that is still catching up get a warning.
+    /// How many milliseconds a group that is catching up must be behind its schedule before its rules get a warning.
     private static let longDelay: Int64 = 30_000
     private static let delayWarning =
         "The group's evaluations are behind their schedule, so its results and alerts are late. If this lasts, give the tenant's slow groups longer intervals."
@@ -32,12 +32,13 @@ extension Ruler {
         claims.withLock { claims in for key in ended { claims[key] = nil } }
     }
 
-    /// Evaluates a group at the times that have passed since its last evaluation, as far as their samples have arrived.
+    /// Evaluates a group at each evaluation time that has passed since its last evaluation, as far as the samples have
+    /// arrived.
     ///
-    /// The times that do not fit into ``turnSeconds`` stay due.
+    /// The evaluations that do not fit into ``turnSeconds`` stay due.
     ///
-    /// While a group with ``DueGroup/isWatched`` is evaluated, its stored state has a mark, which the next process
-    /// finds after a crash.
+    /// If ``DueGroup/isWatched`` is set, the group's stored state is marked as being evaluated, so that the next
+    /// process can detect a crash.
     func evaluate(_ due: DueGroup, at now: Int64) async {
         defer { queue.withLock { $0.end(due.key) } }
         if due.missedCount > 0 { metrics.missed.increment(by: due.missedCount) }
@@ -147,7 +148,7 @@ extension Ruler {
         options.isCatchUp = slot != due.times.last
         options.isFallingBehind = due.isFallingBehind
         options.delay = (due.times.last ?? slot) - slot
-        // Without the store, another process may evaluate the group too.
+        // While the store is unavailable, another process may be evaluating the group too.
         options.mayBeRepeated =
             slot <= due.interruptedAt || conditions.isStoreAway || isBorrowed(due.partition)
         options.skipsUnavailable = due.skipsUnavailable
@@ -173,11 +174,12 @@ extension Ruler {
         let shown = queue.withLock {
             $0.postpone(due, because: "\(error)", hasIngesters: hasIngesters, at: now)
         }
-        // Save the state so that other processes can show the reason too.
+        // Save the state so that other processes can also show why the evaluation was postponed.
         if let shown, shown != state { _ = await save(shown, of: due.key, due.partition) }
     }
 
-    /// Removes the evaluation mark of a group, so that a graceful stop does not count as a crash.
+    /// Clears the mark in a group's stored state that says it is being evaluated, so that a graceful stop does not
+    /// count as a crash.
     private func leave(_ due: DueGroup, _ marked: GroupState) async {
         var state = marked
         state.endEvaluation(isComplete: false)

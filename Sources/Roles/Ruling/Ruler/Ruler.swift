@@ -42,7 +42,8 @@ package final class Ruler: Sendable {
     let logger: Logger
     let queue: Mutex<GroupQueue>
     let conditions = Mutex(Conditions())
-    /// The progress of each tenant's samples, and of its groups that other processes evaluate.
+    /// Briefly caches the timestamp of each tenant's newest sample; `storedSlots` does so for the last evaluation times
+    /// of its groups.
     let newestSent = TenantAnswers<Int64?>()
     let storedSlots = TenantAnswers<[RuleGroupKey: Int64]>()
     let distributorAnswers = TenantAnswers<Bool>()
@@ -134,15 +135,16 @@ package final class Ruler: Sendable {
     /// - Parameter isRestart: Whether this run has never reached the store; a process that is the only ruler then
     ///   starts all groups.
     func share(from states: () -> [RuleStateRow], isRestart: Bool, at now: Int64) async {
-        // Start no other partitions until the store is back: after a short outage, an old copy of a state would
-        // overwrite a newer stored state.
+        // Start only borrowed partitions until the store is back, unless this is the restart of the only ruler.
+        // Otherwise, after a short outage, an old copy of a state would overwrite a newer stored state.
         let new = newPartitions().filter { isBorrowed($0) || isRestart && leases == nil }
         if !new.isEmpty { await begin(new, with: states(), at: now) }
     }
 
     func isBorrowed(_ partition: HeldPartition) -> Bool { leases != nil && partition.lease == nil }
 
-    /// Gives up the partitions that this process no longer has, and returns those that it has not begun.
+    /// Gives up the partitions that this process no longer holds, and returns the held ones that it has not begun to
+    /// evaluate.
     private func newPartitions() -> Set<HeldPartition> {
         let current = leases?.partitions ?? HeldPartition.all
         return queue.withLock { queue in
@@ -175,7 +177,7 @@ package final class Ruler: Sendable {
         }
         for group in quarantined {
             reportQuarantine(of: group.key)
-            // Save the state so that other processes can show the reason too.
+            // Save the state so that other processes can also show why the group is quarantined.
             _ = await save(group.state, of: group.key, group.partition)
         }
     }
@@ -255,7 +257,7 @@ package final class Ruler: Sendable {
     enum SaveOutcome {
         case saved
         case failed
-        /// Another process has the group.
+        /// The state was not saved, because another process has taken over the group.
         case lost
     }
 

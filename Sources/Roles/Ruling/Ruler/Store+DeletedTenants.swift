@@ -5,7 +5,7 @@ extension DeletionStore {
     /// How far the clock of a process that accepts a deletion request may be behind that of the store, in milliseconds.
     private static var clockTolerance: Int64 { 3_600_000 }
 
-    /// Whether the deletion of the whole tenant was requested at a time or later.
+    /// Whether the deletion of the whole tenant was requested at or after `time`.
     func isDeleted(_ tenant: TenantID, since time: Int64) async throws -> Bool {
         // A tenant deletion's range ends at the time of its request, so older deletions need not be read.
         let range = TimeRange(start: time - Self.clockTolerance, end: .max)

@@ -14,7 +14,7 @@ package final class WorkerLeases: Sendable {
     private let store: any RuleStore
     /// The name that operators see as the holder of the leases.
     private let holder: String
-    /// The time of a monotonic clock, in milliseconds.
+    /// Returns the time of a monotonic clock, in milliseconds.
     private let clock: @Sendable () -> Int64
 
     /// - Parameter worker: Identifies this process among all that evaluate rules.

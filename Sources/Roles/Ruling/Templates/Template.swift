@@ -68,7 +68,7 @@ package struct TemplateContext: Sendable {
     /// The result of a query, which all expansions share.
     package struct Elements: Sendable {
         let all: [Element]
-        /// As ``TemplateValue/size``.
+        /// The approximate size in bytes of the printed result; see ``TemplateValue/size``.
         let size: Int
 
         package init(_ elements: [Element]) {

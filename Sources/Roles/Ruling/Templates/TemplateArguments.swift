@@ -7,9 +7,10 @@ struct TemplateArguments {
 
     private let values: [TemplateValue]
     private let depth: Int
-    /// As ``TemplateValue/size``.
+    /// The approximate size in bytes of the printed values; see ``TemplateValue/size``.
     ///
-    /// Values can be shared, so the size may double with each level; it saturates above all limits.
+    /// Values can be shared, so the size may double with each level of nesting. It is capped at a value above all
+    /// limits.
     let size: Int
 
     init(_ values: [TemplateValue]) throws(TemplateFault) {

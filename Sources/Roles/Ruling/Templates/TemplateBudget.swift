@@ -1,6 +1,7 @@
-/// Counts the work of one expansion, and ends it at a limit.
+/// Counts the work of one template expansion, and ends the expansion when a limit is reached.
 ///
-/// Steps count nodes and operands. Bytes count the work within a step, and are spent before that work is done.
+/// Each node or operand counts as one step. The work within a step is measured in bytes, which are charged before that
+/// work is done.
 final class TemplateBudget {
     /// The maximum number of nodes and operands that one expansion evaluates.
     static let maximumSteps = 100_000

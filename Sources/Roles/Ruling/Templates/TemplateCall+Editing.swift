@@ -33,7 +33,7 @@ extension TemplateCall {
         var result = String.UnicodeScalarView()
         for scalar in text.unicodeScalars {
             let mapped = mapping(scalar).unicodeScalars
-            // The first character of `i̇` is the counterpart of `İ`.
+            // `İ` (U+0130) is an exception: it lowercases to `i` plus a combining dot, and only the `i` is used.
             let hasCounterpart = mapped.count == 1 || scalar == "\u{130}"
             result.append(hasCounterpart ? mapped.first ?? scalar : scalar)
         }

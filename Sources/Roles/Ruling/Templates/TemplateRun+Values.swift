@@ -74,7 +74,7 @@ extension TemplateRun {
         return arguments
     }
 
-    /// `and` and `or` evaluate only as many arguments as they need.
+    /// Evaluates `and` or `or`, stopping at the first argument that decides the result.
     mutating func firstDeciding(
         _ function: TemplateFunction,
         _ operands: ArraySlice<TemplateOperand>,

@@ -132,7 +132,7 @@ extension TemplateValue {
 }
 
 extension Histogram {
-    /// An upper bound on the count of numbers that `printf` can show.
+    /// An upper bound on how many numbers `printf` can show for this histogram.
     var numberCount: Int {
         6 + 3 * (positive.counts.count + negative.counts.count) + customBounds.count
     }

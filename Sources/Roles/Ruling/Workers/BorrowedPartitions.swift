@@ -42,7 +42,7 @@ struct BorrowedPartitions: Sendable {
         mask |= orphans.reduce(Self.mask(of: share), &)
     }
 
-    /// Gives up partitions that have a lease.
+    /// Stops borrowing the given partitions, because they have a lease.
     mutating func remove(_ numbers: some Sequence<Int>) { mask &= ~Self.mask(of: numbers) }
 
     func contains(_ partition: HeldPartition) -> Bool {

@@ -4,9 +4,10 @@ internal import MetricsModel
 
 /// A partition of the rule groups that this process evaluates, with its lease.
 package struct HeldPartition: Sendable, Hashable {
-    /// From 0 to ``count`` - 1.
+    /// The number of the partition, from 0 to ``count`` - 1.
     package let number: Int
-    /// The lease for evaluating its groups; nil if there is only one process, or if the partition is borrowed.
+    /// The lease for evaluating the partition's groups; nil if there is only one process, or if the partition is
+    /// borrowed.
     package let lease: Lease?
 
     /// The number of partitions, far more than there are processes, so that each gets about the same share.

@@ -6,9 +6,9 @@ package import ClusterInterface
 /// partitions. No worker keeps more than an equal share of the partitions, and a worker with fewer acquires free ones.
 /// Partitions are free at the start, after a worker has died, and after they were released for a new worker.
 ///
-/// While the store is unavailable, no partition can be acquired, so a worker continues with its own. It cannot tell an
-/// outage from losing only its own connection. In that case two workers evaluate the same groups, which is better than
-/// none.
+/// While the store is unavailable, no partition can be acquired, so a worker continues with the partitions that it has.
+/// A worker cannot tell whether the store is down or only its own connection is lost. If only its connection is lost,
+/// two workers evaluate the same groups, which is better than none evaluating them.
 ///
 /// Times are milliseconds of a monotonic clock.
 package struct WorkerShare: Sendable {
@@ -34,7 +34,9 @@ package struct WorkerShare: Sendable {
     /// How long before a lease expires the worker stops writing, so that writes in flight arrive in time.
     static let margin: Int64 = 5000
 
-    /// How long a worker continues after a failed renewal; longer than the next renewal takes to fail.
+    /// How many milliseconds a worker keeps using its leases after repeated failed renewals.
+    ///
+    /// This is longer than the next renewal takes to fail, so the worker continues throughout an outage of the store.
     private static let outageStep: Int64 = 60_000
 
     private static let workers = RuleLeases.prefix + "workers/"
@@ -77,7 +79,7 @@ package struct WorkerShare: Sendable {
     ///
     /// - Parameters:
     ///   - all: The leases of all workers.
-    ///   - asked: When the store was asked.
+    ///   - asked: The time at which the renewal was requested.
     ///   - borrowed: The partitions that this worker has evaluated without a lease; it acquires them at once, to store
     ///     their states.
     package mutating func renewed(_ all: [Lease], asked: Int64, borrowed: [Int] = []) -> [Effect] {
@@ -113,8 +115,8 @@ package struct WorkerShare: Sendable {
     /// Records that a renewal has failed.
     package mutating func failed(at now: Int64) {
         failureCount += 1
-        // A single failure extends no lease: it may come from a pause of this process, during which others have taken
-        // over.
+        // Do not extend the leases after a single failure. It may come from a pause of this process, during which other
+        // workers have taken over its partitions.
         guard failureCount > 1 else { return }
         for name in holdings.keys {
             holdings[name]?.end = now + Self.outageStep

@@ -40,7 +40,7 @@ package final class AlertReceiver: AlertSink {
     /// - Parameters:
     ///   - webhook: One of ``RulingSettings/webhooks``; nil for an Alertmanager.
     ///   - former: A removed receiver whose queued alerts this one takes over.
-    ///   - logger: Names the receiver.
+    ///   - logger: A logger that identifies the receiver in its messages.
     package init(
         webhook: String? = nil,
         replacing former: AlertReceiver? = nil,

@@ -2,7 +2,8 @@ internal import CoreMetrics
 internal import Synchronization
 internal import Telemetry
 
-/// The metrics of the receivers with one label: the Alertmanagers behind a URL, or the webhooks of a server.
+/// The metrics of the receivers that share a metric label: the Alertmanagers behind one URL, or the webhooks of one
+/// server.
 package final class DeliveryMetrics: Sendable {
     let sent: Counter
     let failures: Counter
@@ -60,7 +61,8 @@ package final class DeliveryMetrics: Sendable {
         droppedAt.record(Double(now) / 1000)
     }
 
-    /// - Parameter state: nil if the receiver is gone.
+    /// - Parameter state: The receiver's number of waiting alerts and the time since which it has been failing; nil if
+    ///   it was removed.
     func note(_ receiver: AnyObject, _ state: (waiting: Int, failingSince: Int64?)?) {
         let key = ObjectIdentifier(receiver)
         receivers.withLock { receivers in

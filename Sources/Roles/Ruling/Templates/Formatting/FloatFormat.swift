@@ -13,7 +13,7 @@ enum FloatFormat {
         return value.isInfinite ? (value < 0 ? "-Inf" : "+Inf") : nil
     }
 
-    /// - Parameter format: One directive for a float.
+    /// - Parameter format: A `printf` format string with exactly one directive, which must be for a float.
     static func formatted(_ format: String, _ value: Double) -> String {
         let size = withVaList([value]) { vsnprintf(nil, 0, format, $0) }
         guard size > 0 else { return "" }

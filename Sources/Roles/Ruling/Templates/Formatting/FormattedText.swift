@@ -215,7 +215,7 @@ struct FormattedText {
         return padded(signed(text, directive), directive)
     }
 
-    /// The exact value: mantissa and power of 2.
+    /// Formats the exact value as a mantissa and a power of 2, like Go's `%b`.
     private static func binary(_ value: Double) -> String {
         let mantissa = value.significandBitPattern | (value.isNormal ? 1 << 52 : 0)
         let exponent = Int(max(value.exponentBitPattern, 1)) - 1075

@@ -11,7 +11,9 @@ enum TimeLayout {
         "Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday",
     ]
 
-    /// The budget cost of one byte of a layout, in bytes; each position is compared with all entries of `parts`.
+    /// The number of bytes that each byte of a layout costs in the template's budget.
+    ///
+    /// It is more than 1 because each position is compared with all entries of `parts`.
     static let costOfByte = 8
 
     /// Formats a time like `2015-06-23 13:19:44.128 +0000 UTC`, without trailing zeros in the fraction.

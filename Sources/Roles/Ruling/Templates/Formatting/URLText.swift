@@ -1,6 +1,6 @@
 /// Links to the page of a query.
 enum URLText {
-    /// The path of a link, without scheme and host.
+    /// The path and query string of a link to the page that shows an expression, without scheme and host.
     static func graph(_ expression: String, asTable: Bool) -> String {
         "/graph?g0.expr=" + EscapedText.query(expression) + "&g0.tab=" + (asTable ? "1" : "0")
     }

@@ -215,7 +215,7 @@ struct TemplateLexer {
 
     // MARK: Bytes
 
-    /// The text up to the current position.
+    /// The name or number from `start` up to the current position.
     private func word(from start: Int) throws(TemplateError) -> String {
         guard position - start <= Self.maximumWordSize else {
             throw fault("a name or number is longer than \(Self.maximumWordSize) bytes")

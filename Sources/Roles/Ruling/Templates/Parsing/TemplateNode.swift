@@ -39,7 +39,7 @@ indirect enum TemplateOperand: Sendable {
     case variable(String)
     case function(TemplateFunction)
     case parentheses(TemplatePipeline)
-    /// `.Labels.job` of an operand.
+    /// A chain of field accesses on an operand, such as `.Labels.job`.
     case fields(TemplateOperand, [String])
 }
 

@@ -67,7 +67,7 @@ struct TemplateParser {
         }
     }
 
-    /// Parses the rest of an action and what belongs to it.
+    /// Parses the rest of an action, including its body up to `end` if it has one.
     private mutating func parseAction(isTop: Bool) throws(TemplateError) -> TemplateNode? {
         guard case .word(let word) = peek, Self.keywords.contains(word) else {
             return .output(try parsePipeline("command"))
