@@ -63,8 +63,8 @@ final class HeadTable: Sendable {
         head(of: tenant, limit: .max) { .min }
     }
 
-    /// - Parameter begin: Returns the initial `storedThrough` of a new head, a time before which it has accepted no
-    ///   samples.
+    /// - Parameter begin: Returns the initial `storedThrough` of a new head. The head must not have accepted any
+    ///   samples before that time.
     private func head(of tenant: TenantID, limit: Int, begin: () -> Int64) -> TenantHead? {
         state.withLock { state in
             if let head = state.heads[tenant] { return head }
@@ -83,7 +83,7 @@ final class HeadTable: Sendable {
         }
     }
 
-    /// Removes a head that has no series.
+    /// Removes a head if it holds no data.
     ///
     /// A write that still holds a reference to the removed head will ask the table for a new head.
     ///

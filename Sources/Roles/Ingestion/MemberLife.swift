@@ -27,8 +27,8 @@ public enum MemberLife: Sendable, Equatable {
 
     /// Whether the ingester accepts reads.
     ///
-    /// It does not during the replay, when a response would lack samples and it is not known yet which log segments are
-    /// needed.
+    /// This is false during the replay, because the heads are incomplete and a response would lack samples. Flushes and
+    /// log trimming also check this property, because incomplete heads cannot tell which log segments they still need.
     public var takesReads: Bool { self != .starting && self != .replaying }
 
     public var name: String {

@@ -52,9 +52,8 @@ extension Distributor {
     /// Validates the label bytes that the decoder hashed without parsing them, skipping series that are in
     /// ``KnownSeries``.
     ///
-    /// - Returns: The ``KnownSeries`` entry of each row, in which case the rows' fingerprints are in
-    ///   `preparation.columns`. The result is empty if the caller still has to compute the fingerprints and look them
-    ///   up.
+    /// - Returns: The ``KnownSeries`` entry of each row, or an empty array if the caller still has to compute the
+    ///   fingerprints and look them up. If the array is not empty, the rows' fingerprints are in `preparation.columns`.
     private func confirmLabels(
         of scratch: WriteScratch,
         _ preparation: inout WritePreparation
@@ -140,7 +139,7 @@ extension Distributor {
         return .rateLimited(refusal)
     }
 
-    /// Finds the HA replica that sent the request, and removes the replica label if it is the elected one.
+    /// Finds the HA replica that sent the request, and removes the replica label if that replica is the elected one.
     private func admit(
         _ request: ReceivedRequest,
         by admission: Admission,

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Relabelling: happens before all checks, and once for each series.
+/// Applies the tenant's relabelling rules, once for each series and before its labels are checked.
 extension WritePreparation {
     /// The result of relabelling for a row.
     enum RowFate: UInt8, Sendable {

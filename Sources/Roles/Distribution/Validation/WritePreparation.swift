@@ -19,9 +19,9 @@ struct WritePreparation {
     var exemplarRefusals = RefusalTally()
     /// Metadata entries that are not stored.
     var metadataRefusals = RefusalTally()
-    /// Number of the first histogram of the next row.
+    /// The index of the next row's first histogram in the decoded request.
     private(set) var nextHistogram = 0
-    /// Number of the first exemplar of the next row.
+    /// The index of the next row's first exemplar in the decoded request.
     var nextExemplar = 0
     /// Whether the request has exemplars that are stored; set by ``noteExemplars(of:)``.
     var takesExemplars = false
@@ -134,7 +134,10 @@ struct WritePreparation {
         columns.startTimestamps.emptyIfUnknown()
     }
 
-    /// Takes all rows at once if all series are known and all timestamps are accepted, which is the usual case.
+    /// Moves all rows into the columns at once, and returns false if they have to be checked one by one.
+    ///
+    /// This fast path covers the usual case: all series are in ``KnownSeries``, and all samples are floats with
+    /// accepted timestamps.
     private mutating func takeAll(of scratch: WriteScratch, masks: [UInt64]) -> Bool {
         let rows = scratch.series.rows
         let timestamps = scratch.series.timestamps

@@ -3,7 +3,7 @@ internal import HeadStorage
 internal import MetricsModel
 internal import WriteAheadLog
 
-/// Removes series, exemplars and metadata from memory, and logs it, so that a replay removes the same.
+/// Removes series, exemplars and metadata from memory, and logs each removal so that a replay repeats it.
 extension Ingester {
     /// Removes series that have no samples in memory, and frees their memory.
     ///
@@ -60,7 +60,7 @@ extension Ingester {
         from state: inout TenantHead.State
     ) {
         state.apply(removal)
-        // Skip the record if the log has failed: it accepts nothing, and is deleted before the next write.
+        // Skip the record if the log has failed: a failed log accepts nothing, and is deleted before the next write.
         guard log.failureReason == nil, !state.isForgotten else { return }
         _ = journal.append(LogRecordEncoder.removal(removal, tenant: tenant))
     }

@@ -5,7 +5,9 @@
 struct ArrivalTimes {
     /// All samples that were received before this time belong to cuts.
     private(set) var cutThrough = Int64.min
-    /// For each window end, the last time at which all uncut samples were before that end; in ascending order.
+    /// For each window end, the last time at which all uncut samples had timestamps before that end.
+    ///
+    /// The entries are in ascending order.
     private var looks: [(windowEnd: Int64, at: Int64)] = []
 
     /// - Parameter windowEnd: An upper bound on the timestamps of all uncut samples; nil if there are none.

@@ -133,8 +133,9 @@ final class CutPublisher: Sendable {
         do {
             try await store.publish(block)
         } catch StoreError.deleted(_, let newest) where block.deletionsSeen == nil {
-            // Mark the block as having seen the deletions. This ingester flushed all samples that they apply to before
-            // they were processed, so the block has only samples that were written afterwards.
+            // Mark the block so that the processed deletions are not applied to it. This ingester flushed all affected
+            // samples before those deletions were processed, so the block has only samples that were written
+            // afterwards.
             block.deletionsSeen = newest
             try await store.publish(block)
         }

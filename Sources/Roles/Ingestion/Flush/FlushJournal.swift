@@ -132,7 +132,7 @@ struct FlushJournal {
         entries[firstWithoutReceipt...].filter { $0.term != term }
     }
 
-    /// Records that the database has the given blocks in `term`, and forgets those among them that are in `lost`.
+    /// Records that the blocks in `numbers` were checked in `term`, and forgets the blocks in `lost`.
     mutating func noteFound(_ numbers: Set<UInt64>, lost: Set<UInt64>, in term: String) {
         for index in entries.indices where numbers.contains(entries[index].number) {
             if lost.contains(entries[index].number) { dropBytes(at: index) }

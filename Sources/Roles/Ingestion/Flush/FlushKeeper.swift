@@ -39,7 +39,8 @@ public final class FlushKeeper: BlockStore {
         var deletionsSeen: Int64 = 0
         /// The database term in which this process last completed ``FlushKeeper/check()``.
         var checkedTerm: String?
-        /// What the checks have done since the last successful one, which the next successful check returns.
+        /// The work that checks have done since the last successful check; the next successful check returns this
+        /// report.
         var report = Report()
     }
 
@@ -71,8 +72,8 @@ public final class FlushKeeper: BlockStore {
 
     /// The maximum number of blocks in one request to the catalog.
     private static let pageSize = 1000
-    /// While lost blocks are stored again, other processes are told after this many blocks that the recovery is still
-    /// running.
+    /// The number of lost blocks to store again between two notices that tell other processes that the recovery is
+    /// still running.
     private static let blocksPerNotice = 8
     /// The overlap in milliseconds between successive reads of deletion requests, which may be committed late.
     private static let deletionOverlap: Int64 = 60_000
@@ -219,8 +220,8 @@ public final class FlushKeeper: BlockStore {
 
     /// Records that this ingester has checked the term, so that queries stop waiting for it.
     ///
-    /// After a complete recovery of lost commits, this is postponed while the queriers' copy of the ring may still lack
-    /// this ingester.
+    /// If the database had lost commits and the check is complete, nothing is recorded as long as the queriers' copy of
+    /// the ring may still lack this ingester.
     private func endWait(
         in term: String,
         isComplete: Bool,

@@ -24,7 +24,8 @@ struct FlushSchedule {
 
     /// The delay of a tenant's flushes, from 0 up to `spread`.
     ///
-    /// It is the same on every ingester, because a replica compares its samples with those that another one has stored.
+    /// The delay is the same on every ingester, because a replica compares its samples with the blocks that the other
+    /// replicas have stored shortly before.
     static func offset(of tenant: TenantID, within spread: Int64) -> Int64 {
         guard spread > 0 else { return 0 }
         let none = UnsafeRawBufferPointer(start: nil, count: 0)

@@ -103,7 +103,8 @@ struct Flusher: Sendable {
                     if failuresInARow >= Self.patience { break }
                 }
             }
-            // Do not trim during the replay, when it is not known yet which log segments are needed.
+            // Do not trim during the replay. The heads are incomplete, so they cannot tell which log segments they
+            // still need.
             if journal.life.takesReads { await trimmer.trim() }
             if report.blocks > 0 {
                 within(report.span) { metrics.countFlush(lasting: ContinuousClock.now - began) }

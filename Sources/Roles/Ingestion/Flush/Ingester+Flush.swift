@@ -21,7 +21,8 @@ extension Ingester {
         return await flusher.flush(nil, isUrgent: true) { _, _ in .max }
     }
 
-    /// How many milliseconds ago the oldest sample arrived that may not be in a block yet; nil if that is not known.
+    /// The age in milliseconds of the oldest sample that may not be in a block yet, measured from its arrival; nil if
+    /// the age is not known.
     public var unstoredAge: Int64? {
         guard life.takesReads else { return nil }
         // Read the time before listing the heads, so that a head created later has no older samples.

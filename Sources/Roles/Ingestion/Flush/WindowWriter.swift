@@ -24,8 +24,9 @@ struct WindowWriter {
     private let pending: PendingExemplars
     private let metadata: [MetricMetadata]
     private var builder: BlockBuilder
-    /// For each series with exemplars, the time range around its written samples from which exemplars were put into
-    /// blocks.
+    /// For each series with exemplars, the time range whose exemplars were put into blocks.
+    ///
+    /// The range covers the written samples of the series, plus a margin.
     private(set) var storedExemplars: [Fingerprint: ClosedRange<Int64>] = [:]
 
     /// - Parameters:

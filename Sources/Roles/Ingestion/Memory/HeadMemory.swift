@@ -20,7 +20,7 @@ final class HeadMemory: Sendable {
     ///
     /// - Returns: Whether the estimate has reached `step`, so that the head should be measured afterwards.
     func charge(_ batch: WriteBatch, step: Int) -> Bool {
-        // Keys are sent only for series that may be new.
+        // A batch has series keys only if some of its series may be new.
         let series = batch.keys.isEmpty ? 0 : batch.keys.count + 256 * batch.rowCount
         let size =
             series + 4 * batch.timestamps.count + batch.histograms.memorySize()

@@ -19,8 +19,8 @@ struct HeadRead: Sendable {
     static let seriesPerSlice = 512
     /// The approximate number of bytes that a slice copies before they are charged.
     static let sliceSize = 1 << 20
-    /// The number of series that justifies another task, chosen so that copying three hours of their chunks takes a
-    /// millisecond.
+    /// The number of series that justifies another task, chosen so that copying their chunks in the time range takes
+    /// about a millisecond.
     private static func seriesPerTask(in range: TimeRange) -> Int {
         let hours = Double(range.end) / 3_600_000 - Double(range.start) / 3_600_000
         return Int(256 * 3 / min(max(hours, 3), 48))

@@ -4,7 +4,7 @@ internal import HeadStorage
 internal import MetricsModel
 internal import Telemetry
 
-/// The one call by which queriers read samples.
+/// Implements the single call through which queriers read samples.
 extension Ingester {
     private typealias Take = @Sendable (ReplicaPiece) async throws -> Void
 
@@ -79,8 +79,9 @@ extension Ingester {
         }
     }
 
-    /// The timestamp of the newest sample of each series, and its group by `labels`; nil if the series cannot be
-    /// counted from these.
+    /// For each series, the timestamp of its newest sample and the group that its values of `labels` put it in.
+    ///
+    /// The result is nil if this information is not enough to count the series.
     private func newestSamples(
         _ request: SelectRequest,
         by labels: [String]
@@ -106,7 +107,7 @@ extension Head {
         var newest = NewestSamples()
         var groups: [SeriesGroup.Values] = []
         var numbers: [SeriesGroup.Values: UInt32] = [:]
-        // Neighbours usually belong to the same group.
+        // Consecutive series usually belong to the same group.
         var last: (values: SeriesGroup.Values?, number: UInt32) = (nil, NewestSamples.stale)
         let isPlain = visitNewest(&search, limit: limit, by: names) { fingerprint, time, values in
             if let values, values != last.values {

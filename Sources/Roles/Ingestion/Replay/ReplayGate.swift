@@ -3,9 +3,9 @@ internal import Synchronization
 
 /// Directs writes while the old log is being replayed.
 ///
-/// The heads are not complete during the replay. So new samples go into temporary heads, and into the log as usual.
-/// After the old segments, the new ones are read in rounds that get shorter; during the last round, writes wait. The
-/// heads then have all samples, and the temporary ones are dropped.
+/// The permanent heads are not complete during the replay. So new samples go into temporary heads, and into the log as
+/// usual. After the old segments, the new segments are read in rounds that get shorter; during the last round, writes
+/// wait. The permanent heads then have all samples, and the temporary heads are dropped.
 final class ReplayGate: Sendable {
     private enum Phase {
         /// No replay: writes go to the permanent heads.
