@@ -7,9 +7,9 @@ extension Head {
 
     /// Appends an in-order sample to the open chunk, unless the start timestamp seems to change with every sample.
     ///
-    /// That is typical of series with delta temporality.
+    /// A start timestamp that changes with every sample is typical of series with delta temporality.
     ///
-    /// - Returns: Whether it was appended.
+    /// - Returns: Whether the sample was appended.
     mutating func appendToOpenChunk(
         _ timestamp: Int64,
         _ value: Double,

@@ -33,7 +33,7 @@ public struct Head: ~Copyable, Sendable {
     var windows = WindowSegments()
     /// The pending cuts, oldest first.
     var cuts: [HeadCut] = []
-    /// The next series that the newest cut has to visit; nil once it has visited all.
+    /// The number of the next series that the newest cut has to visit; nil once the cut has visited all series.
     var unvisited: UInt32?
     /// The value that the record flag `cutParity` has in every series that the newest cut has already visited.
     var cutParity = false
@@ -55,7 +55,7 @@ public struct Head: ~Copyable, Sendable {
     /// The value has no meaning.
     private let pin = Atomic<UInt8>(0)
 
-    /// - Precondition: a window lasts at least 1 ms, a chunk has at least 1 and at most 65,535 samples.
+    /// - Precondition: In `settings`, a window lasts at least 1 ms, and `samplesPerChunk` is between 1 and 65,535.
     public init(settings: HeadSettings) {
         precondition(settings.windowDuration > 0, "a window of \(settings.windowDuration) ms")
         precondition(

@@ -17,8 +17,8 @@ public struct HeadSettings: Sendable, Equatable {
     /// times.
     ///
     /// The first chunk is shortened by `0..<firstChunkSpread` samples, depending on the `instance` label, but is never
-    /// empty. Most series begin at the same time, and would otherwise all close their chunks at once. Series of one
-    /// scrape target still close their chunks together, because chunks with the same timestamps are faster to read.
+    /// empty. Most series begin at the same time, and would otherwise all close their chunks at once. The series of one
+    /// scrape target deliberately get the same limit, because chunks with the same timestamps are faster to read.
     public var firstChunkSpread = 90
 
     public init() {}

@@ -15,8 +15,8 @@ extension Head {
     ///   - limit: How many candidates to look at.
     ///   - names: The labels to group by, as returned by ``nameNumbers(_:)``; at most
     ///     ``SeriesGroup/maximumLabelCount``.
-    /// - Returns: The groups, in which the same label values may appear several times; nil if the newest sample of any
-    ///   series may be a histogram.
+    /// - Returns: The groups; several of them may have the same label values. The result is nil if the newest sample of
+    ///   any series may be a histogram.
     public func groups(
         _ search: inout SeriesSearch,
         limit: Int,
@@ -77,7 +77,7 @@ extension Head {
         return isPlain
     }
 
-    /// The newest float in a range that ends before the newest sample of the series.
+    /// The series' newest float in `range`, for the case that the range ends before the series' newest sample.
     private func newestFloat(of number: UInt32, in range: TimeRange) -> (Int64, Double)? {
         let record = records[number]
         let isOpen = record.pointee.sampleCount > 0 && record.pointee.firstTimestamp < range.end

@@ -146,7 +146,7 @@ extension Head {
         return nil
     }
 
-    /// Prefetches the newest series that has a label pair, because probing looks at that series first.
+    /// Prefetches the record of the newest series that has a label pair, because probing looks at that series first.
     private func prefetchLatest(_ pair: UInt32) {
         let serial = labelIndex.pairs.latestSerial(with: pair)
         if let number = serial.flatMap({ labelIndex.number(of: $0) }) { records.prefetch(number) }
@@ -203,7 +203,7 @@ extension Head {
 
     /// The timestamp of one of the series' samples in the range, found without decoding any chunk.
     ///
-    /// It is nil if no chunk begins or ends in the range.
+    /// It is nil if the series was removed, or if none of its chunks begins or ends in the range.
     private func knownSampleTime(of serial: UInt32, in range: TimeRange) -> Int64? {
         guard let number = labelIndex.number(of: serial) else { return nil }
         let record = records[number]

@@ -42,7 +42,7 @@ extension Head {
         return pack(candidates, in: search.range, content, &room)
     }
 
-    /// The series with these fingerprints that may have samples in a range.
+    /// Packs into pages those series with these fingerprints that may have samples in a range.
     public func pack(
         _ fingerprints: ArraySlice<Fingerprint>,
         in range: TimeRange,
@@ -157,8 +157,8 @@ extension Head {
 
     /// Finds the size that a series will take in a page; nil if it has no chunks in the range.
     ///
-    /// - Parameter room: The bytes that are left in the budget. A larger series is only measured, and its chunks are
-    ///   not copied.
+    /// - Parameter room: The bytes that are left in the budget. A series that needs more than this is only measured,
+    ///   and its chunks are not copied.
     private func measure(
         _ serial: UInt32,
         _ number: UInt32,

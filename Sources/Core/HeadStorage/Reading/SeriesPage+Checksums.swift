@@ -3,7 +3,7 @@ public import ChunkCoding
 internal import MetricsModel
 
 extension SeriesPage {
-    /// For each series in the page, a hash of its fingerprint and its chunks.
+    /// For each series in the page, a hash of its chunks and of the low half of its fingerprint.
     ///
     /// The hash is the same whether or not the page contains labels.
     public var checksums: [UInt64] {

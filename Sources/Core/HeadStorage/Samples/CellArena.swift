@@ -25,7 +25,9 @@ struct CellArena: ~Copyable, @unchecked Sendable {
     /// The initial number of cells in the first page, which grows to full size before a second page is added.
     private static let smallestCapacity: UInt32 = 16
 
-    /// The maximum growth of the arena in bytes for `count` cells; more than one page is rounded up to whole pages.
+    /// The maximum number of bytes by which the arena grows when `count` cells are taken.
+    ///
+    /// If the cells need more than one page, the size is rounded up to whole pages.
     static func size(ofCells count: Int) -> Int {
         let page = Int(pageCapacity)
         return (count < page ? count : (count + page - 1) / page * page) * cellSize

@@ -39,7 +39,7 @@ public struct ExemplarRing: Sendable {
     private var lostCount = 0
     /// The entry with sequence number s is at `s % entries.count`.
     private var entries: [Entry?] = []
-    /// Sequence numbers of the oldest entry, and of the next one.
+    /// The sequence number of the oldest entry; `end` is the sequence number that the next new entry will get.
     private var first: UInt64 = 0
     private var end: UInt64 = 0
     private var series: [Int: Series] = [:]
@@ -233,7 +233,7 @@ public struct ExemplarRing: Sendable {
 
     // MARK: Storing in blocks
 
-    /// The pending exemplars before a time; they are stored in the next block with their series.
+    /// The pending exemplars before a time, which are to be stored in the next block together with their series.
     public func pending(before end: Int64) -> PendingExemplars {
         var pending = PendingExemplars(before: end, sequence: self.end)
         for entry in live where entry.isPending && entry.exemplar.timestamp < end {
@@ -250,7 +250,9 @@ public struct ExemplarRing: Sendable {
         }
     }
 
-    /// Marks exemplars that ``pending(before:)`` returned as stored in a block.
+    /// Records that exemplars have been stored in a block, so that they stop being pending.
+    ///
+    /// Only the exemplars in `pending`, which is a result of ``pending(before:)``, are affected.
     ///
     /// - Parameter stored: For each series, the times of its first and last stored exemplar.
     public mutating func markStored(

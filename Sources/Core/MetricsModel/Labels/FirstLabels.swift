@@ -2,7 +2,8 @@
 package struct FirstLabels: Sendable {
     private let limit: Int
     private var candidates: [Labels] = []
-    /// The largest label set that is kept; nil until the candidates have been trimmed to exactly `limit` sets.
+    /// The largest label set that was kept when the candidates were last trimmed; nil until a trim has left `limit`
+    /// sets.
     private var last: Labels?
 
     /// - Parameter limit: At least 1.

@@ -90,7 +90,8 @@ public struct LabelMatcher: Sendable, Hashable {
     /// Returns a matcher that stops testing values once the query has to end, so that every loop over values ends
     /// quickly.
     ///
-    /// From then on no value passes. The caller must discard the result; see ``wasInterrupted``.
+    /// From then on no value passes, and the caller must discard the values that it has selected; see
+    /// ``wasInterrupted``. Only a matcher that ``isCostly`` is changed; any other matcher is returned as it is.
     ///
     /// - Parameter isOver: Returns whether the query has to end. Once it has returned true, it must keep returning
     ///   true.

@@ -4,7 +4,7 @@ extension Labels: Comparable {
     /// A label set that is a prefix of another one comes first.
     public static func < (left: Labels, right: Labels) -> Bool { left.order(to: right) < 0 }
 
-    /// Negative if these labels come before the others, zero if they are equal.
+    /// Compares two label sets; the result is negative if these labels come before `other`, and zero if they are equal.
     public func order(to other: Labels) -> Int {
         key.withUnsafeBufferPointer { left in
             other.key.withUnsafeBufferPointer { right in SeriesKey.order(left, right) }

@@ -26,7 +26,7 @@ public struct Labels: Sendable, Hashable {
 
     /// Sorts and encodes (name, value) pairs.
     ///
-    /// Pairs with an empty value are ignored. If a name occurs more than once, its last value is used.
+    /// If a name occurs more than once, its last value is used. If that value is empty, the label is omitted.
     public init(_ pairs: some Sequence<(String, String)>) {
         var builder = LabelsBuilder()
         for (name, value) in pairs { builder.set(name, value) }

@@ -6,7 +6,7 @@ struct LiteralText: Hashable, Sendable {
 
     /// Whether case matters.
     enum Casing {
-        /// The text has no letters, so case does not matter.
+        /// The text has only ASCII characters other than letters, so case does not matter.
         case none
         case counts
         /// ASCII letters match regardless of case; there are no other letters.

@@ -39,7 +39,7 @@ final class PatternShortcut: @unchecked Sendable {
         self.shapes = memory.copy(shapes.map { [memory] in GapMatcher($0, in: memory) })
     }
 
-    /// - Returns: nil if only RE2 can tell.
+    /// - Returns: Whether the text matches; nil if only RE2 can tell.
     @inline(__always)
     func matches(_ text: UnsafeBufferPointer<UInt8>) -> Bool? {
         if exact.contains(text) || folded.contains(text) { return true }
