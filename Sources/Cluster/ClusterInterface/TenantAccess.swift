@@ -2,8 +2,8 @@ public import MetricsModel
 
 /// Evaluates PromQL for a role of the cluster, such as rules.
 ///
-/// `TenantQuerier` does so in every process: it asks the ingesters of the ring, which are in this process or behind the
-/// network, and the store.
+/// `TenantQuerier` implements this protocol in every process. It reads from the store and from the ingesters of the
+/// ring, which run in the same process or are reached over the network.
 public protocol ExpressionEvaluator: Sendable {
     /// Evaluates an expression at one time, with the features and limits of the tenant.
     ///
@@ -117,8 +117,8 @@ public struct ExpressionResult: Sendable {
 
 /// Writes samples for a role of the cluster, such as rules.
 ///
-/// `TenantWriter` does so in every process: it replicates to the ingesters of the ring, which are in this process or behind
-/// the network.
+/// `TenantWriter` implements this protocol in every process. It replicates the samples to the ingesters of the ring,
+/// which run in the same process or are reached over the network.
 public protocol SampleWriter: Sendable {
     /// Writes samples, staleness markers among them; returns once a quorum of ingesters has stored them.
     ///

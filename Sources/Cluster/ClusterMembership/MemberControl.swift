@@ -5,7 +5,8 @@ package final class MemberControl: Sendable {
     private struct State {
         var wantsReadOnly: Bool
         var wantsStop = false
-        /// Whether the ingester has flushed everything and left the ring; nil while it is still on the ring.
+        /// Whether the ingester has flushed everything and left the ring; nil until ``MemberControl/noteEnd(hasLeft:)``
+        /// is called.
         var hasLeft: Bool?
         var waiters: [CheckedContinuation<Bool, Never>] = []
     }

@@ -203,7 +203,7 @@ package final class RingWatch: IngesterDirectory {
             copy.map { clock.uptime - $0.begunAt > settings.propagationDelay.milliseconds } ?? true
         let departedAfter = mayHaveMissed ? await departedMembers() : []
         return work.withLock { work in
-            // If a later read has finished before this one, its result is newer.
+            // Discard this result if a read that began later has finished first, because that read's result is newer.
             guard number > work.takenReading else { return [] }
             work.takenReading = number
             work.begunAt = begunAt

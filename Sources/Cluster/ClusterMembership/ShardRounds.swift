@@ -39,7 +39,8 @@ package struct ShardRounds {
     package mutating func record(_ digest: String, differs: Bool?, during time: ClosedRange<Int64>)
     {
         guard let differs else {
-            // Allow writes during an outage: queriers cannot compare shard sizes either, so they ask all ingesters.
+            // Allow writes during an outage of the store. Queriers cannot compare shard sizes then either, so they
+            // query all ingesters, and find the samples whichever shard size was used to write them.
             (mayWrite, lease, doubtfulRounds, trustedUntil) = (true, nil, 2, .min)
             return
         }

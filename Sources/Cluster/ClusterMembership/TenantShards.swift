@@ -59,7 +59,8 @@ package final class TenantShards: Sendable {
         areUnannounced.store(!areAnnounced, ordering: .relaxed)
     }
 
-    /// Sets the uptime after which queries go to all ingesters, as a process with other sizes may write by then.
+    /// Sets the uptime after which queries go to all ingesters, because by then a process with different shard sizes
+    /// may have begun to write unnoticed.
     package func trust(until time: Int64) { trustedUntil.store(time, ordering: .relaxed) }
 
     /// A hash of the shard sizes of all tenants.

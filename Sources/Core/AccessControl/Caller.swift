@@ -51,8 +51,9 @@ package struct Caller: Sendable, Equatable {
     /// Determines the tenants of a request, and checks that the caller may use them.
     ///
     /// - Parameters:
-    ///   - named: The tenants that the request names. If there are none, the request is for all tenants of the caller.
-    ///   - isSingle: Whether the request must be for exactly one tenant.
+    ///   - named: The tenants that the request names. If there are none, the request is for all of the caller's
+    ///     ``listedTenants``; a caller that may use any tenant is then refused.
+    ///   - isSingle: Whether to refuse a request that names no tenant if the caller has several tenants.
     package func tenants(
         named: [TenantID],
         isSingle: Bool

@@ -1,7 +1,8 @@
 /// Why a JSON Web Token is not valid; the description never quotes the token.
 package enum JWTRefusal: Error, Equatable, CustomStringConvertible {
     case tooLong
-    /// This part of the token is not valid Base64, or does not hold a JSON object.
+    /// This part of the token is malformed, for example because it is not valid Base64URL or lacks the expected JSON
+    /// object.
     case malformed(Part)
     /// The algorithm is not a supported public-key algorithm.
     case algorithm

@@ -66,8 +66,10 @@ package struct BlockBodyReader: Sendable {
         return error is NoBucket || (error as? ObjectStoreError)?.kind == .missing
     }
 
-    /// Returns the error to report for a failed read: ``BlockElsewhere`` if this process is not configured with the
-    /// bucket that the catalog names, otherwise `error` itself.
+    /// Returns the error to report for a failed read.
+    ///
+    /// The result is ``BlockElsewhere`` if this process is not configured with the bucket that the catalog names.
+    /// Otherwise it is `error` itself, and a ``StoreError`` is always returned unchanged.
     private func explained(_ error: any Error, _ wanted: [BlockRead]) async throws -> any Error {
         guard !(error is StoreError),
             let block = (wanted.first { $0.block.objectKey != nil } ?? wanted.first)?.block

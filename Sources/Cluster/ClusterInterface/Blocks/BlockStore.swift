@@ -7,14 +7,16 @@ public protocol BlockStore: Sendable {
     /// Stores a block's bytes and its catalog row in one transaction.
     ///
     /// A retired block with the same id becomes live again, even if a merge has copied its samples to another block.
-    /// But if the retired block has not seen one of the deletions (see ``BlockRecord/deletionsSeen``), it is revived
-    /// only if ``NewBlock/deletionsSeen`` is set; otherwise the call throws.
     ///
-    /// If ``NewBlock/deletionsSeen`` is set, processed deletions with higher numbers are reopened, so that they are
-    /// applied to the block.
+    /// If ``NewBlock/deletionsSeen`` is nil, the call throws in two cases: a retired block with the same id has not
+    /// seen a deletion in its time range (see ``BlockRecord/deletionsSeen``), or a live block with the same id has not
+    /// seen such a deletion that is flushed or processed.
     ///
-    /// - Returns: false if a live block with this tenant and id already exists. The store is then unchanged, so a flush
-    ///   can be repeated.
+    /// If ``NewBlock/deletionsSeen`` is set, an existing block's ``BlockRecord/deletionsSeen`` is raised to at least
+    /// that number. Processed deletions with higher numbers are reopened, so that they are applied to the block.
+    ///
+    /// - Returns: false if a live block with this tenant and id already exists and its row needs no change. The store
+    ///   is then unchanged, so a flush can be repeated.
     /// - Throws: ``StoreError``; after ``StoreError/deleted(_:newest:)`` the store is unchanged.
     @discardableResult
     func publish(_ block: NewBlock) async throws -> Bool
@@ -157,9 +159,11 @@ public enum StoreError: Error, Equatable, CustomStringConvertible {
     case leaseLost(String)
     /// A block to be replaced is no longer live, or further deletions were applied to it after its row was read.
     case notLive(BlockID)
-    /// The block to be published existed before, and deletions with numbers up to `newest` removed its samples.
+    /// The block to be published was stored before, and deletions with numbers up to `newest` may have deleted some of
+    /// its samples since then.
     ///
-    /// If the samples have been written again since, publish the block with `newest` as ``NewBlock/deletionsSeen``.
+    /// If the samples have been written again after these deletions, publish the block with `newest` as
+    /// ``NewBlock/deletionsSeen``.
     case deleted(BlockID, newest: Int64)
     /// The schema is not the one this version needs.
     case schemaMismatch(found: Int, needed: Int)

@@ -41,8 +41,8 @@ package struct BucketState: Sendable, Equatable {
     ///
     /// A bucket with another name is accepted if it has the objects, for example because they were copied to it. In a
     /// bucket with the expected name, a single lost object is not an error here. But if ``ObjectKeys/ownerMark`` and
-    /// ``ObjectKeys/sweepMark`` are missing too, the process is using a different bucket with the same name at another
-    /// endpoint, and the call throws.
+    /// ``ObjectKeys/sweepMark`` are missing too, although a sweep has finished, the process is using a different bucket
+    /// with the same name at another endpoint, and the call throws.
     ///
     /// - Throws: ``ObjectStoreError``, ``BlockElsewhere``.
     package func check(_ bucket: (any ObjectStore)?) async throws {

@@ -32,7 +32,7 @@ package protocol ObjectCatalog: Sendable {
     /// - Returns: Whether blocks now move to this bucket.
     func adopt(_ location: String, hasMovedBlocks: Bool) async throws -> Bool
 
-    /// The merged blocks that are due to move from the database to the bucket.
+    /// The day blocks (level 2) that are due to move from the database to the bucket.
     ///
     /// These are live blocks that end at or before `time` and have no deletion left to apply. The result alternates
     /// between tenants, and lists each tenant's oldest block first.
@@ -147,7 +147,8 @@ package protocol ObjectCatalog: Sendable {
     /// Blocks whose objects this sweep has not seen.
     func blocks(unseenBy sweep: String, limit: Int) async throws -> [BlockRecord]
 
-    /// Records the result of a sweep, and forgets released objects that have been gone for a week.
+    /// Records the result of a sweep, and forgets objects that were released more than a week ago and that the sweep
+    /// did not find in the bucket.
     func finishSweep(_ sweep: String, with result: SweepResult) async throws
 
     // MARK: Checking

@@ -7,7 +7,9 @@ package protocol ObjectStore: Sendable {
     /// The location of the bucket for messages, such as `s3://bucket/prefix`.
     var location: String { get }
 
-    /// Stores an object. If this throws, the object may still exist, or appear later.
+    /// Stores an object.
+    ///
+    /// If this throws, the object may still exist, or appear later.
     func put(_ bytes: [UInt8], as key: String) async throws
 
     /// Reads exactly the bytes in `range`, which must not be empty, with one request.

@@ -205,8 +205,8 @@ public final class StoreFollower: Sendable {
     private func mustGiveUp(_ ingester: StoreStatus.Unchecked, at now: Int64) -> Bool {
         let isOverdue = now - ingester.since >= timeout
         if ingester.wentBack { return ingester.cannotTell || isOverdue }
-        // Keep an ingester with `isDoubtful` on the unchecked list while it may still return. It blocks no query, and
-        // most failovers lose nothing.
+        // Keep an ingester with `isDoubtful` on the unchecked list while it may still return, instead of recording a
+        // data loss. Queries wait for it only briefly, and most failovers lose nothing.
         return ingester.isDoubtful && (ingester.cannotTell || isOverdue && ingester.hasLeftRing)
     }
 

@@ -28,8 +28,8 @@ public protocol StoreHistory: Sendable {
 
     /// Ends the wait of queries for an ingester's check of the catalog, unless `term` is no longer the current term.
     ///
-    /// - Parameter isComplete: Whether the database has all blocks that the ingester has flushed. If false, the
-    ///   ingester stays in ``StoreStatus/unchecked`` with `cannotTell` set.
+    /// - Parameter isComplete: Whether the database is known to have all blocks that the ingester has flushed. If
+    ///   false, the ingester stays in ``StoreStatus/unchecked`` with `cannotTell` set.
     func noteChecked(_ instance: String, in term: String, isComplete: Bool) async throws
 
     /// The given blocks that are neither live nor retired.
@@ -40,7 +40,11 @@ public protocol StoreHistory: Sendable {
 
     /// Commits a lost deletion request again, with a new number and its original request time.
     ///
-    /// - Returns: false if the database already has the request, or if an operator has restored the database since.
+    /// It also records a possible ``DataLoss``, because the request deletes samples that were written after its first
+    /// run too.
+    ///
+    /// - Returns: false if the database already has the request, or if an operator has restored the database since the
+    ///   request was made.
     func orderAgain(_ deletion: SeriesDeletion) async throws -> Bool
 }
 
@@ -82,7 +86,8 @@ public struct StoreStatus: Sendable, Equatable {
         public var instance: String
         /// The time range of the samples that the ingester may have flushed after ``reached``.
         public var range: TimeRange
-        /// The progress that the database had reached before the term in which the ingester was listed.
+        /// The ``StoreMark/progress`` that the database had reached before the term in which the ingester was listed as
+        /// unchecked.
         public var reached: Int64
         /// When the ingester was listed as unchecked, or when a process last recorded that commits were lost.
         public var since: Int64

@@ -127,8 +127,8 @@ public protocol IngesterClient: Sendable {
     /// latest change is always included, even if it lies outside `range`. Each change is recorded before its samples
     /// can be read.
     ///
-    /// - Parameter range: Changes at other times may be omitted.
-    /// - Returns: Nothing if the ingester does not record changes.
+    /// - Parameter range: The time range of interest; changes to samples outside of it may be omitted.
+    /// - Returns: An empty array if the ingester does not record changes.
     func changes(of tenant: TenantID, in range: TimeRange) async throws -> [SampleChange]
 
     /// Statistics of the ingester's memory for each tenant, in any order.
@@ -313,7 +313,7 @@ public enum IngesterError: Error, Equatable, CustomStringConvertible {
     case notAcceptingReads(state: String)
     /// The ingester cannot write samples to disk.
     case storageFailed(String)
-    /// The ingester would have to keep more than `limit` in memory of the resource that `what` names.
+    /// The ingester would exceed a limit on what it keeps in memory; `what` describes the quantity that `limit` bounds.
     case overloaded(what: String, limit: Int)
     /// The request is invalid; a retry cannot succeed.
     case invalidRequest(String)

@@ -85,7 +85,7 @@ public struct QueryRule: Sendable, Equatable {
 
         var isEmpty: Bool { first == 0 && second == 0 }
 
-        /// Whether a duration is not below the first and not above the second.
+        /// Whether a duration is at least `first` and at most `second`; a bound of 0 is ignored.
         func contain(_ duration: Int64) -> Bool {
             duration >= first && (second == 0 || duration <= second)
         }

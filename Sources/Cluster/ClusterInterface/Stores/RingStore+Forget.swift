@@ -22,8 +22,10 @@ extension RingStore {
         ) { _ in }
     }
 
-    /// Removes a dead ingester from the ring, and first calls `onLoss` if that may lose all acknowledged copies of some
-    /// samples.
+    /// Removes a dead ingester from the ring.
+    ///
+    /// If the removal may lose all acknowledged copies of some samples, `onLoss` is called first with the affected
+    /// period.
     public func forget(
         _ instance: String,
         heartbeatTimeout: Int64,

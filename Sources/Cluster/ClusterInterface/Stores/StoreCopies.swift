@@ -10,8 +10,8 @@ package protocol StoreCopies: Sendable {
 /// The parts of the store of which a process keeps copies.
 package enum StoreCopyName: String, CaseIterable, Sendable {
     case ring, limits, tokens, elections, deletions, rules
-    /// The ``IngesterClient/logStamp(lastSeen:)`` of each ingester, saved locally while it cannot be written to the
-    /// ring.
+    /// The ``IngesterClient/logStamp(lastSeen:)`` of each ingester, saved locally while the store is unavailable and
+    /// heartbeats cannot write the stamps to the ring.
     case stamps
     /// The ingester registrations that the process has seen, kept to detect whether the store loses any of them.
     case registrations

@@ -24,7 +24,7 @@ public struct BlockBuilder: Sendable {
 
     public var seriesCount: Int { series.count }
 
-    /// Size of the compressed samples so far, for limits on memory.
+    /// The size in bytes of the compressed samples so far, for limits on memory.
     public var size: Int { encoder.arenas.size }
 
     /// Adds all samples of one series of plain floats; see ``add(labels:fingerprint:samples:)``.

@@ -33,7 +33,7 @@ struct BlockLayoutPass {
         labels = LabelPageWriter(version: version)
     }
 
-    /// Size of all pages so far.
+    /// The stored size in bytes of all pages so far.
     var storedSize: Int {
         labels.pages.stored.count + timestamps.pages.stored.count + values.pages.stored.count
             + digests.pages.stored.count + histograms.pages.stored.count
@@ -41,7 +41,8 @@ struct BlockLayoutPass {
             + metadata.pages.stored.count + summaries.storedSize
     }
 
-    /// Approximate memory besides the stored pages: open pages, label values, and known lists of timestamps.
+    /// The approximate memory in bytes besides the stored pages: open pages, label values, and the record of which
+    /// timestamp lists were written.
     var overhead: Int {
         let openPages = 8 * BlockLayout.pageMaximumSize
         let rows = (current?.rows.count ?? 0) * 512
@@ -257,7 +258,7 @@ struct BlockLayoutPass {
         var sampleCount = 0
         /// Rows that are not written yet.
         var rows: [LabelTableWriter.Row] = []
-        /// The total size of the labels in ``rows``.
+        /// The total size in bytes of the series keys of ``rows``.
         var pendingSize = 0
         /// The distinct values of each label name, for the directory.
         var values: [Int: MetricValues] = [:]

@@ -55,7 +55,7 @@ public struct SortedBlockBuilder: ~Copyable, Sendable {
 
     public var sampleCount: Int { encoder.sampleCount }
 
-    /// Size of the block so far, without open pages.
+    /// The size in bytes of the block so far, without open pages.
     public var size: Int { layout.storedSize }
 
     /// The approximate memory use in bytes.
