@@ -116,7 +116,7 @@ public struct LoggedSample: Sendable, Equatable {
     public var reference: UInt32
     /// Milliseconds since the Unix epoch.
     public var timestamp: Int64
-    /// The start timestamp: when counting began, ms; 0 if unknown.
+    /// The time at which counting began, in milliseconds since the Unix epoch; 0 if unknown.
     public var start: Int64
     public var value: Value
 

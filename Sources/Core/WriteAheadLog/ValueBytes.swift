@@ -12,7 +12,8 @@ struct ValueBytes {
     private var bytes: [UInt8] = []
     private(set) var size = 0
     private var previous: Int64 = 0
-    /// The offset of the last byte that holds the kinds of a pair of values; nil if it has no room for another kind.
+    /// The offset of the kinds byte of an incomplete pair, which the next value completes; nil if all pairs are
+    /// complete.
     private var openKinds: Int?
 
     @inline(__always)
@@ -109,7 +110,9 @@ extension RecordScanner {
 }
 
 extension Int64 {
-    /// Converts a whole number small enough for differences to fit into seven bytes; nil for other values and for −0.
+    /// Converts a whole number whose magnitude is below 2⁵³; nil for other values and for −0.
+    ///
+    /// The difference between two such numbers fits into seven bytes.
     @inline(__always)
     fileprivate init?(storable value: Double) {
         guard value.magnitude < 0x1p53 else { return nil }

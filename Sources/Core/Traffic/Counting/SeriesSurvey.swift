@@ -10,7 +10,8 @@ struct SeriesSurvey {
         let instrument: Instrument
         let metric: StoredMetric
         let report: SeriesReport
-        /// The order in which entries are processed: by the reporter's rank, and then by the order of the metrics.
+        /// The order in which entries are processed: by ``SeriesReport/rank``, and then by the position of the metric
+        /// in ``MetricKind/metrics(of:)``.
         let rank: Int
         let life: Lifetime
 
@@ -51,7 +52,7 @@ struct SeriesSurvey {
         )
     }
 
-    /// - Parameter number: The index of the metric among the metrics of its measure.
+    /// - Parameter number: The index of `metric` in the list that ``MetricKind/metrics(of:)`` returns.
     mutating func add(
         _ source: any SeriesSource,
         of metric: StoredMetric,
@@ -146,8 +147,9 @@ struct SeriesSurvey {
 
     /// Returns the fraction of the events of `members` that the lower ranks of the same edge have not counted already.
     ///
-    /// There is one fraction for each interval of ``CountingTimes/cells``. The result is nil for the first rank. This
-    /// also stores the events of `members`, for the comparison with higher ranks.
+    /// There is one fraction for each interval of ``CountingTimes/cells``. The result is nil if no lower rank has
+    /// reported this edge, in which case all events count. This function also stores the events of `members`, for the
+    /// comparison with higher ranks.
     private mutating func shares(
         of members: [(entry: Entry, growth: Growth)],
         on edge: Labels,

@@ -26,7 +26,8 @@ extension TrafficCounts {
             let memory = storage.memory.part()
             let part = try await count(slots.cut(to: start...end), memory)
             try add(part)
-            // Do not add days after an empty part, because it says nothing about the size of the next part.
+            // Make the next part longer only if this part was small but not empty. An empty part says nothing about how
+            // much memory the next part needs.
             days =
                 memory.peak < Self.smallPartSize && !part.flows.isEmpty
                 ? min(2 * days, 16) : max(1, days / 2)

@@ -16,7 +16,8 @@ struct UnreadHistory {
 
     /// For each series that may have had unreadable samples, returns the latest possible time of those samples.
     ///
-    /// - Parameter lookups: For each series without samples in the lookback, the series to search for in older blocks.
+    /// - Parameter lookups: For each series that has no samples in the lookback, the labels of the series to search for
+    ///   in older blocks.
     func ends(
         of starts: NewSeries.Starts,
         lookups: [Labels: Labels]
@@ -27,7 +28,8 @@ struct UnreadHistory {
         )
         var ends = lookups.compactMapValues { older.contains($0) ? lookbackStart : nil }
         for (end, series) in try await seriesByLastRemoval(starts, lookups: lookups) {
-            // Search until an hour after the removal, because it may have taken all earlier samples of the target.
+            // Search for the target until an hour after the deletion, expiry or loss, because that may have removed all
+            // earlier samples of the target.
             let targets = try await targets(of: series, in: Self.history(until: end + Slots.hour))
             for labels in series where targets.contains(labels.keeping(Instrument.targetLabels)) {
                 ends[labels] = max(end, lookbackStart)

@@ -43,7 +43,7 @@ extension MetricKind {
             ("a", flow.caller.name), ("b", flow.caller.namespace), ("c", flow.caller.cluster),
         ]
         // The edge (the pair of caller and callee) omits the host if the callee is a workload, because a destination
-        // proxy reports only the first of its hosts.
+        // proxy reports only the first of the workload's hosts.
         var report = SeriesReport(
             flow: flow,
             edge: Labels(caller + [("d", flow.callee.name), ("e", flow.callee.namespace)]),
@@ -68,7 +68,8 @@ extension MetricKind {
         case .requests, .attempts: [StoredMetric(name: "istio_requests_total")]
         case .connections: [StoredMetric(name: "istio_tcp_connections_opened_total")]
         case .failedConnections:
-            // ztunnel sets `response_flags` only when it closes a connection, so the `closed` counter comes first.
+            // The first metric in this list is preferred. That is the `closed` counter, because ztunnel sets
+            // `response_flags` only when it closes a connection.
             ["closed", "failed", "opened"].map {
                 StoredMetric(name: "istio_tcp_connections_\($0)_total")
             }

@@ -83,8 +83,8 @@ package enum MetricKind: Sendable, Equatable {
 
     /// Translates matchers on flow labels into selectors that together match each underlying stored series once.
     func storedMatchers(for matchers: [LabelMatcher]) throws -> [[LabelMatcher]] {
-        // Skip matchers that accept an empty value or one of `unlistedHosts`, because the stored label may then be
-        // `unknown`.
+        // Skip matchers that accept an empty value or one of `unlistedHosts`. A flow with such a value may come from a
+        // series whose stored label is `unknown`, and the matcher would not select that series.
         let usable = matchers.filter {
             !$0.matchesEmpty && !Self.unlistedHosts.contains(where: $0.matches)
         }

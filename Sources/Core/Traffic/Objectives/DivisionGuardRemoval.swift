@@ -60,7 +60,7 @@ struct DivisionGuardRemoval {
         !operand.withoutDivisionGuard.bare.description.hasSameBytes(as: operand.bare.description)
     }
 
-    /// The total without `> 0`, so that it is empty only if its series are missing.
+    /// Returns `total` without its `> 0` filters, so that it has no result only if its series are missing.
     private static func keepingZeros(_ total: Expression) -> Expression {
         guard case .aggregation(let node) = total.bare, node.operation == .sum else {
             return total.bare

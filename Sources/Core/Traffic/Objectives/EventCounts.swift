@@ -164,6 +164,8 @@ extension TrafficCounts {
 
     /// Adds the warning that the indicator's bound lies inside `bucket`, so that the bucket's events may be good or
     /// bad.
+    ///
+    /// Does nothing if the counts already have ten warnings.
     mutating func noteBound(_ bound: Double, in bucket: Bucket) {
         guard doubts.count < 10 else { return }
         let texts = [bound, bucket.lower, bucket.upper].map {

@@ -49,7 +49,9 @@ struct AffectedHours: Sendable {
         return hours != nil
     }
 
-    /// The recorded part of `open`, up to the time by which all series of `span` have a sample after `start`.
+    /// Returns the part of `open` from its first recorded hour until all series of `span` have reappeared.
+    ///
+    /// A series of `span` is a series with samples in that span. It reappears with its first sample after `start`.
     private static func untilReturns(
         of span: ClosedRange<Int64>,
         after start: Int64,

@@ -34,9 +34,9 @@ struct RecordingChange {
         }
     }
 
-    /// Whether the new count of a flow differs from its recorded count in `hour`, in any bucket.
+    /// Whether the new count of a flow differs from its recorded count in `hour` by more than half an event.
     ///
-    /// Flows that no longer have samples in that hour are ignored.
+    /// The differences of all buckets are added up. Flows that no longer have samples in that hour are ignored.
     func differs(in hour: SourceHour) -> Bool {
         let slots = counts.slots.indices(in: hour.span)
         func distance(_ flow: FlowCounts) -> Double {

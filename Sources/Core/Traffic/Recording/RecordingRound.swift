@@ -213,8 +213,8 @@ package struct RecordingRound: Sendable {
         if oldBlockAt > last - Self.commitTime || last / Slots.day != now / Slots.day {
             return true
         }
-        // A deletion of recent samples can remove the samples that mark old days as checked, because these have recent
-        // timestamps.
+        // The samples that mark old days as checked have recent timestamps, so a deletion of a recent time range can
+        // remove them.
         return try await !reader.storage.removals(
             of: [recording.selector(Recording.daysName)],
             in: TimeRange(after: last - Self.recentTime...now)

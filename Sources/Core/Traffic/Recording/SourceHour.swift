@@ -7,6 +7,8 @@ struct SourceHour: Sendable {
     /// The recorded number of source samples (``Recording/hoursName``); 0 if the hour is not recorded.
     let mark: Double
     /// The summary of the series that were counted when the hour was first recorded.
+    ///
+    /// Its checksum is unknown if the hour was recorded again with a different set of series.
     let recordedSeries: SeriesSummary?
     private(set) var sampleCount = 0.0
     /// The summary of the series that currently have samples in this hour.

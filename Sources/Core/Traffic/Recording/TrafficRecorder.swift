@@ -3,7 +3,9 @@ internal import PromQL
 
 /// Writes the samples of a ``Recording`` for some hours.
 package struct TrafficRecorder: Sendable {
-    /// Writes samples, and returns false if a series already has another sample at one of their times, or a later one.
+    /// Writes samples, and returns false if they conflict with stored samples.
+    ///
+    /// They conflict if their series already has a different sample at the same time, or a later sample.
     package typealias Write =
         @Sendable ([(labels: Labels, samples: SampleColumns)]) async throws -> Bool
 

@@ -62,7 +62,7 @@ struct Mesh: Sendable {
             guard !outgoing.isEmpty, received.allSatisfy({ $0.from?.kind == .unknown }) else {
                 return false
             }
-            // A gateway may report a few probes of its own.
+            // A gateway may report a few incoming requests, such as health probes.
             return received.isEmpty
                 || received.total(of: .requests) < 0.01 * outgoing.total(of: .requests)
         }
@@ -159,7 +159,8 @@ struct Mesh: Sendable {
 
     /// Whether a node is a waypoint proxy without failures.
     ///
-    /// Such a node only passes on connections, and a waypoint reports the requests of these connections.
+    /// Such a node has neither requests nor failed connections. In addition, one of the node's callees has a flow that
+    /// a waypoint has reported, and that comes from one of the node's callers.
     func isWaypoint(_ node: Node) -> Bool {
         let all = node.incoming + node.outgoing
         guard all.total(of: .requests) + all.failures == 0 else { return false }

@@ -1,7 +1,9 @@
 package import JSONCoding
 internal import MetricsModel
 
-/// The health of all workloads in a range, or of one; `docs/guides/mesh.md` describes its JSON.
+/// The health of all workloads, or of a single workload or host, in a time range.
+///
+/// `docs/guides/mesh.md` describes the JSON of the report.
 package struct ServiceReport: Sendable {
     /// The kind of metrics to use; if it is nil or has no samples in the range, the first kind with samples is used.
     package var kind: MetricKind?

@@ -26,7 +26,7 @@ package struct TraceSummary: Sendable, JSONConvertible {
     }
 }
 
-/// Finds the latest failed or the slowest traces of a service in Jaeger.
+/// Searches Jaeger for a service's most recent failed traces, or for its slowest traces.
 package struct TraceSearch: Sendable {
     private let service: String
     private let range: TimeRange

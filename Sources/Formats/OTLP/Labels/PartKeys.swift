@@ -8,10 +8,13 @@ struct PartKeys: ~Copyable {
     private static let maximumKnownBounds = 4096
 
     private var point = Bytes.empty
-    /// The byte range of the `__name__` label in the point's key, and the metric name.
+    /// The byte range of the `__name__` label in the point's key; `name` is the value of that label.
     private var nameRange = 0..<0
     private var name = Bytes.empty
-    /// The name of the bound label (`le` or `quantile`), and its byte range or insertion point in the point's key.
+    /// The name of the bound label (`le` or `quantile`).
+    ///
+    /// `boundRange` is the byte range of that label in the point's key. If the key lacks the label, it is the empty
+    /// range at which the label belongs.
     private var boundName = Bytes.empty
     private var boundRange = 0..<0
 

@@ -126,8 +126,9 @@ struct Resource: ~Copyable {
 
     /// Returns a hash that identifies the sender, made of the scope and all resource attributes in any order.
     ///
-    /// The result is empty if `job` and `instance` already identify the sender. The hash is stored in labels, so
-    /// changing the hash function would create new series.
+    /// The scope is included only if it has a name and is not turned into labels. If the scope is not included, and the
+    /// resource has only the attributes that make up `job` and `instance`, the result is empty. The hash is stored in
+    /// labels, so changing the hash function would create new series.
     mutating func sender(budget: inout WorkBudget) throws(Fault) -> Bytes {
         if let knownSender { return knownSender }
         if knownHash == nil {

@@ -3,8 +3,8 @@ internal import RemoteWrite
 
 /// Decodes a chunk of native histograms, with integers or floats as counts.
 ///
-/// The only reset hint that is kept is "gauge". The others refer to the previous sample, which may change when
-/// blocks are merged or samples are deleted.
+/// The only reset hint that is kept is "gauge". The other hints compare a sample with the previous sample, which may be
+/// a different one after blocks are merged or samples are deleted.
 struct HistogramChunkDecoder {
     private var bits: BitReader
     private let sampleCount: Int

@@ -9,9 +9,9 @@ public import MetricsModel
 public struct DecodedSeries: ~Copyable {
     public typealias Row = DecodedWriteRequest.Row
 
-    /// The decompressed body, which holds the label bytes of all rows except those that were assembled or rewritten.
+    /// The decompressed body, which holds the label bytes of the rows.
     ///
-    /// Those are in the ``SideBuffer``.
+    /// Label bytes that were assembled or rewritten are in the ``SideBuffer`` instead.
     var received = ReusableBuffer()
     @usableFromInline var columns = DecodedWriteRequest()
     var messages = DecodedMessages()
@@ -38,16 +38,16 @@ extension DecodedSeries {
     @inlinable
     public func sampleRange(ofRow row: Int) -> Range<Int> { columns.sampleRange(ofRow: row) }
 
-    /// The native histograms of all rows, by row.
+    /// The native histograms of all rows, in the order of the rows.
     public var histograms: [DecodedHistogram] { _read { yield messages.histograms } }
 
-    /// The exemplars of all rows, by row, up to a limit.
+    /// The exemplars of all rows, in the order of the rows; at most ``WriteRequestLimits/maximumExemplars``.
     public var exemplars: [DecodedExemplar] { _read { yield messages.exemplars } }
 
     /// The number of exemplars received, including those beyond the limit.
     public var exemplarCount: Int { messages.exemplarCount }
 
-    /// Metadata entries, up to a limit.
+    /// The metadata entries; at most ``WriteRequestLimits/maximumMetadata``.
     public var metadata: [Result<MetricMetadata, MetadataFault>] {
         _read { yield messages.metadata }
     }

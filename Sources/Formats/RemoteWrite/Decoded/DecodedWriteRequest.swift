@@ -38,15 +38,15 @@ public struct DecodedWriteRequest {
     public internal(set) var startTimestamps: [Int64] = []
     /// The number of exemplars in all rows.
     public internal(set) var exemplarCount = 0
-    /// The positions of exemplars, by row, up to a limit.
+    /// The positions of the exemplars, in the order of the rows; at most ``WriteRequestLimits/maximumExemplars``.
     public internal(set) var exemplarMessages: [ExemplarPlace] = []
-    /// The positions of `Histogram` messages in the body, by row.
+    /// The positions of the `Histogram` messages in the body, in the order of the rows.
     public internal(set) var histogramMessages: [Range<Int>] = []
     /// The number of metadata entries in the request.
     ///
     /// In remote write 2.0 each series repeats the metadata of its metric, and only changes are counted.
     public internal(set) var metadataCount = 0
-    /// The positions of metadata messages in the body, up to a limit.
+    /// The positions of the metadata messages in the body; at most ``WriteRequestLimits/maximumMetadata``.
     public internal(set) var metadataMessages: [Range<Int>] = []
     public internal(set) var version = WriteVersion.one
     /// Whether the fast path left some label bytes unparsed, so that they may contain other protobuf fields.

@@ -36,7 +36,7 @@ public struct WireError: Error, Equatable, CustomStringConvertible {
         case symbolOutOfRange(reference: UInt64, count: Int)
         /// The count of symbol numbers is odd, although each label needs two.
         case oddReferenceCount(Int)
-        /// Symbol 0 is not the empty string, as the protocol requires.
+        /// Symbol 0 is not empty, although the protocol requires it to be the empty string.
         case firstSymbolNotEmpty(size: Int)
         /// The field exists only in remote write 1.0.
         case fieldOfVersionOne(UInt32)

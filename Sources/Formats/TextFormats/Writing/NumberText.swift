@@ -37,14 +37,14 @@ package struct NumberText {
         decimals(fraction)
     }
 
-    /// Writes the shortest decimal that represents the value exactly, or `NaN`, `+Inf` or `-Inf`.
+    /// Writes the shortest decimal that is parsed back to the same value, or `NaN`, `+Inf` or `-Inf`.
     mutating func value(_ value: Double) {
         let magnitude = value.magnitude
         guard magnitude < 0x1p53 else { return text(FloatText.api(value)) }
         if value.sign == .minus { byte(UInt8(ascii: "-")) }
         let whole = magnitude.rounded(.towardZero)
         if whole == magnitude { return integer(UInt64(magnitude)) }
-        // If three decimals represent the value exactly, they give its shortest form.
+        // If the value is unchanged by rounding to three decimals, these decimals give its shortest form.
         let thousandths = (magnitude * 1000).rounded()
         if magnitude < 1e12, thousandths / 1000 == magnitude {
             let number = UInt64(thousandths)

@@ -55,9 +55,9 @@ struct CounterPairing {
         self.sampled = sampled
     }
 
-    /// Returns the names of the labels that have the same value in a series of one side and a series of the other.
+    /// Returns the names of the labels that have the same value in some series of `one` and some series of `other`.
     ///
-    /// For example, `job` and `instance` are not among them if the totals come from a load balancer.
+    /// For example, `job` and `instance` are not in the result if the totals come from a load balancer.
     static func sharedNames(
         _ one: [Entry],
         _ other: [Entry],

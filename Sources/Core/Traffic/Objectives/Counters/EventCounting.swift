@@ -48,7 +48,7 @@ struct EventCounting {
     ///
     /// The labels of the entry are not included.
     private static let pairingSize = 2 * MemoryLayout<Entry>.stride
-    /// The HA replica labels without `replica`, which applications use for other purposes.
+    /// The names of the HA replica labels, except the name `replica`, which applications use for other purposes.
     private static let replicaLabels = Instrument.replicaLabels.filter { $0 != "replica" }
 
     init(_ indicator: CounterIndicator, _ times: CountingTimes, in memory: MemoryAccount) {

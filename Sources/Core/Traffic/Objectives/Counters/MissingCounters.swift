@@ -5,7 +5,7 @@ internal import PromQL
 struct MissingCounters {
     typealias Entry = EventCounting.Entry
 
-    /// The time spans that follow a counter that has ended without an explanation, such as a restart.
+    /// The time spans that follow the end of a counter, if nothing (such as a restart) explains that end.
     private(set) var afterEnds: [ClosedRange<Int64>] = []
     /// The totals that lack a counter of good or bad events, and such counters that lack a total.
     ///

@@ -15,8 +15,9 @@ struct ScrapeCutoffs {
     /// Whether all targets share one cutoff, because the totals are scraped separately from the good events.
     private let joinsTargets: Bool
     private let ofTargets: [Labels: Int64]
-    /// The cutoff for each pair of a total and its series of good or bad events, keyed by the labels that the two
-    /// share.
+    /// The cutoff for each pair in which one series is late by at most ``longestWait``, keyed by the pair's labels.
+    ///
+    /// A pair is a total and its series of good or bad events.
     private var ofPairs: [Labels: Int64] = [:]
 
     static let warning: ByteString =
@@ -78,7 +79,7 @@ struct ScrapeCutoffs {
     /// Returns the span from the last sample of a pair's late series to the last sample of its other series.
     ///
     /// A pair is a total and its series of good or bad events. Returns nil if neither series is late, or if a staleness
-    /// marker or a restart explains why one has ended.
+    /// marker or a restart explains why the late series has ended.
     private static func lag(in pair: [Entry]) -> ClosedRange<Int64>? {
         let lives = pair.map(\.life).sorted { $0.span.upperBound < $1.span.upperBound }
         let (late, other) = (lives[0], lives[lives.count - 1])

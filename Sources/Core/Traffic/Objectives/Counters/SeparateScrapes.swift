@@ -11,7 +11,10 @@ enum SeparateScrapes {
     static let warning: ByteString =
         "The good events are scraped apart from their total, so the bad events are an estimate. Good events that Engram has not received count as bad. If possible, use a counter of bad events instead."
 
-    /// Whether some totals and some series of good events are each scraped without a series of the other kind.
+    /// Whether some series of good events are scraped separately from the totals.
+    ///
+    /// That is so if one target has only good events and another target has only totals. It is also so if a target has
+    /// both, but none of its series of good events has the scrape times of its totals.
     static func exist(totals: [Entry], good: [Entry], _ births: Births) -> Bool {
         let spans = Dictionary(totals.lazy.map { ($0.target, $0.life.span) }) {
             min($0.lowerBound, $1.lowerBound)...max($0.upperBound, $1.upperBound)
