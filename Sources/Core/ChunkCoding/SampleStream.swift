@@ -52,7 +52,7 @@ public enum SampleStream {
                 position &+= 1
             }
         }
-        // Unchanged values get no branch of their own, because the CPU could not predict it.
+        // An unchanged value is not handled as a special case, because the CPU could not predict that branch.
         let below = (change.trailingZeroBitCount &>> 3) & 7
         let size = 8 &- below &- (change.leadingZeroBitCount &>> 3)
         control |= UInt8(truncatingIfNeeded: below &<< 4 | size)

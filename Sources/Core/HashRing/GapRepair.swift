@@ -141,7 +141,8 @@ public struct GapRepair: Sendable {
     ) -> [Effect] {
         var effects: [Effect] = []
         if let end = members.compactMap(\.gap?.endAge).min() {
-            // Flush immediately, which covers nearly all samples, and again later for writes that were in flight.
+            // Flush as soon as a gap is seen, which stores nearly all copies of the missing samples. Flush again once
+            // `writeMargin` has passed since the gap's end, to store the writes that were still in flight.
             let needed = end > writeMargin ? end - writeMargin : end
             if unstoredAge ?? .max >= needed { effects.append(.flushEverything) }
         }

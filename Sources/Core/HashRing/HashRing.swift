@@ -26,13 +26,15 @@ public struct HashRing: Sendable {
     /// A member without a zone counts as a zone of its own.
     private let zones: [UInt32]
     /// The number of zones with at least one member that holds tokens, whether it is healthy or not.
+    ///
+    /// If ``isPart`` is true, this is the number for the whole ring.
     private let zoneCount: Int
 
     /// Whether this ring is a subset of another ring's members; see ``restricted(to:)``.
     public let isPart: Bool
     /// The indexes of the members that hold tokens, grouped by zone name; members without a zone form one group.
     ///
-    /// Tenant shards are picked from these groups.
+    /// Tenant shards are picked from these groups. The list is empty if ``isPart`` is true.
     let membersByZone: [[Int]]
     /// For each member, a hash of its name.
     let shardSeeds: [UInt64]
@@ -111,7 +113,8 @@ public struct HashRing: Sendable {
         self.zones = zones
         self.zoneCount = zoneCount ?? Set(placed.map { zones[$0] }).count
         (buckets, bucketShift) = Self.makeBuckets(points)
-        // Shards are picked from whole rings only.
+        // A restricted ring needs neither `membersByZone` nor `shardSeeds`, because tenant shards are picked only from
+        // the whole ring.
         isPart = zoneCount != nil
         membersByZone =
             isPart ? [] : Dictionary(grouping: placed) { members[$0].zone }.map(\.value)

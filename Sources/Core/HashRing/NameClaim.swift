@@ -27,8 +27,8 @@ package struct NameClaim: Sendable {
         silence.update([holder], at: now)
         if let lastAge, holder.heartbeatAge < lastAge { heartbeatCount += 1 }
         lastAge = holder.heartbeatAge
-        // Time out sooner if the holder shows no sign of life. That usually means that a disk was replaced, and writes
-        // should resume soon.
+        // Time out sooner if this process has seen at most one new heartbeat of the holder. That usually means that the
+        // holder is dead and its disk was replaced, so writes should resume soon.
         return silence.silence(of: holder)
             > (isHolderAlive ? heartbeatTimeout : 3 * heartbeatInterval)
     }

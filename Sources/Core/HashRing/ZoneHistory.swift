@@ -56,7 +56,10 @@ public struct ZoneHistory: Sendable {
         members.allSatisfy { max($0.zoneAge ?? .max, $0.registeredAge ?? 0) - age < beginning }
     }
 
-    /// Whether all members have flushed every sample that they accepted more than `time` milliseconds ago.
+    /// Whether all members have flushed every sample that they accepted before a change that is `time` milliseconds
+    /// old, or within ``margin`` after it.
+    ///
+    /// A member also passes if its oldest unflushed write is less than ``beginning`` milliseconds old.
     private static func haveStored(_ members: [RingMember], for time: Int64) -> Bool {
         members.allSatisfy {
             $0.unstoredAge ?? $0.formerUnstoredAge ?? .max < max(time - margin, beginning)

@@ -25,7 +25,7 @@ extension NewBlock {
 }
 
 extension NewBlock {
-    /// The row of a block whose bytes are in an object.
+    /// Creates the catalog row of a block whose bytes are already in the bucket object `key`.
     package init(
         object key: String,
         id: BlockID,

@@ -110,7 +110,8 @@ public protocol IngesterClient: Sendable {
     /// Tells this ingester that writes have not reached `instance`, so some of its own samples may lack a replica.
     func noteMissedWrites(of instance: String) async throws
 
-    /// Stores one line of sender information per series, and returns the lines that these replace.
+    /// Stores one line of sender information per series, and returns the lines that were stored before for the same
+    /// series.
     ///
     /// Each line begins with the key of its series and a space. From the returned lines, a distributor learns which
     /// senders write the same series through other distributors.

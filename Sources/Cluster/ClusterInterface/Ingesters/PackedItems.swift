@@ -43,7 +43,7 @@ public struct PackedItems: @unchecked Sendable {
     public func chunks(at index: Int) throws(PackedSeriesError) -> PackedSeries.ChunkCursor {
         let range = range(of: index)
         let keySize = Int(integer(at: range.lowerBound, as: UInt32.self))
-        // An item has at least 8 bytes.
+        // Besides its key, an item needs 8 bytes for the key size and the chunk count.
         guard keySize <= range.count - PackedSeries.leastItemSize else {
             throw .damagedItem(index)
         }

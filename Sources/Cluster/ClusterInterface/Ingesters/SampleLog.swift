@@ -50,14 +50,15 @@ public protocol SampleLog: Sendable {
     /// The trims that earlier runs of the ingester have saved with ``trim(_:to:)``.
     var earlierTrims: [TenantID: TenantTrim] { get }
 
-    /// Resumes writing after a failure: starts a new segment and deletes all other segments.
+    /// Resumes writing after a failure: deletes all segments and starts a new one.
     ///
     /// It does nothing if the log has not failed.
     ///
     /// Call it only when everything in memory is flushed. Otherwise a head may have samples whose records were never
     /// written, and would acknowledge them when the sender retries.
     ///
-    /// - Throws: If the new segment cannot be created; the log then stays as it is.
+    /// - Throws: If the log is closed, if the old segments cannot be deleted, or if the new segment cannot be started.
+    ///   The log then still accepts no records, but the old segments may already be gone.
     func restart() throws
 
     /// The position after the last record that was appended.

@@ -67,8 +67,10 @@ enum DecimalScaling {
         return .done
     }
 
-    /// Returns `value * power` as an integer; nil unless dividing that integer by `power` gives back exactly the same
-    /// bits.
+    /// Returns `value * power` as an integer.
+    ///
+    /// The result is nil if the product is too large, or if dividing the integer by `power` does not give back exactly
+    /// the bits of `value`.
     @inline(__always)
     private static func integer(_ value: Double, times power: Double, exponent: Int) -> Int64? {
         guard exponent > 0 else {

@@ -60,7 +60,7 @@ private struct WantedIntegers {
     private(set) var start = 0
     /// The number of ranges in `indexes` that have been fully extracted.
     private var done = 0
-    /// The sum of the numbers in all earlier frames.
+    /// The sum of the differences in all earlier frames; it stays 0 if the frames contain no differences.
     private var total: Int64 = 0
 
     init(

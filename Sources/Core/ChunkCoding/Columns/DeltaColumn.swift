@@ -143,7 +143,9 @@ enum DeltaColumn {
             }
         }
 
-        /// Approximately eight times the binary logarithm of the mean deviation, `sum / count`.
+        /// Approximately eight times the binary logarithm of the mean deviation, `sum / count`, plus a constant.
+        ///
+        /// The constant is the same for all delta orders, so it does not affect their comparison.
         func logarithm(_ sum: UInt64) -> Int {
             let mean = Double(sum) / Double(count)
             // A double's exponent, followed by the highest bits of its mantissa, approximates its binary logarithm.

@@ -45,7 +45,8 @@ enum IntegerFrames {
         }
         let span = UInt64(bitPattern: highest &- lowest)
         let width = BitPacking.width(holding: span)
-        // With outliers, the mean is much closer to one end of the range than to the other.
+        // Look for outliers only if the mean is much closer to one end of the range than to the other, which is typical
+        // of a frame that has some.
         if width > 0, width < 56, count >= 16 {
             let aboveLowest = UInt64(bitPattern: sum &- lowest &* Int64(count))
             let belowHighest = span &* UInt64(count) &- aboveLowest

@@ -64,7 +64,9 @@ public enum ValueColumn {
         out.append(version &<< 4 | flag | encoding.rawValue)
     }
 
-    /// Appends the value's bits with the bytes in reverse order, so that the zeros of a round number are omitted.
+    /// Appends a constant column, whose value is stored as a varint of its byte-swapped bit pattern.
+    ///
+    /// A round number has zeros in its low bytes. The swap turns them into leading zeros, which a varint omits.
     private static func appendConstant(
         _ value: Double,
         exceptions: ValueExceptions,
