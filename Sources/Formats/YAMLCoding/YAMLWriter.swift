@@ -76,7 +76,7 @@ package final class YAMLWriter {
         }
     }
 
-    /// Letters, digits and underscores, without a digit at the start.
+    /// Whether a text consists of ASCII letters, digits and underscores, and does not start with a digit.
     private static func isUsualName(_ text: String) -> Bool {
         let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
         let letters = UInt8(ascii: "a")...UInt8(ascii: "z")

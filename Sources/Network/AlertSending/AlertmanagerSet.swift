@@ -155,7 +155,7 @@ final class AlertmanagerSet: AlertSink {
         let gone = state.members.filter { !stays($0) }.map(\.receiver)
         for receiver in gone { receiver.leave() }
         // An Alertmanager may come back with another address. So new receivers inherit the queued alerts of the removed
-        // receiver that has the most.
+        // receiver that has the longest queue.
         let former = gone.max { $0.count < $1.count }
         var known = Set(state.members.compactMap(\.server))
         let new = found.filter { known.insert($0).inserted }.map { server -> Member in

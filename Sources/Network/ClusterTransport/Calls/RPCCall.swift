@@ -36,7 +36,7 @@ final class RPCCall: Sendable {
 
     /// - Parameters:
     ///   - channel: The stream's channel, whose handler passes received frames to this call.
-    ///   - window: The size of the stream's window in bytes.
+    ///   - window: The size of the stream's HTTP/2 flow-control window in bytes.
     init(channel: any Channel, window: Int = TransportSettings.windowSize) {
         self.channel = channel
         state = Mutex(State(inbox: Inbox(capacity: min(window, TransportSettings.frameSize))))

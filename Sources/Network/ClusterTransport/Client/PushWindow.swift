@@ -38,7 +38,7 @@ struct PushWindow<Waiter> {
     private var nextToExpire: UInt64 = 0
     /// Whether a write has timed out and no write has been answered since.
     ///
-    /// If so, only one write at a time is sent, to probe the server.
+    /// If so, a new write is admitted only while no other write is pending. That write probes the server.
     private var isOnTrial = false
     private var answeredAt: ContinuousClock.Instant?
 

@@ -66,7 +66,8 @@ package final class RemoteIngesterClient: IngesterClient {
 
     /// Whether a write may succeed.
     ///
-    /// This is false from a failed connection until the next successful one, and while the ingester is leaving.
+    /// This is false from a failed connection until the next successful one, while the ingester is leaving, and after
+    /// this client has been stopped.
     package var isReachable: Bool {
         switch pushes.link {
         case .connecting, .connected: true

@@ -34,7 +34,7 @@ package final class TransportIdentity: Sendable {
 
     private struct State {
         var contexts: IdentityContexts
-        /// The files that were last accepted or reported.
+        /// The file contents or the error from the last check that accepted the files or reported them as invalid.
         var last: Result<IdentityBytes, IdentityError>
         /// File contents whose key and certificate did not match at the last check.
         ///

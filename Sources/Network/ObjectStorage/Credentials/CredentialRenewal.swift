@@ -4,7 +4,8 @@
 struct CredentialRenewal {
     /// How many milliseconds before their expiry credentials are renewed.
     ///
-    /// They are never renewed earlier than halfway through their lifetime.
+    /// Short-lived credentials are renewed later than that, halfway between their fetch and their expiry. Credentials
+    /// that the bucket has refused can be renewed at any time.
     private static let lead: Int64 = 15 * 60_000
     /// The interval in milliseconds at which credentials without a known expiry time are read again.
     private static let interval: Int64 = 10_000

@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// Decides which request is sent next under the in-flight limit.
 ///
-/// Tenants are served round-robin, and the requests of each keep their order. Background work, with the tenant nil,
-/// is scheduled like a tenant, but never has more than a quarter of the requests in flight.
+/// Tenants are served round-robin, and the requests of each tenant keep their order. Background work, whose tenant is
+/// nil, is scheduled like a tenant, but may use only a quarter of the in-flight limit.
 struct RequestQueue<Request> {
     private let limit: Int
     private var running = 0

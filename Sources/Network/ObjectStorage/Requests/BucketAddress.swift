@@ -31,7 +31,10 @@ struct BucketAddress: Sendable, Equatable {
 
     var origin: String { "\(scheme)://\(authority)" }
 
-    /// Returns the address after a redirect; nil if `location` has another scheme or lies outside the service.
+    /// Returns the address after a redirect.
+    ///
+    /// Returns nil if `location` has another scheme, a host outside ``domain``, or a path that does not begin with
+    /// ``path``.
     func redirected(to location: String) -> BucketAddress? {
         guard let target = ServiceURL(String(location.prefix { $0 != "?" })),
             target.scheme == scheme, target.host == domain || target.host.hasSuffix("." + domain),

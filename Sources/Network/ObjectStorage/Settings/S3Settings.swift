@@ -1,10 +1,11 @@
 /// Where a bucket is, and how to sign in to it.
 ///
-/// A setting that is empty is taken from the usual `AWS_…` environment variable.
+/// If an endpoint, the region or the credentials are not set here, they are taken from the usual `AWS_…` environment
+/// variables.
 package struct S3Settings: Sendable, Equatable {
     /// The bucket and the key prefix; nil if there is no bucket.
     package var url: BucketURL?
-    /// The URL of the S3 service; nil for AWS.
+    /// The URL of the S3 service; if nil, the endpoint that the environment names is used, or else AWS.
     package var endpoint: ServiceURL?
     package var region = ""
     package var accessKeyID = ""

@@ -25,8 +25,8 @@ package enum Authentication: Sendable {
 
     /// Returns the request with the tenants from its path copied into `X-Scope-OrgID`.
     ///
-    /// This way the same rules apply to path and header. A proxy that sets the header cannot be bypassed, because path
-    /// and header have to agree.
+    /// This way the same rules apply to path and header. If a request has both, they have to agree. So a client cannot
+    /// use the path to override the header that a proxy has set.
     func naming(_ request: Request, _ context: APIContext) throws -> Request {
         if case .none = self { return request }
         guard let field = Self.field, let part = context.parameters.get("tenant") else {
