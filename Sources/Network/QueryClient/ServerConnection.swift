@@ -10,8 +10,9 @@ package final class ServerConnection: Sendable {
     package struct Answer {
         package let status: Int
         package let contentType: String
-        /// Whether the body has a `Content-Length` or chunked encoding; otherwise only closing the connection marks its
-        /// end.
+        /// Whether a truncated body can be detected; false if only closing the connection marks the end of the body.
+        ///
+        /// The end is marked in HTTP/2, and in HTTP/1 by `Content-Length` or chunked encoding.
         package let hasMarkedEnd: Bool
         /// The header `Retry-After`, in seconds.
         package let retryAfter: Int?

@@ -22,7 +22,7 @@ extension ReadServer {
     static let dayLength: Int64 = 86_400_000
     /// The years 1 to 9999, which all servers can read.
     private static let allTimes = TimeRange(start: -62_135_596_800_000, end: 253_402_300_800_000)
-    /// How far into the future a server other than Engram is assumed to have samples, in milliseconds.
+    /// How far into the future samples are read from a server other than Engram, in milliseconds.
     private static let future: Int64 = 3_600_000
 
     /// The days of a range that may have samples.

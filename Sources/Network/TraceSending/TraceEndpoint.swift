@@ -32,7 +32,7 @@ package struct TraceEndpoint: Sendable, Equatable {
         origin + (path.isEmpty ? format.path : path) + parameters
     }
 
-    /// Returns a URL without its password and its query parameters, even if the URL is not valid.
+    /// Returns a URL with its password and its query parameters masked, even if the URL is not valid.
     package static func masked(_ text: String) -> String {
         let text = text.contains("://") || !text.contains("@") ? StoreURL.masked(text) : "***"
         return text.firstIndex(of: "?").map { text[...$0] + "***" } ?? text

@@ -6,7 +6,7 @@ internal import Distribution
 internal import HashRing
 internal import ServiceLifecycle
 
-/// Reports the ingesters that this distributor cannot reach to the other ingesters, for their `CopyRepair`.
+/// Tells the other ingesters which ingesters this distributor cannot reach, as input for their `CopyRepair`.
 struct MissedWritesReport: Service {
     let distributor: Distributor
     let watch: RingWatch

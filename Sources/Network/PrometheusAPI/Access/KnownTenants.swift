@@ -1,7 +1,8 @@
 package import ClusterInterface
 package import MetricsModel
 
-/// The tenants that have samples in ingesters or in blocks; all requests share one list, which is a few seconds old.
+/// The tenants that have samples in ingesters or in blocks; all requests share one list, which may be a few seconds
+/// old.
 package actor KnownTenants {
     private static let maximumAge = Duration.seconds(10)
     private static let pageSize = 1000

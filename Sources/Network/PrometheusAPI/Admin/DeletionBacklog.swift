@@ -6,7 +6,7 @@ internal import Synchronization
 
 /// Limits a tenant's unprocessed deletion requests, because queries, ingesters and compactors hold all of them at once.
 final class DeletionBacklog: Sendable {
-    /// The maximum size of the requests in bytes; see ``SeriesDeletion/size``.
+    /// The maximum total size in bytes of a tenant's unprocessed deletion requests; see ``SeriesDeletion/size``.
     static let maximumSize = 4 << 20
     /// The maximum memory in bytes for the regular expressions of a tenant's unprocessed requests.
     static let maximumPatternSize = 64 << 20

@@ -73,7 +73,7 @@ final class ExpositionAnswer: Sendable {
         }
     }
 
-    /// Warnings about added samples that the format could not express.
+    /// Warnings about samples that were omitted because the format cannot express them.
     var warnings: [String] {
         let count = state.withLock { $0.writer.omittedCount }
         guard count > 0 else { return [] }

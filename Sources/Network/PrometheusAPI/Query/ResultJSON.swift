@@ -129,6 +129,8 @@ enum ResultJSON {
     private static let maximumNotes = 10
 
     /// Appends a JSON member whose value is the list `texts`; writes nothing if the list is empty.
+    ///
+    /// Texts beyond the first `maximumNotes` are replaced by one text that says how many were omitted.
     static func notes(_ name: StaticString, _ texts: [String], _ json: inout JSONBuffer) {
         guard !texts.isEmpty else { return }
         json.raw(",\"")

@@ -231,7 +231,7 @@ package struct RuleConfigurationAPI: Sendable {
                 let sorted = groups.sorted { ByteString($0.key.name) < ByteString($1.key.name) }
                 return (namespace: namespace.string, groups: sorted.map(\.value))
             }
-        // Grafana refuses the whole list if a group has labels.
+        // Omit the labels of groups for Grafana, which refuses the whole list if a group has labels.
         return Self.yaml(
             try RuleGroupDocument.yaml(namespaces, hasGroupLabels: !call.request.isFromGrafana)
         )

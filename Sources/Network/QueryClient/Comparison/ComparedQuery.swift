@@ -104,7 +104,7 @@ package struct ComparedQuery: Sendable, Equatable {
     private struct Moment: Decodable {
         let text: String
 
-        /// Whether a duration is not zero.
+        /// Whether the text, if it stands for a duration, is not the number 0.
         var isSomeTime: Bool { Double(text) != 0 }
 
         init(from decoder: any Decoder) throws {

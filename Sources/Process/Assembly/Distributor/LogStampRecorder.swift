@@ -35,8 +35,8 @@ package final class LogStampRecorder: Service {
             State(stamps: builder.copies?.load([String: Int64].self, from: .stamps) ?? [:])
         )
         // Collect stamps for one heartbeat timeout after a failed read of the ring. By then, either the next read has
-        // failed too and extended this time, or the store is back and the ingesters' heartbeats save the stamps in it
-        // again.
+        // failed too and extended this time, or the store is back and the ingesters save their stamps there again with
+        // each heartbeat.
         let time = builder.settings.membership.heartbeatTimeout.milliseconds
         watch.observe { [weak self] event in
             guard let self, case .readingFailed = event else { return }

@@ -7,7 +7,8 @@ internal import Logging
 internal import MetricsModel
 internal import Telemetry
 
-/// Reports that an ingester's log has lost samples, in the log's identity file, in log messages and in a metric.
+/// Uses the log's identity file, log messages and a metric to report that an ingester's write-ahead log has lost
+/// samples.
 struct LogGapReport: Sendable {
     private let file: any LogIdentity
     private let keeper: FlushKeeper?

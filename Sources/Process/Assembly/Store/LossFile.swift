@@ -25,7 +25,9 @@ struct LossFile: Sendable {
     let disk: any ProcessDisk
 
     private static let name = "losses"
-    /// The placeholder for a loss of any tenant; it is not a valid name, so all versions read it as no tenant.
+    /// The text in the tenant field of a loss that may affect any tenant.
+    ///
+    /// It is not a valid tenant name, so every version of Engram reads the line as a loss that names no tenant.
     private static let anyTenant = "/"
 
     /// Reads the file; nil if no run has written it, or if it is damaged.

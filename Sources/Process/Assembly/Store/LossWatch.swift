@@ -78,7 +78,7 @@ package struct LossWatch: Service {
         }
     }
 
-    /// Records the losses from the file in the store, which may lack them.
+    /// Copies the losses that were saved in the file to the store, which may lack them.
     ///
     /// - Returns: The new contents of the file for this store, with an empty list of losses.
     private func restore(_ known: LossFile.Contents?) async throws -> LossFile.Contents {

@@ -14,7 +14,7 @@ package struct ShardComparison: Service {
     private let clock: any ProcessClock
     private let logger: Logger
 
-    /// - Parameter holders: Lists the holders of the leases whose names have a prefix.
+    /// - Parameter holders: Lists the holders of the leases whose names begin with the given prefix.
     package init(
         of watch: RingWatch,
         _ builder: RoleBuilder,

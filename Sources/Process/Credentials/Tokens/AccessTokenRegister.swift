@@ -77,7 +77,7 @@ package final class AccessTokenRegister: AccessTokenDirectory {
         state.withLock { $0.tokens = tokens }
     }
 
-    /// Writes the time at which each token was last used to the store.
+    /// Records in the store when each token was last used, for the tokens whose stored time is out of date.
     func writeUses(to store: any AccessTokenStore) async throws {
         let due = state.withLock { $0.uses.due }
         guard !due.isEmpty else { return }
