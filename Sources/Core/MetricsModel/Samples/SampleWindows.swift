@@ -28,7 +28,8 @@ public struct SampleWindows: Sendable, Hashable {
         self.count = count
     }
 
-    /// Whether the windows cover only a small part of the time.
+    /// Whether each window is at most an eighth of the step long, so that the windows cover only a small part of the
+    /// time.
     package var areShort: Bool { length <= step / 8 }
 
     /// Finds the samples that lie in windows.

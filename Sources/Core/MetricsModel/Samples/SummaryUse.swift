@@ -6,7 +6,7 @@ package struct SummaryUse: Sendable, Hashable {
         /// The time between steps; 0 if all steps look at the same time.
         let step: Int64
         let count: Int
-        /// The length of a window; nil if only the newest sample is needed.
+        /// The length of a window in milliseconds; nil if only the newest sample is needed.
         let windowLength: Int64?
 
         /// Returns nil if the times are outside the range that summaries support.
@@ -117,7 +117,7 @@ package enum SummarySlot: UInt8, Sendable, CaseIterable {
     case sixHours = 6
     case day = 24
 
-    /// How many milliseconds before the end of a slot a window may start, so that the slot's summary can still be used.
+    /// How many milliseconds before the end of a slot a window may start without making the slot's summary unusable.
     ///
     /// This allows for Grafana's `$__rate_interval`, which exceeds the step by one scrape interval.
     package static let margin: Int64 = 60_000

@@ -162,8 +162,7 @@ struct Annotation: Hashable, Sendable {
 }
 
 extension HistogramNotes {
-    /// The annotations for the conditions that these ``HistogramNotes`` report, except for incompatible operands of an
-    /// operator.
+    /// Converts these ``HistogramNotes`` to annotations, skipping `incompatibleTypes` and `incompatibleBuckets`.
     func annotations(metricName: String) -> [Annotation] {
         let kinds: [(HistogramNotes, Annotation.Kind)] = [
             (.notACounter, .notACounter), (.notAGauge, .notAGauge),

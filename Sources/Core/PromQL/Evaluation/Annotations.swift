@@ -70,7 +70,8 @@ struct Annotations: Sendable {
 }
 
 extension Annotations: PartCodable {
-    /// The annotations in the form that ``write(to:)`` sends, so that local and remote ones compare equal.
+    /// The annotations in the form that ``write(to:)`` sends, so that they compare equal to annotations received from
+    /// another querier.
     var told: Annotations {
         var told = Annotations()
         for annotation in order {

@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// An instant vector whose elements are computed on demand, each for all steps at once.
 ///
-/// An element may turn out to have no value. Several threads compute elements at the same time, each with its
-/// own memory. Elements with values have different labels.
+/// An element may turn out to have no value. Several threads compute elements at the same time, each with its own
+/// memory. No two elements that have values have the same labels.
 protocol ElementStream: AnyObject, Sendable {
     /// The number of elements, including those without values.
     var count: Int { get }
@@ -14,9 +14,9 @@ protocol ElementStream: AnyObject, Sendable {
     /// See ``SeriesSource/place(at:)``.
     func place(at index: Int) -> UInt64
 
-    /// Whether all elements have the same metric name.
+    /// Whether all elements have the same metric name, and also the same `__type__` and `__unit__` labels.
     ///
-    /// If so, their labels stay distinct when the metric name is removed.
+    /// If so, the elements' labels stay distinct when these three labels are removed.
     var hasOneName: Bool { get }
 
     /// Returns a writer for the elements' series keys that omits the labels which `projection` drops.

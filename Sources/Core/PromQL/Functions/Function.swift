@@ -252,7 +252,7 @@ private enum Hyperbolic {
         value.magnitude > 21 ? halfExponential(value).magnitude : cosh(value)
     }
 
-    /// The approximate value of both functions far from 0, with the sign of the argument.
+    /// The approximate value of `sinh` far from 0, whose magnitude is also the approximate value of `cosh`.
     private static func halfExponential(_ value: Double) -> Double {
         let half = exp(value.magnitude) * 0.5
         return value < 0 ? -half : half

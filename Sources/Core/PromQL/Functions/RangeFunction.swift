@@ -180,7 +180,7 @@ struct RangeFunction: Sendable {
 }
 
 extension RangeComputation.SampleFact {
-    /// The function that computes this fact for a window that contains only floats.
+    /// The function that computes this ``RangeComputation/SampleFact`` for a window that contains only floats.
     fileprivate var ofFloats: (Window) -> Double {
         switch self {
         case .count: OverTimeFunctions.count

@@ -30,7 +30,9 @@ struct CustomBoundsMapping: Sendable {
         return result
     }
 
-    /// The index of the target bucket that contains bucket `index`; it ends at the next remaining bound, or at +Inf.
+    /// The index of the target bucket that contains bucket `index`.
+    ///
+    /// That target bucket ends at the first target bound that is not below the bound of bucket `index`, or at +Inf.
     func index(of index: Int32) -> Int32 {
         let position = max(0, Int(index))
         guard position < bounds.count else { return Int32(clamping: target.count) }

@@ -80,7 +80,9 @@ extension ExpressionParser {
         try take()
         context = .matcherValue
         let value = stringLiteral(try expect(.string))
-        // No series has a label whose name or value is invalid UTF-8, although one may have U+FFFD in that place.
+        // No series has a label whose name or value is invalid UTF-8, so such a matcher has the same result for all
+        // series. The decoded text must not be matched instead: its invalid bytes became U+FFFD, which a label may
+        // contain.
         if let bytes = value.invalidBytes {
             guard operation == .equal || operation == .notEqual else {
                 let quoted = QuotedText.quote(bytes: bytes)

@@ -1,7 +1,7 @@
 /// Finds the selectors whose histograms the query uses only for their count and sum.
 ///
-/// As in Prometheus, the evaluation then works with histograms without buckets (``HistogramTotals``). This can affect
-/// results: such histograms are equal if their counts and sums are, and they have no bounds that could differ.
+/// As in Prometheus, the evaluation then removes the buckets from these histograms (``HistogramTotals``). This can
+/// affect results: such histograms are equal if their counts and sums are, and they have no bounds that could differ.
 struct CountedSelectors {
     private(set) var positions: Set<SourceRange> = []
 

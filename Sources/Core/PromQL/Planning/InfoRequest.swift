@@ -37,7 +37,8 @@ struct InfoRequest {
 
     /// The matchers with which info series are fetched.
     ///
-    /// These are only the matchers on the metric name, because series without the requested labels are needed too.
+    /// They test only the metric name, because series without the requested labels are needed too. If none of
+    /// `nameMatchers` uses `=` or `=~`, a matcher is added that requires the suffix `_info`.
     var fetchedMatchers: [LabelMatcher] {
         guard !nameMatchers.contains(where: Self.isPositive),
             let suffix = try? LabelMatcher(

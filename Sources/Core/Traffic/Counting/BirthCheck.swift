@@ -1,10 +1,10 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Counts events, checks in earlier samples whether the series that seemed new really are, and counts again if
-/// necessary.
+/// Counts events, looks at earlier samples to check whether the series that seemed new really are new, and counts again
+/// if necessary.
 ///
-/// The second count also reads samples that block summaries omitted from the first count; see
+/// The repeated count also reads samples that block summaries omitted from the earlier count; see
 /// ``TrafficCounts/missedCutoffs``.
 struct BirthCheck {
     let storage: any TrafficStorage
@@ -12,8 +12,8 @@ struct BirthCheck {
     let sources: [[LabelMatcher]]
     /// The selectors that determine the length of an extended lookback.
     ///
-    /// The lookback is extended until it includes samples that match these selectors. The value is nil if counting with
-    /// an extended lookback would be too slow.
+    /// The lookback is extended, to at most 32 days, until it includes samples that match these selectors. The value is
+    /// nil if counting with an extended lookback would be too slow.
     let lookbackSources: [[LabelMatcher]]?
     /// The warning for a target that is scraped again after a long gap.
     let unscraped: ByteString
@@ -79,7 +79,7 @@ struct BirthCheck {
     /// Finds the targets and series that seemed new in `counts` but may have samples before the lookback.
     ///
     /// - Returns: `targets` has the times at which such targets reappear, and `series` has such series, keyed by their
-    ///   labels.
+    ///   labels. `isComplete` is false if the search for older or removed samples failed.
     private func returns(
         in counts: TrafficCounts
     ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return], isComplete: Bool) {

@@ -23,12 +23,13 @@ struct Births {
         var hasJustStarted = false
     }
 
-    /// A target that is not scraped for more than this many milliseconds, while others are, counts as a new target.
+    /// A target that is not scraped for more than this many milliseconds, while other targets are, counts as a new
+    /// target.
     ///
     /// This limits how far back samples must be read, and how many hours of a ``Recording`` a late sample can change.
     static let longestGap = Slots.day
-    /// The number of events by which the first values of series may exceed what their later rate explains, and still
-    /// count as new events.
+    /// The number of events by which the first values of series may exceed the value expected from their later rate,
+    /// and still count as new events.
     ///
     /// `young` applies to a new pod, `watched` to a pod that was already being scraped, and `job` to a short job.
     private static let burst = (young: 10.0, watched: 10_000.0, job: 100_000.0)
@@ -73,8 +74,8 @@ struct Births {
     /// Whether a series begins more than ``CounterReading/longestPause`` after the earliest sample of any target.
     func beginsLate(_ life: Lifetime) -> Bool { life.start - start > CounterReading.longestPause }
 
-    /// The gaps of a series whose events are not counted, because its target was not scraped for too long; see
-    /// ``longestGap``.
+    /// The gaps in a series that are too long for their events to be counted, because the target was not scraped during
+    /// them; see ``longestGap``.
     func uncountedGaps(of life: Lifetime, on target: Labels) -> [ClosedRange<Int64>] {
         life.interruptions.filter { !$0.isReset && $0.after > 0 }.map(\.span).filter { gap in
             let (first, last) = (
@@ -146,7 +147,8 @@ struct Births {
     ///
     /// The expected sum of the first values is the number of events in two scrape intervals plus a minute, at the rate
     /// that follows these values. `excess` is the amount by which the actual sum exceeds the expected sum. The process
-    /// has just started if `excess` is at most the allowance in `burst`.
+    /// has just started if `excess` is at most the allowance in `burst`. The allowance is 0 if no target was already
+    /// being scraped when this target appeared.
     private func firstScrapes(of target: Target) -> (times: [Int64], excess: Double) {
         let (start, interval) = (
             target.series.lazy.map(\.start).min() ?? 0, target.interval ?? Slots.minute

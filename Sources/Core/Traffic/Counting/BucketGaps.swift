@@ -8,7 +8,8 @@ struct BucketGaps {
     private let life: Lifetime
     private let times: CountingTimes
     private let memory: MemoryAccount
-    /// The samples of the histogram's total count, which is its last bucket; they are read only if a bucket has a gap.
+    /// The samples of the histogram's total count, which is its last bucket; they are read only if another bucket has a
+    /// gap.
     private var total: CounterReading?
 
     /// - Parameter life: The lifetime of the histogram's total.
@@ -85,9 +86,10 @@ struct BucketGaps {
             && earlyEnd > (times.mayBeInTransit(other.upperBound) ? pause : scrape)
     }
 
-    /// Whether the histogram's total has no gap longer than ``CounterReading/longestPause`` within `span`.
+    /// Whether `span` lies within one run of the histogram's total, so that the total has no gap longer than
+    /// ``CounterReading/longestPause`` in it.
     ///
-    /// This is decided from the total's lifetime, because a block summary may omit its samples in that span.
+    /// This is decided from the total's lifetime, because a block summary may omit the total's samples in that span.
     private func isInOneRun(_ span: ClosedRange<Int64>) -> Bool {
         let next = life.runs.partitioningIndex(where: { $0.upperBound >= span.upperBound })
         return next < life.runs.count && life.runs[next].lowerBound <= span.lowerBound

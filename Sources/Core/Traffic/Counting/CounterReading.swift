@@ -81,6 +81,8 @@ struct CounterReading {
     }
 
     /// Whether the point begins the series, or follows a gap longer than ``longestPause``.
+    ///
+    /// Samples that a summary has omitted do not count as a gap.
     func beginsRun(_ index: Int) -> Bool {
         index == 0
             || points[index].time - points[index - 1].time > Self.longestPause

@@ -14,7 +14,7 @@ struct CountingTimes: Sendable {
     /// the same requests.
     let samples: TimeRange
     private let now: Int64
-    /// The series that look new but are known to have existed before the time range ``samples``, keyed by their labels.
+    /// The series that look new but existed, or may have existed, before the counted range, keyed by their labels.
     var returns: [Labels: NewSeries.Return] = [:]
     /// The deletions and retention cutoffs that may have removed samples of the counted series.
     var removals = Removals()
@@ -23,8 +23,9 @@ struct CountingTimes: Sendable {
     /// Further times around which block summaries must keep samples; see ``TrafficCounts/missedCutoffs``.
     var cutoffs: Set<Int64> = []
 
-    /// The maximum time in milliseconds before the counted range from which samples are read; for earlier times, only
-    /// the index is read.
+    /// The maximum time in milliseconds before the counted range from which samples are read.
+    ///
+    /// For earlier times, the count only checks which series exist.
     static let longestLookback = 32 * Slots.day
     /// For how many milliseconds after its timestamp a sample can affect the recorded counts.
     ///

@@ -11,9 +11,10 @@ struct Coverage: Sendable {
         for span in spans.sorted(by: { $0.lowerBound < $1.lowerBound }) { add(span) }
     }
 
-    /// Covers the ``Recording/interval`` before each of the `times` that lie in `range`, and bridges short gaps.
+    /// Creates a coverage of the ``Recording/interval`` before each of the `times` that lie in `range`.
     ///
-    /// The times must be ascending.
+    /// The whole span between two consecutive times is covered if they are at most ``CounterReading/longestPause``
+    /// apart. The times must be ascending.
     init(intervalEnds times: [Int64], in range: TimeRange = .all) {
         var run: ClosedRange<Int64>?
         for time in times where range.contains(time) {

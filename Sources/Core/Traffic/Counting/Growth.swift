@@ -105,7 +105,7 @@ struct Growth {
             && points[next - 1].time < end && points[next - 1].value != points[next].value
     }
 
-    /// Leaves out the events between two consecutive samples.
+    /// Leaves out the events between the two consecutive samples at the ends of `gap`.
     mutating func skip(_ gap: ClosedRange<Int64>) {
         skippedGaps.add(gap.lowerBound...gap.upperBound - 1)
         omissions.append(gap.upperBound)

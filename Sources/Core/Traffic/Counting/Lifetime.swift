@@ -26,8 +26,7 @@ struct Lifetime {
     /// The span from the first to the last sample of each run without a long gap; never empty.
     private(set) var runs: [ClosedRange<Int64>] = []
     private(set) var interruptions: [Interruption] = []
-    /// The gaps between samples in which other samples were deleted; the first gap may instead lie before the first
-    /// sample.
+    /// The gaps between two samples in which other samples were deleted; a gap may also lie before the first sample.
     private(set) var deletedGaps: [ClosedRange<Int64>] = []
     /// The spans between two samples in which a scrape is missing; empty until ``findPauses(in:_:)`` is called.
     private(set) var pauses = Coverage()

@@ -7,7 +7,10 @@ internal import PromQL
 struct NewSeries: Sendable {
     /// A series that seemed new but may have earlier samples, and is not known to have been reset since those samples.
     struct Return: Sendable {
-        /// The time span in which the series had no samples, cut off at the start of ``CountingTimes/longestLookback``.
+        /// The time span in which the series has no readable samples, ending with the sample that made the series seem
+        /// new.
+        ///
+        /// The span begins at most ``CountingTimes/longestLookback`` before the counted range.
         let gap: ClosedRange<Int64>
         /// The fraction of the series' first value after the gap that counts as new events.
         var newShare: Double
@@ -33,7 +36,8 @@ struct NewSeries: Sendable {
 
     /// Adds the series of one bucket or counter of an ``Instrument``, so that their earlier samples are looked up.
     ///
-    /// Does nothing if the target's process has just started and all of its samples have been read.
+    /// Does nothing if the target's process has just started. The exception is a series that began while its target was
+    /// already being scraped, if a deletion or retention may have removed samples from the range that was read.
     mutating func add(
         _ life: Lifetime,
         part: Int,
@@ -58,8 +62,8 @@ struct NewSeries: Sendable {
 
     /// Finds the series that seemed new but have, or may have had, samples before `time`.
     ///
-    /// - Parameter withNewTargets: Whether to search ``CountingTimes/longestLookback`` also for the series of targets
-    ///   that seem to be new.
+    /// - Parameter withNewTargets: Whether the series of targets that seem to be new are also searched for samples
+    ///   within ``CountingTimes/longestLookback`` before `time`.
     /// - Returns: The series found, by their labels. `isComplete` is false if the search for older or removed samples
     ///   failed.
     func returns(
@@ -137,7 +141,8 @@ struct NewSeries: Sendable {
         }
     }
 
-    /// Maps each bucket series to its `_count` series, if that series has samples after `span` but none within it.
+    /// Maps each bucket series to its `_count` series, if the `_count` series has samples after `span` but none within
+    /// it.
     ///
     /// Looking up the `_count` series instead of all buckets reads much less of the index.
     private static func newCountSeries(

@@ -55,6 +55,9 @@ struct NewTargets: Sendable {
     }
 
     /// Returns the members of `targets` that have samples of `sources` in `span`.
+    ///
+    /// If more than ``maximumLookups`` targets would have to be looked up one by one, all of those are returned
+    /// unchecked.
     private static func known(
         _ targets: Set<Labels>,
         _ sources: [[LabelMatcher]],

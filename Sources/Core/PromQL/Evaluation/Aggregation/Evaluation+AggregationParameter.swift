@@ -5,7 +5,8 @@ extension Evaluation {
     ///
     /// Errors and annotations mention only the largest and the smallest value of all steps.
     ///
-    /// - Returns: False if no element can be selected at any step. Then nothing else is checked.
+    /// - Returns: False if the aggregation selects nothing, because `k` of `topk`, `bottomk` or `limitk` is below 1 at
+    ///   all steps, or the ratio of `limit_ratio` is 0 at all steps. Then nothing else is checked.
     func check(
         _ parameter: inout [Double],
         of node: Aggregation

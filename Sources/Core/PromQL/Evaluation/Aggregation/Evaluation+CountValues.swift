@@ -50,7 +50,9 @@ private struct ValueCounts {
     /// The key of the current element's group, without the label that holds the counted value.
     private var base: [UInt8] = []
     private var key: [UInt8] = []
-    /// The groups of the current element's values so far, keyed by bit pattern; `newest` caches the latest lookup.
+    /// The group number for each value that the current element has had so far, keyed by the value's bit pattern.
+    ///
+    /// `newest` caches the latest lookup.
     private var known: [UInt64: Int] = [:]
     private var newest: (bits: UInt64, group: Int)?
 

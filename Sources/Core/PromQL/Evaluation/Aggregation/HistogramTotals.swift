@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The series of another source, with histograms that have only count, sum, schema and reset hint.
 ///
-/// Resets are found before the buckets are removed.
+/// Counter resets are detected first, while the histograms still have their buckets.
 struct HistogramTotals: SenderSource {
     let source: any SeriesSource
     /// The time range in which each histogram is compared with the previous one to detect resets.

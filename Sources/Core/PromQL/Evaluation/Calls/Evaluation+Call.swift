@@ -99,7 +99,8 @@ extension Evaluation {
             call.arguments.count > 1 ? try scalar(call.arguments[1], grid) : constant(1, grid)
         return try renamed(base, grid) { memory in
             memory.column.mapFloats { step, value in
-                // Multiplying and dividing by the inverse keeps decimal steps such as 0.1 exact.
+                // Multiplying and dividing by the inverse keeps the result exact when rounding to a decimal fraction
+                // such as 0.1.
                 let inverse = 1 / nearest[step]
                 return (value * inverse + 0.5).rounded(.down) / inverse
             }

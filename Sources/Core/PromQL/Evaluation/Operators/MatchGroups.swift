@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Divides the elements of two instant vectors into groups of elements that match.
 struct MatchGroups {
-    /// The elements with the same values of the labels that are matched.
+    /// The elements of both operands that have the same values for the labels that vector matching compares.
     struct Group {
         /// The group's number; groups are numbered from 0 in the order of their first elements.
         let number: Int

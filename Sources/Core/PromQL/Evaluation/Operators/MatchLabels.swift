@@ -80,7 +80,8 @@ struct MatchLabels {
                 if order == 0 {
                     key.append(contentsOf: one[begin.position..<partner.position])
                 } else {
-                    // The cursor goes back, because this label may be the next one to copy.
+                    // `wanted` is missing. The cursor goes back, because a later call may have to copy the label that
+                    // was just read.
                     partner = begin
                 }
                 return

@@ -62,7 +62,7 @@ extension VectorMatcher {
             }
             return
         }
-        // Two elements can only become equal if labels are removed or replaced.
+        // Two elements can only get the same result labels if labels are removed or replaced.
         guard matchLabels.canCollide else { return }
         for partner in oneIndexes {
             results.removeAll()

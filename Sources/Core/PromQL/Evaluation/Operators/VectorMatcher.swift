@@ -15,7 +15,7 @@ struct VectorMatcher {
     let groups: MatchGroups
     /// Called with an annotation about two operands, its step, and the labels of the "many" side.
     private let note: (Annotation, Int, Labels) -> Void
-    /// For each step, whether each side has at least one element or a fill value.
+    /// For each step, whether both sides have at least one element or a fill value.
     let isActive: [Bool]
     let matchLabels: MatchLabels
     /// Whether the operator removes the metric name from its results.

@@ -41,7 +41,7 @@ public final class MemoryAccount: Sendable {
     /// An account without a limit.
     public static func unbounded() -> MemoryAccount { MemoryAccount(name: "memory", limit: .max) }
 
-    /// Returns a child account for a part of the work, which releases its bytes when it is deallocated.
+    /// Returns a child account for a part of the work; the child releases its bytes when it is deallocated.
     package func part() -> MemoryAccount { MemoryAccount(name: name, limit: .max, parent: self) }
 
     /// Bytes held now.

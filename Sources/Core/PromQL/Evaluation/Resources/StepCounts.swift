@@ -44,8 +44,9 @@ struct StepCounts: Sendable {
         if !read.isEmpty { read[0] += readOnce }
     }
 
-    /// Counts the samples that a subquery has read as read at the query's first step, because the subquery's steps
-    /// differ from the query's steps.
+    /// Adds the number of samples that a subquery has read to the count of the query's first step.
+    ///
+    /// They all count there because the subquery's steps differ from the query's steps.
     mutating func addInnerRead(_ count: Int) {
         if !read.isEmpty { read[0] += count }
     }

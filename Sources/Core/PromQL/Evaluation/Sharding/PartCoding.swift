@@ -49,7 +49,7 @@ package struct PartWriter {
 package struct PartReader {
     private var bytes: ByteReader<PartError>
 
-    /// Calls a body that has to read all of the bytes.
+    /// Calls `body` with a reader of `bytes`, and throws if the body leaves any of them unread.
     static func read<Value>(
         _ bytes: [UInt8],
         _ body: (inout PartReader) throws(PartError) -> Value
@@ -86,7 +86,7 @@ package struct PartReader {
         return numbers
     }
 
-    /// Reads an item count, and checks that so many items fit into the remaining bytes.
+    /// Reads an item count, and checks that so many items of at least `size` bytes each fit into the remaining bytes.
     fileprivate mutating func count(ofAtLeast size: Int) throws(PartError) -> Int {
         let count: Int = try number()
         guard 0...bytes.remaining / size ~= count else { throw .invalid("count") }

@@ -48,9 +48,10 @@ struct DeltaWindow {
             ? starts[indexes.lowerBound] : nil
     }
 
-    /// Whether a sender that started at `birth` has replaced this sender.
+    /// Whether a new sender that started at `birth` has replaced this sender.
     ///
-    /// That is the case if it started after this sender's last sample, and this sender's next sample was due by `time`.
+    /// That is the case if the new sender started after this sender's last sample, and this sender's next sample was
+    /// due by `time`.
     func isReplaced(bySenderBornAt birth: Int64, before time: Int64) -> Bool {
         guard birth > start, let length = lastInterval?.seconds else { return false }
         // In a rollout the new sender starts shortly before the old one stops. Accept such an overlap only if the old

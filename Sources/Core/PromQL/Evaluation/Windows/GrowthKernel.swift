@@ -121,9 +121,9 @@ struct Extrapolation: Sendable {
         self.toStart = toStart
         self.toEnd = toEnd
         divisor = isRate ? range : 1
-        // Extrapolation stops short of an edge that is at least 1.1 average sample intervals away from the nearest
-        // sample. Usually both edges are clearly nearer than that, and this test recognises the usual case without a
-        // division.
+        // If an edge is at least 1.1 average sample intervals away from the nearest sample, extrapolation covers only
+        // half an interval on that side. Usually both edges are clearly nearer than that, and this test recognises the
+        // usual case without a division.
         if max(toStart, toEnd) * Double(count - 1) >= sampled * 1.0999 {
             let average = sampled / Double(count - 1)
             let threshold = average * 1.1

@@ -304,7 +304,8 @@ private struct MixedWindow {
 }
 
 extension Range<Int> {
-    /// The index of the first float whose timestamp is after `time`.
+    /// The first index in this range whose float has a timestamp after `time`; the range's `upperBound` if there is
+    /// none.
     fileprivate func upperBound(after time: Int64, _ samples: SampleColumns) -> Int {
         first { samples.timestamps[$0] > time } ?? upperBound
     }

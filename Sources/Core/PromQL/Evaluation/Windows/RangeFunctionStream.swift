@@ -3,7 +3,7 @@ internal import MetricsModel
 /// The series of a range selector or subquery with their windows.
 struct RangeInput: Sendable {
     let source: any SeriesSource
-    /// Whether all series have the same metric name.
+    /// Whether all series have the same metric name, and also the same `__type__` and `__unit__` labels.
     let hasOneName: Bool
     /// Whether the samples are those of a selector, and not results of a subquery.
     let isStored: Bool

@@ -51,7 +51,7 @@ struct SenderGrowth {
         if case .growth = function.computation { false } else { true }
     }
 
-    /// For each window, the time of its last sample and the start time of its newest sender.
+    /// For each window, the time of the last sample of any sender, and the latest time at which a sender started in it.
     private func newestTimes(
         of senders: [Int],
         _ memory: EvaluationMemory

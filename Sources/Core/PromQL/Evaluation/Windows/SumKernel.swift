@@ -56,7 +56,8 @@ struct SumKernel: WindowKernel {
         if window.count > Self.shortCount {
             let (sum, largest) = slidingSum(window)
             let count = Double(window.count)
-            // If a partial sum overflows, the result depends on the order of the additions.
+            // The sliding sum is used only if no partial sum can overflow, because an overflow would make the result
+            // depend on the order of the additions.
             if sum.total.isFinite, (largest * count).isFinite {
                 return isAverage ? sum.sum / count + sum.compensation / count : sum.total
             }

@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Answers whether and how far a group of series continued after some other series ended; each look-up takes
+/// Answers whether, and until when, a group of series continued after some other series ended; each look-up takes
 /// logarithmic time.
 struct SiblingSeries {
     /// The latest times up to which some series of the group continue without a restart.

@@ -27,7 +27,7 @@ struct StalledSeries {
         let (end, interval) = (life.span.upperBound, births.interval(of: target))
         let usual =
             end...end + CountingTimes.usualDelay(interval: max(interval, life.interval ?? 0))
-        // Without `instance` and `pod`, the other series may belong to another process.
+        // If the target has neither an `instance` nor a `pod` label, its other series may belong to another process.
         guard end < times.slots.range.upperBound, life.isBusyAtEnd(interval: interval, times),
             target.value(of: "instance") != nil || target.value(of: "pod") != nil,
             let last = try lastScrape(of: target, without: life, beyond: usual)
