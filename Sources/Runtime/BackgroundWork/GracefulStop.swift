@@ -28,8 +28,9 @@ package enum GracefulStop {
         }
     }
 
-    /// Runs `work`, and cancels it and drops its result if it outlasts the grace period after the process is told to
-    /// stop.
+    /// Runs `work`, but gives it only a grace period to finish once the process is told to stop.
+    ///
+    /// After that period, `work` is cancelled and its result is dropped.
     ///
     /// - Parameter delay: A closure that sleeps for the grace period.
     package static func abandoning<Value: Sendable>(

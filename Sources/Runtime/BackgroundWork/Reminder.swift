@@ -12,7 +12,8 @@ package struct Reminder {
         self.clock = clock
     }
 
-    /// Whether to warn now: immediately when `lasts` becomes true, and then once per interval while it stays true.
+    /// Returns whether to warn now: immediately when `lasts` becomes true, and then once per interval while it stays
+    /// true.
     package mutating func isDue(while lasts: Bool) -> Bool {
         if !lasts { next = .min }
         guard lasts, clock.uptime >= next else { return false }

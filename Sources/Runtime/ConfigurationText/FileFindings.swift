@@ -29,7 +29,7 @@ package struct FileFindings {
         }
     }
 
-    /// One error for all mistakes; nil if there are none.
+    /// All mistakes combined into a single error; nil if there are none.
     package var error: ConfigurationError? {
         guard let first = mistakes.first else { return nil }
         guard mistakeCount > 1 else { return first }

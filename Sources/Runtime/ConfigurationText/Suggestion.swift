@@ -3,10 +3,11 @@ package enum Suggestion {
     /// The maximum size in bytes of a name that is compared; comparing is expensive, and no real name is longer.
     private static let maximumSize = 128
 
-    /// The closest candidate; nil if none is close.
+    /// The candidate that is closest to `name`; nil if none is close.
     ///
-    /// A candidate is close if its edit distance is at most 2 or a quarter of the length. Otherwise, if the name is a
-    /// suffix of exactly one candidate, such as a key without its section, that candidate is returned.
+    /// A candidate is close if its edit distance from `name` is at most 2, or at most a quarter of the length of
+    /// `name`. If no candidate is close, but `name` is a suffix of exactly one candidate, that candidate is returned.
+    /// This finds a key that was written without its section.
     package static func closest(to name: String, among candidates: [String]) -> String? {
         guard name.utf8.count <= maximumSize else { return nil }
         let limit = max(2, name.count / 4)

@@ -151,7 +151,7 @@ package final class LimitsInForce: Sendable {
         hash.record(Self.hash(of: work.overrides))
     }
 
-    /// A hash of the overrides, small enough for a metric to hold exactly.
+    /// A hash of the overrides, small enough that the value of a metric can represent it exactly.
     private static func hash(of overrides: TenantOverrides) -> Int64 {
         var text = overrides.yaml()
         let fingerprint = text.withUTF8 {

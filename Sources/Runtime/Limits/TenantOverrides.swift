@@ -51,7 +51,7 @@ package struct TenantOverrides: Sendable, Equatable {
 
     /// The limits of tenants that have no entry.
     package let defaults: TenantLimits
-    /// The bytes that were read, to notice a change; nil without a file.
+    /// The contents of the overrides file, kept to detect a change of the file; nil if there is no file.
     let content: [UInt8]?
     let policy: OverridesPolicy
     /// Warnings about settings in the file that may not do what its author expects.

@@ -1,9 +1,9 @@
 internal import Glibc
 
-/// The limits that Linux control groups put on a process, in versions 1 and 2.
+/// The limits that Linux control groups (cgroup v1 and v2) put on a process.
 ///
-/// Every group from that of the process up to the root may have a limit, and the smallest counts. In a container only
-/// the lowest groups are visible.
+/// The process's own group and each of its ancestors may have a limit, and the smallest limit applies. In a container,
+/// only the groups at the bottom of this hierarchy are visible.
 package struct ControlGroup: Equatable {
     /// The memory limit in bytes; nil if there is no limit.
     package var memory: Int?

@@ -5,7 +5,8 @@ package enum ResidentMemory {
     /// The assumed maximum growth of memory in bytes per millisecond, which determines when to measure again.
     private static let fastestGrowth = 4 << 20
     private static let pauseMilliseconds = 4...1000
-    /// The memory limit in bytes below which transparent huge pages are disabled, because they waste too much of it.
+    /// The memory limit in bytes below which transparent huge pages are disabled, because they would waste too much
+    /// memory.
     private static let hugePagesFrom = 2 << 30
 
     /// Starts a thread that measures resident memory until the process ends, more often near the limit.

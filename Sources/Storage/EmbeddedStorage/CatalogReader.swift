@@ -12,7 +12,7 @@ import Synchronization
 /// ``EmbeddedSettings/foreignChangesWithin`` is above zero, the number is read again only after a commit of this
 /// process, or when that duration has passed.
 final class CatalogReader: Sendable {
-    /// nil once the store is closed.
+    /// The read-only connection; nil once the store is closed.
     private let connection: Mutex<SQLiteConnection?>
     /// A dedicated thread for catalog reads, so that they never keep the store's threads from reading blocks.
     private let thread = BlockingPool([()])
@@ -32,7 +32,7 @@ final class CatalogReader: Sendable {
     /// Returns the tenant's cached catalog rows that overlap a time range; nil if they are not cached or the file has
     /// changed.
     ///
-    /// Waits only for other calls that read rows.
+    /// It may wait for other calls that read catalog rows, but never for a writer.
     func known(_ tenant: TenantID, _ range: TimeRange) throws -> [BlockRecord]? {
         guard rows.withLock({ $0.covers(tenant, range) }) else { return nil }
         let version = try version()

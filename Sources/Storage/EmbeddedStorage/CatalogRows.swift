@@ -22,7 +22,8 @@ struct CatalogRows {
         tenants[tenant]?.range.includes(range) == true
     }
 
-    /// The rows of a tenant that overlap a range; nil if they are not in memory or have another version.
+    /// The rows of a tenant that overlap a range; nil if they are not cached, or were cached from another version of
+    /// the file.
     func find(_ tenant: TenantID, _ range: TimeRange, version: Int64) -> [BlockRecord]? {
         guard version == self.version, let covered = tenants[tenant],
             covered.range.includes(range)

@@ -30,9 +30,10 @@ extension SQLiteConnection {
         guard mode == "wal" else {
             throw StoreError.unavailable("\(path) cannot have a write-ahead log")
         }
-        // NORMAL would sync only at checkpoints: a power failure would lose the last commits. The ingester deletes
-        // segments of its log after a commit, so acknowledged samples would be lost. FULL syncs with each commit, of
-        // which there is one per block. EXTRA would only add a sync that WAL mode does not need.
+        // Use `synchronous = FULL`, which syncs with each commit; there is one commit per block. NORMAL would sync only
+        // at checkpoints, so a power failure would lose the last commits. That would lose acknowledged samples, because
+        // the ingester deletes segments of its log after a commit. EXTRA would only add a sync that WAL mode does not
+        // need.
         try connection.run("pragma synchronous = full; pragma foreign_keys = on")
         let copiedPages = copiedLogSize / (try connection.number("pragma page_size"))
         // Only the main writer checkpoints: SQLite before 3.51.3 can lose commits if two connections do so.

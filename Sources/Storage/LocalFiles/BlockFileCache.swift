@@ -38,7 +38,7 @@ package final class BlockFileCache: BlockBytesCache {
     private let now: @Sendable () -> ContinuousClock.Instant
     private let metrics = BlockFileMetrics()
     private let state: Mutex<State>
-    /// The queue for blocking reads; each query uses at most one of its threads.
+    /// The queue for blocking reads; each query uses at most one of the queue's threads.
     private let readers = DispatchQueue(label: "engram-block-cache", attributes: .concurrent)
     /// Runs everything that changes files.
     private let writer = DispatchQueue(label: "engram-block-cache-writer")

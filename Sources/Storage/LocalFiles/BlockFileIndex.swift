@@ -58,8 +58,8 @@ struct BlockFileIndex {
 
     /// Begins a new file for the next records.
     ///
-    /// - Parameter expected: The expected size of the file.
-    /// - Returns: Files that must be deleted first to make room for it.
+    /// - Parameter expected: The expected size of the file in bytes.
+    /// - Returns: The numbers of the files that must be deleted first to make room for the new file.
     mutating func begin(_ number: UInt64, expected: Int) -> [UInt64] {
         precondition(files.last.map { $0.number < number } ?? true, "file \(number) comes too late")
         var leaving: [UInt64] = []

@@ -55,7 +55,7 @@ struct BlockFileRecord: Equatable {
         return bytes + tenant
     }
 
-    /// The key in the index in memory.
+    /// The record's key in the in-memory ``BlockFileIndex``.
     ///
     /// If two records share a key, their identities tell them apart.
     var key: BlockFileKey {

@@ -5,7 +5,8 @@ internal import WriteAheadLog
 
 /// A checkpoint that is being written: a file with the framing of a segment, but with its own record types.
 ///
-/// It is not synced. If a power failure damages it, the checksums reveal that, and the whole log is replayed.
+/// It is not synced. If a power failure damages it, the checksums reveal the damage, and the whole log is replayed
+/// instead.
 final class CheckpointFile: CheckpointWriter {
     private struct State: ~Copyable {
         var size = 0

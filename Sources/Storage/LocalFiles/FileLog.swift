@@ -78,7 +78,7 @@ package final class FileLog: SampleLog {
         // number.
         try directory.removeLostCheckpoints()
         try directory.extent.adopt(try directory.segments(), calls)
-        // The number of a missing segment is not used again, because that would hide the loss.
+        // Do not reuse the number of a missing segment, because a new segment with that number would hide the loss.
         firstSegment = (directory.extent.segments.last ?? 0) + 1
         earlierTrims = try directory.readTrims(before: firstSegment, calls)
         let file = try SegmentFile.create(

@@ -19,7 +19,7 @@ final class LogExtentFile: Sendable {
     private let directory: String
     private let state: Mutex<State>
 
-    /// Reads the intact entries, if there are any, and writes nothing.
+    /// Reads the intact entries of the file, if there are any, without writing to the file.
     init(directory: String) {
         self.directory = directory
         state = Mutex(State(entries: Self.readEntries(directory + "/" + Self.name)))

@@ -38,7 +38,9 @@ final class LogQueue: Sendable {
         var isAsleep = false
         /// Why records are not written any more; nil if they are.
         var failure: FileLogError?
-        /// The sequence numbers of the records that each earlier failure has lost, kept after the log has restarted.
+        /// For each earlier failure, the sequence numbers of the records that it has lost.
+        ///
+        /// The list is kept after the log has restarted.
         var lost: [(range: ClosedRange<UInt64>, failure: FileLogError)] = []
     }
 
@@ -58,8 +60,9 @@ final class LogQueue: Sendable {
     private static let definitionsFactor = 8
     /// The maximum size in bytes to which a segment may grow because it has many series definitions.
     ///
-    /// Small segments are preferable, because a segment can only be deleted as a whole. But if a segment held less than
-    /// one scrape of all series, every scrape would repeat all definitions. This size is enough for 16 million series.
+    /// Small segments are preferable, because a segment can only be deleted as a whole. But each segment repeats the
+    /// definitions of its series. If a segment held less than one scrape of all series, all definitions would be
+    /// written again for every scrape. This size is enough for 16 million series.
     private static let largestSegment = 64 << 30
     /// The number of past failures that are remembered, so that tickets of the lost records can report them.
     ///
@@ -213,7 +216,8 @@ final class LogQueue: Sendable {
         for waiter in done { waiter.continuation.resume() }
     }
 
-    /// Fails all callers that wait for a record, and all that do so later, with an error.
+    /// Fails all callers that are waiting for a record to become durable, and also later callers until the log
+    /// restarts.
     func fail(_ error: FileLogError) {
         let failed = state.withLock { state -> [Waiter] in
             state.failure = state.failure ?? error

@@ -15,7 +15,9 @@ struct DatabaseState {
     private var connectionCount = 0
     /// When any connection last received a response.
     private var lastAnswer: Instant?
-    /// The start time of each wait in progress, by wait ID; only responses that a healthy database sends at once count.
+    /// The start time of each wait for a response that is in progress, by wait ID.
+    ///
+    /// Only waits for responses that a healthy database sends at once are recorded.
     private var waits: [Int: Instant] = [:]
     private var lastWaitID = 0
     private var isRecovering = false
@@ -93,7 +95,7 @@ struct DatabaseState {
 
     /// Returns true if the server may have abandoned sessions; the caller must then close them.
     ///
-    /// Only one caller gets true after the start and after each outage.
+    /// Only one caller gets true after the process has started, and only one after each outage.
     mutating func startCleaning() -> Bool {
         defer { mayHaveFormerSessions = false }
         return mayHaveFormerSessions

@@ -42,7 +42,7 @@ package final class PostgresConnection {
         // The URL's options override `defaults`, but not `fixed`.
         let defaults = [
             ("fallback_application_name", Self.applicationName(of: settings)),
-            // Require a primary: a standby, or a server that is still recovering, has an outdated ring.
+            // Require a primary: a standby, or a server that is still recovering, has an outdated copy of the ring.
             ("target_session_attrs", "read-write"),
         ]
         let fixed = [

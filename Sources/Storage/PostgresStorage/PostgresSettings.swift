@@ -8,9 +8,10 @@ package struct PostgresSettings: Sendable {
     package var maximumWait: Duration = .seconds(10)
     /// The longest time that one statement may run; then the database ends it.
     package var statementTimeout: Duration = .seconds(60)
-    /// The longest time to connect to one server; libpq counts whole seconds, at least 2.
+    /// The longest time to connect to one server; libpq uses whole seconds, and at least 2.
     ///
-    /// Shorter than ``answerTimeout``, so that the second server in a URL is reached if the first has vanished.
+    /// It is shorter than ``answerTimeout``, so that the second server in a URL is reached before an outage is declared
+    /// if the first server has vanished.
     package var connectTimeout: Duration = .seconds(3)
     /// If no connection can be opened and no transaction can begin for this long, the database counts as unavailable.
     package var answerTimeout: Duration = .seconds(4)

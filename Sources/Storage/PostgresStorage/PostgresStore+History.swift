@@ -6,7 +6,8 @@ import StorageSchema
 extension PostgresStore: StoreHistory {
     /// The name of the lock for changes to `store_terms` and `unchecked_ingesters`.
     ///
-    /// It is not taken to advance a term's progress, or to record that an ingester has been checked.
+    /// Two kinds of change do not take the lock: advancing a term's progress, and recording that an ingester has been
+    /// checked.
     private static let historyLock = "store terms"
     static let now = SQLStatement.milliseconds(of: "clock_timestamp()")
 

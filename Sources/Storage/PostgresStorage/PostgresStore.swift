@@ -72,8 +72,8 @@ package final class PostgresStore: SQLStore, RoleStore {
                 return database.silenceLimit
             }
             if let outage = database.outage { throw outage }
-            // Without a wait in progress, check again after `answerTimeout`: a wait that begins later cannot start an
-            // outage any sooner.
+            // If no thread is waiting for a response, check again after `answerTimeout`. A wait that begins later
+            // cannot start an outage sooner than that.
             let next = silenceLimit ?? ContinuousClock.now + settings.answerTimeout
             try await Task.sleep(until: min(next, end), clock: .continuous)
         }

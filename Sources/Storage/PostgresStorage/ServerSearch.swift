@@ -8,7 +8,7 @@ struct ServerSearch: Sendable {
     let settings: PostgresSettings
     let database: SharedDatabaseState
 
-    /// How long a new connection waits for its first answer during an outage.
+    /// How long a new connection waits for its first response during an outage.
     private static let longestWait = Duration.seconds(30)
 
     /// Connects to the server in use, or else to the first server whose position is not older.

@@ -4,8 +4,9 @@ import ClusterInterface
 extension StoreError {
     /// The store error for a failed statement.
     ///
-    /// An error that may go away without a change of the program is "unavailable", even a missing privilege or a full
-    /// disk. A value that the schema refuses will be refused again, so it is "corrupt".
+    /// An error that may go away without a change of the program becomes `unavailable`; this includes a missing
+    /// privilege and a full disk. A value that the schema refuses would be refused again, so that error becomes
+    /// `corrupt`.
     init(_ result: PostgresResult, isAlive: Bool) {
         let code = result.errorCode ?? ""
         let cause = code.isEmpty ? result.errorMessage : "\(result.errorMessage) (SQLSTATE \(code))"

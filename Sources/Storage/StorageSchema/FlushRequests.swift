@@ -4,8 +4,8 @@ package import MetricsModel
 
 /// Uses the store to pass flush requests for a tenant to a server, for commands that cannot reach the ingesters.
 ///
-/// The request, its acceptance by one server and the response are each stored as a lease, so they expire if either side
-/// dies.
+/// The request, its acceptance by one server and the response are each stored as a lease, so they expire if the command
+/// or the server dies.
 package struct FlushRequests: Sendable {
     /// The error for an unconfirmed flush: ingesters may still hold samples of the tenant.
     package struct Failure: Error, CustomStringConvertible {
@@ -17,7 +17,8 @@ package struct FlushRequests: Sendable {
 
     static let leasePrefix = "flushes/"
     private static let success = "flushed"
-    /// The polling intervals: `idle` for a server without requests, `busy` for command and server during a request.
+    /// The polling intervals: a server uses `idle` while there is no request, and both the command and the server use
+    /// `busy` during a request.
     package static let intervals = (idle: Duration.seconds(2), busy: Duration.milliseconds(100))
     private static let acceptanceTime = Duration.seconds(10)
     private static let flushTime = Duration.seconds(300)

@@ -1,10 +1,10 @@
 import HashRing
 
-/// Remembers the tokens of ring members, so that they are not read or written again.
+/// Caches the tokens of ring members, so that they are not read from or written to the database again.
 ///
 /// A ring of a thousand members has 4 MB of tokens, and every process reads the ring every few seconds. An instance
-/// chooses its tokens once per epoch, before it leaves ``MemberState/pending``, and no epoch is used twice. So
-/// instance and epoch identify the tokens.
+/// chooses its tokens once per epoch, before it leaves ``MemberState/pending``, and no epoch is used twice. So instance
+/// and epoch identify the tokens.
 struct KnownTokens {
     private struct Entry {
         var epoch: Int64

@@ -1,7 +1,8 @@
 package import ClusterInterface
 
 extension MetricsColumn {
-    /// Reads the text that ``json(_:)`` wrote; a database may have changed its spaces and order.
+    /// Parses the text that ``json(_:)`` wrote; the database may have changed its white space and the order of its
+    /// keys.
     ///
     /// Names that only look the same are different metrics. Swift's `String` keys would merge canonically equivalent
     /// names, so no JSON library is used.

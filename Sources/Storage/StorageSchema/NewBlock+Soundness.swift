@@ -2,7 +2,9 @@ package import ClusterInterface
 internal import MetricsModel
 
 extension NewBlock {
-    /// Throws if the block's catalog record is inconsistent with its bytes.
+    /// Throws if the block's catalog record has an empty time range, or a size that differs from the size of the body.
+    ///
+    /// The size is not checked for a block that has been uploaded to the bucket.
     ///
     /// - Throws: ``StoreError/corrupt(_:)``.
     package func requireSoundness() throws(StoreError) {

@@ -3,7 +3,7 @@ package protocol ReplicatedStore: Sendable {
     /// Probes all servers of the URL; the result is empty if the URL names only one server.
     func survey() async -> ServerSurvey
 
-    /// Reads the settings and standbys of the server in use that decide which failures a commit survives.
+    /// Reads the facts that decide which failures a commit survives: the settings and standbys of the server in use.
     func durability() async throws -> Durability
 }
 

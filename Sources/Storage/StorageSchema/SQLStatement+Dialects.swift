@@ -1,7 +1,7 @@
 /// Everything that PostgreSQL and SQLite write differently.
 ///
-/// A time is a `timestamptz` in PostgreSQL, and milliseconds since the Unix epoch in SQLite. It always comes from the
-/// database's clock, so other clocks need not be right.
+/// A time is a `timestamptz` in PostgreSQL, and milliseconds since the Unix epoch in SQLite. Times always come from the
+/// database's clock, so the clocks of Engram's processes need not be accurate.
 extension SQLStatement {
     /// The current time, in the database's time type.
     package static let now = either(postgres: "clock_timestamp()", sqlite: sqliteNow)
@@ -84,8 +84,8 @@ extension SQLConnection {
     /// the table that uses it.
     package func next(_ counter: SQLCounter) throws -> SQLStatement {
         if dialect == .postgres {
-            // Lease epochs and election versions are drawn often, so they skip `raiseSequences()` here and rely on the
-            // call that is made when a term begins.
+            // Lease epochs and election versions are requested often, so they skip `raiseSequences()` here. They rely
+            // on the call of `raiseSequences()` that is made when a term begins.
             if counter != .leaseEpochs, counter != .electionVersions { try raiseSequences() }
             return SQLStatement(stringLiteral: "nextval('\(counter.rawValue)')")
         }

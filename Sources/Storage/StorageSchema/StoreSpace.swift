@@ -2,7 +2,8 @@
 package struct StoreSpace: Sendable, Equatable {
     /// The total size in bytes of the live and retired blocks that are not in a bucket.
     package var blockSize: Int
-    /// The total size in bytes of all partitions of `block_pages`, with their indexes.
+    /// The total size in bytes of all partitions of `block_pages` with their indexes, plus `block_pages_copy` if it
+    /// exists.
     package var tableSize: Int
     /// Whether the partitions are in a logical replication publication, in which case they are not shrunk.
     package var isPublished: Bool

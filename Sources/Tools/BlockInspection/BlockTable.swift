@@ -13,7 +13,7 @@ package struct BlockTable: Sendable {
 
     /// A table with a line for each block and a line of totals.
     ///
-    /// Times are UTC. If any block is in the bucket, a last column says where each one is.
+    /// Times are UTC. If any block is in the bucket, an extra column says where each block is stored.
     package var text: String {
         var rows = [Self.header]
         for block in blocks {

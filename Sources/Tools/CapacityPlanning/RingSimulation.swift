@@ -10,9 +10,10 @@ package struct RingSimulation: Sendable {
         package var secondsToBuild: Double
         /// Nanoseconds to find the replicas of a series.
         package var nanosecondsToLookUp: Double
-        /// The smallest and the largest share of all copies that an ingester has; 1 is an even share.
+        /// The smallest and the largest share of all series copies that an ingester has, relative to an even share of
+        /// 1.
         package var copies: ClosedRange<Double>
-        /// The smallest and the largest share of the hash range that an ingester owns; 1 is an even share.
+        /// The smallest and the largest share of the hash range that an ingester owns, relative to an even share of 1.
         package var ownership: ClosedRange<Double>
         /// Share of all copies that move when an ingester joins; 1 / (members + 1) is ideal.
         package var movedByJoin: Double

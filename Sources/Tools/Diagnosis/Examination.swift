@@ -153,7 +153,8 @@ package struct Examination: Sendable {
     /// The replication factor that was given, or else the one that a process reports; all processes have the same
     /// factor.
     ///
-    /// It is nil if the token may not read the configuration.
+    /// It is nil if the process's configuration cannot be read, for example because the access token does not allow
+    /// that.
     private func knownReplicationFactor(asking target: ProcessTarget?) async -> Int? {
         if let replicationFactor { return replicationFactor }
         guard let target, case .url(let url) = target.location, let server = ServerURL(url),

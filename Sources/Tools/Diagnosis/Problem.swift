@@ -38,7 +38,7 @@ package struct Problem: Sendable, Equatable {
 
 /// Formats lists, counts and durations for problem descriptions.
 enum Words {
-    /// Joins names for a sentence, as in `a`, `a and b`, or `a, b and 3 others`.
+    /// Joins names for a sentence, as in `a`, `a and b`, or `a, b, c and 2 others`.
     static func list(_ names: [String]) -> String {
         switch names.count {
         case 0...1: names.first ?? ""

@@ -48,8 +48,8 @@ extension ProcessTarget {
 
     /// The distributors and queriers of a cluster; a process and its successor at the same address count once.
     ///
-    /// - Parameter members: The ring members, whose addresses tell whether the cluster is on one machine, and whether
-    ///   it uses TLS.
+    /// - Parameter members: The ring members. Their addresses tell whether the cluster is on one machine, and whether
+    ///   the cluster uses TLS.
     static func all(_ processes: [KnownProcess], beside members: [RingMember]) -> [ProcessTarget] {
         let isOneMachine = members.allSatisfy { NetworkAddress($0.address)?.isLoopback == true }
         let usualScheme = members.contains { $0.httpAddress.hasPrefix("https:") } ? "https" : "http"

@@ -35,9 +35,9 @@ struct RuleChecks {
             }
             let (count, since) = (Words.whole(value(waiting) ?? 0), value(failingSince))
             // Waiting alerts alone are not a failure, because they also queue briefly for a healthy receiver. Earlier
-            // versions do not report the time at which delivery began to fail, so fall back to their failure counter.
-            // Also treat waiting alerts as undelivered if none was ever sent, because a host name that does not resolve
-            // causes no failed request.
+            // versions of Engram do not report the time at which delivery began to fail, so for them use the failure
+            // counter. Also treat waiting alerts as undelivered if no alert was ever sent, because a host name that
+            // does not resolve causes no failed request.
             let isFailing = since.map { $0 > 0 } ?? (count > 0 && value(failures) ?? 0 > 0)
             guard isFailing || (count > 0 && value(sent) ?? 0 == 0) else { return nil }
             let receiver = Self.receiver(labels["webhook"], labels["alertmanager"])

@@ -8,7 +8,7 @@ package struct ImportCounts: Sendable, Equatable {
     package var blocks = 0
     /// The total size in bytes of the blocks.
     package var size = 0
-    /// The number of ``samples`` that an earlier deletion request covers.
+    /// The number of ``samples`` that are stored although an earlier deletion request covers them.
     package var undeleted = 0
     /// The number of ``samples`` that are past the retention period of their series, but within the tenant's longest one.
     package var hidden = 0

@@ -6,7 +6,7 @@ package import MetricsModel
 package struct ImportSettings: Sendable {
     /// The tenant to import into; if the source has tenants of its own, only this one is imported.
     package var tenant: TenantID?
-    /// The only tenant that servers use if multi-tenancy is off; the default for ``tenant``.
+    /// The tenant that servers use for all requests if multi-tenancy is off; it is also the default for ``tenant``.
     package var defaultTenant: TenantID?
     package var range = TimeRange.all
     /// A series is imported if its labels, including external labels, match any selector; empty selects all series.

@@ -22,7 +22,7 @@ package struct MeshModel {
         package var exemplars: [Exemplar] = []
     }
 
-    /// The number of different moments within an interval at which targets are scraped.
+    /// The number of different moments within a scrape interval at which targets are scraped.
     static let phases = 4
 
     /// The true counts, by the index of the workload.

@@ -118,7 +118,7 @@ package struct MeshCollection: Sendable {
     /// Whether two replicas of Prometheus scrape each proxy, at different moments.
     package var hasReplicas = false
     package var droppedLabels: [String] = []
-    /// From this time on there are span metrics with exemplars; Istio's proxies send none.
+    /// The time from which span metrics with exemplars are generated; Istio's proxies send no exemplars themselves.
     package var spansSince = Int64.max
 
     package init() {}

@@ -83,7 +83,8 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
         return try await evaluate(plan, memory: memory)
     }
 
-    /// Refuses samples that are not newer than the newest one of their series, unless they are equal to it.
+    /// Appends samples; a sample is refused unless it is newer than the newest sample of its series, or identical to
+    /// it.
     package func write(
         _ written: [SampledSeries],
         of tenant: TenantID

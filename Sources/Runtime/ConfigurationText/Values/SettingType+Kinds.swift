@@ -242,7 +242,7 @@ extension SettingType where Value == [String] {
         }
     }
 
-    /// Whether a text is a name without a port, maybe with `*.` in front.
+    /// Whether a text is a host name without a port, optionally with `*.` in front.
     private static func isHostName(_ text: String) -> Bool {
         let name = text.hasPrefix("*.") ? text.dropFirst(2) : text[...]
         return !name.isEmpty

@@ -60,7 +60,7 @@ package enum StructuredValue {
         return text
     }
 
-    /// A text in quotes that JSON and YAML read in the same way, whatever is in it.
+    /// Quotes any text so that JSON and YAML both read it as the same string.
     package static func quoted(_ text: String) -> String { text.jsonQuoted(escaping: isUnsafe) }
 
     /// Whether a character must be escaped in YAML although JSON allows it unescaped.

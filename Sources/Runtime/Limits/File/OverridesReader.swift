@@ -210,7 +210,7 @@ package struct OverridesReader {
         }
     }
 
-    /// A list of limits, or `"*"` for all of them.
+    /// Reads the list of limits that the overrides API may change; the entry `"*"` stands for all limits.
     private mutating func allowed(_ node: YAMLNode, _ section: LimitsReader.Name) -> Set<String> {
         if node.isNull { return [] }
         guard let sequence = node.sequence else {

@@ -63,7 +63,9 @@ package struct LimitKey: Sendable {
             }
     }
 
-    /// The executables whose configuration has the limit; queriers need the write limits to write the results of rules.
+    /// The executables whose configuration has the limit.
+    ///
+    /// Queriers also have the limits of distributors, because they write the results of rules.
     package var readers: [Executable] {
         Executable.allCases.filter { executable in
             executables.contains(executable)

@@ -1,6 +1,6 @@
 internal import JSONCoding
 
-/// The stored limits of one tenant: a JSON object with the names that Cortex gives them.
+/// The stored limits of one tenant, as a JSON object whose keys are Cortex's names for the limits.
 package struct OverridesDocument: Sendable, Equatable {
     /// A limit with different values in two documents.
     package struct Change: Sendable, Equatable {
@@ -19,7 +19,7 @@ package struct OverridesDocument: Sendable, Equatable {
     /// No limits.
     package init() { values = [:] }
 
-    /// Reads a document of a client or of the store, without checking its names.
+    /// Parses a document that comes from a client or from the store, without checking the names of its limits.
     package init(json: String) throws(OverridesRefusal) {
         guard json.utf8.count <= Self.maximumSize else {
             throw OverridesRefusal(
@@ -46,7 +46,7 @@ package struct OverridesDocument: Sendable, Equatable {
     /// The document with sorted names, so that equal documents have equal texts.
     package var json: String { JSON(members: values.map { ($0, $1) }).sorted.storedText }
 
-    /// The differences from an earlier document, by name.
+    /// The differences from an earlier document, sorted by limit name.
     package func changes(from earlier: OverridesDocument) -> [Change] {
         Set(values.keys).union(earlier.values.keys).sorted().compactMap { name in
             guard values[name] != earlier.values[name] else { return nil }

@@ -14,9 +14,9 @@ package protocol OverridesEditing: Sendable {
         comment: String
     ) async throws -> Int64
 
-    /// A tenant's versions, newest first.
+    /// Returns the versions of a tenant's limits, newest first.
     ///
-    /// - Parameter before: Only versions before this one; nil for all.
+    /// - Parameter before: Only versions with a lower number than this are returned; nil returns all versions.
     func history(
         of tenant: TenantID,
         before: Int64?,
@@ -26,7 +26,8 @@ package protocol OverridesEditing: Sendable {
 
 /// A change of a tenant's limits.
 package enum OverridesEdit: Sendable, Equatable {
-    /// Sets the limits of a JSON object, removes those with null, and leaves the others unchanged.
+    /// Sets the limits that a JSON object lists, removes those whose value is null, and leaves all other limits
+    /// unchanged.
     case merge(json: String)
     /// Removes every limit that may be changed.
     case removeAll

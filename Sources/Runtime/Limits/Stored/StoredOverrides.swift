@@ -36,11 +36,14 @@ package final class StoredOverrides: Service {
     private let state = Mutex(State())
     private let metrics = Metrics()
 
-    /// The number of polls between full reads, which are needed because a restore from a backup may lower the versions.
+    /// The number of polls between two reads of all rows.
+    ///
+    /// Other polls read only rows with a new version. That is not enough after a restore from a backup, which may lower
+    /// the versions.
     private static let pollsForAll = 60
     /// The maximum number of rows that one database query fetches.
     private static let pageSize = 1000
-    /// The wait after a failed poll, if it is shorter than the interval.
+    /// The wait after a failed poll, unless the normal polling interval is shorter.
     private static let retryInterval = Duration.seconds(2)
     /// How often to check, between polls, whether the store's term has changed.
     private static let termInterval = Duration.milliseconds(500)
@@ -80,6 +83,8 @@ package final class StoredOverrides: Service {
     private var uptime: Duration { .milliseconds(clock.uptime) }
 
     /// Whether the database's term has changed since the last successful poll, so that it may hold different limits.
+    ///
+    /// It is false while polls are failing.
     private var isNewTerm: Bool {
         state.withLock { !$0.isAway && $0.polls > 0 && $0.term != term.current }
     }

@@ -6,7 +6,8 @@ internal import JSONCoding
 extension TenantOverrides {
     /// A change of a tenant's limits by the overrides API.
     package enum Edit: Sendable, Equatable {
-        /// Sets the limits of a JSON object, removes those with null, and keeps the others.
+        /// Sets the limits that a JSON object lists, removes those whose value is null, and leaves all other limits
+        /// unchanged.
         case merge(json: String)
         /// Removes every limit that may be changed.
         case removeAll

@@ -7,8 +7,10 @@ struct MemoryBook {
         case none
         /// At 80 % memory use or more, large requests are cancelled.
         case short
-        /// At 90 % memory use or more, a tenant is refused if it holds at least the average amount of all tenants, and
-        /// at least 1/32 of the process's memory.
+        /// At 90 % memory use or more, tenants that hold a lot of memory are refused.
+        ///
+        /// These are the tenants that hold at least the average amount, relative to their weight, and at least 1/32 of
+        /// the process's memory.
         case critical
         /// At 95 % memory use or more, no tenant gets more.
         case exhausted
@@ -243,7 +245,9 @@ struct MemoryBook {
         )
     }
 
-    /// The largest request of the tenant that holds the most, relative to its weight.
+    /// Chooses the tenant that holds the most memory relative to its weight, and returns its largest request.
+    ///
+    /// Requests that have already been cancelled are ignored.
     private static func largest(
         of holders: [ObjectIdentifier: Holder],
         by shares: TenantShares

@@ -86,8 +86,8 @@ private final class BufferedClaim: MemorySource {
         do {
             try claim.take(bytes + step)
         } catch {
-            // Cancel the request with the shortage as its cause if a retry might succeed once other requests have
-            // finished.
+            // If a retry might succeed once other requests have finished, cancel the request and give the shortage as
+            // the cause.
             if error.refusal != .limit || error.mayFitAlone { claim.end?(error) }
             throw MemoryLimitExceeded(
                 name: error.key,

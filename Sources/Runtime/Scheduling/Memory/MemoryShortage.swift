@@ -9,6 +9,8 @@ package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertib
     /// The limit, in bytes like all sizes in this type.
     package let limit: Int
     /// The memory that all tenants together would have held if the request had been granted.
+    ///
+    /// If the cause is the resident memory of the process, this is the measured resident size instead.
     package let needed: Int
     package let refusal: TenantShares.Refusal
     /// The memory that the tenant holds for each use.
@@ -16,7 +18,7 @@ package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertib
     /// Whether the request might succeed once the tenant's other requests have released their memory.
     package var mayFitAlone = false
 
-    /// The tenant's share; the whole limit if the share is not the reason.
+    /// The tenant's share of the limit if it was refused for exceeding that share; otherwise the whole limit.
     package var share: Int { if case .share(let share) = refusal { share } else { limit } }
 
     /// Describes the tenant's memory usage, largest use first, without naming other tenants.

@@ -6,7 +6,9 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     case incomingWrites
     /// Decoded writes, until their last replica has answered.
     case writes
-    /// Blocks that a flush or merge is writing; their size is limited by the settings.
+    /// Blocks that a flush or merge is writing, and checkpoints that are being written.
+    ///
+    /// The settings limit the size of these blocks.
     case blocks
     /// The bodies of all other requests.
     case requests

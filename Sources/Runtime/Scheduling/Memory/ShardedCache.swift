@@ -3,13 +3,13 @@ package import MetricsModel
 internal import Synchronization
 package import Telemetry
 
-/// A cache in memory with a limit in bytes; its entries count for their tenants in the ``MemoryLedger``.
+/// A cache in memory with a limit in bytes; each entry is charged to its tenant in the ``MemoryLedger``.
 ///
-/// It follows the S3-FIFO rule (Yang et al., "FIFO queues are all you need for cache eviction", SOSP 2023). New
-/// values enter a small queue, which shrinks to a tenth of the limit when room is needed. Values that are used there
-/// move to the main queue. That queue evicts the oldest value that was not used since. So a large query that reads
-/// each page once does not evict what others use. A key that returns soon after it left the small queue enters the
-/// main queue at once.
+/// It follows the S3-FIFO rule (Yang et al., "FIFO queues are all you need for cache eviction", SOSP 2023). New values
+/// enter a small queue, which shrinks to a tenth of the limit when room is needed. Values that get a cache hit while in
+/// the small queue move to the main queue. The main queue evicts its oldest value that has had no recent hit. So a
+/// large query that reads each page once does not evict the pages that other queries use. A key that is inserted again
+/// soon after its eviction from the small queue enters the main queue at once.
 ///
 /// Entries are spread over shards with a lock each, so queries rarely wait for each other.
 package final class ShardedCache<Key: Hashable & Sendable, Value: Sendable>: Sendable {

@@ -6,7 +6,9 @@ struct ActiveTenants {
     /// When a request last came from a different tenant than the request before it.
     private var changed: ContinuousClock.Instant?
 
-    /// How long other tenants must be inactive before one counts as alone; longer than a usual scrape interval.
+    /// The time without requests from other tenants after which a tenant counts as the only active one.
+    ///
+    /// It is longer than a usual scrape interval.
     static let quietTime = Duration.seconds(90)
 
     /// Records a request, and returns whether its tenant is the only one that has sent requests within ``quietTime``.

@@ -2,14 +2,16 @@ internal import MetricsModel
 
 /// Balances each tenant's compute time equally between rule evaluations and client queries.
 struct RuleBalance {
-    /// The compute time of rules minus that of client queries, in nanoseconds; a missing entry means `-greatestLead`.
+    /// For each tenant, the compute time of its rules minus that of its client queries, in nanoseconds.
+    ///
+    /// A missing entry means `-greatestLead`.
     private var leads: [TenantID: Int64] = [:]
 
-    /// The maximum credit in nanoseconds that either side can accumulate while only the other one runs.
+    /// The maximum credit in nanoseconds that rules can accumulate while only client queries run, and vice versa.
     static let greatestLead: Int64 = 20_000_000
 
     mutating func add(_ nanoseconds: Int64, of tenant: TenantID, byRule: Bool) {
-        // Most tenants have no rules.
+        // Store no entry for a tenant that has only client queries, because most tenants have no rules.
         guard byRule || leads[tenant] != nil else { return }
         let before = leads[tenant] ?? -Self.greatestLead
         let lead = min(before + (byRule ? nanoseconds : -nanoseconds), Self.greatestLead)

@@ -58,11 +58,12 @@ package final class ScheduledQuery: EvaluationWorkers {
         self.helpers = helpers
     }
 
-    /// Runs the body on a thread of the pool when it is the query's turn, unless the task is cancelled before.
+    /// Runs the body on a thread of the pool when it is the query's turn, unless the task is cancelled first.
     ///
     /// When the call returns, no thread of the pool holds the body or its result.
     ///
-    /// - Parameter size: The approximate number of samples to process; a tenant's small queries run before its others.
+    /// - Parameter size: The approximate number of samples to process; a tenant's small queries run before its large
+    ///   ones.
     package func run<Value: Sendable>(
         on workers: any WorkerPool,
         size: Int = 0,

@@ -7,8 +7,9 @@ internal import Synchronization
 /// Limits the number of running query threads to the number of cores.
 ///
 /// The other threads wait. The next time slice goes to the tenant that has recently used the least compute time. Within
-/// a tenant it goes to rules or to client queries, whichever have used less, and small queries come first. Queries that
-/// are slowed down come after all others. A long query yields when it checks whether it has to stop.
+/// a tenant it goes to rules or to client queries, whichever have used less time, and small queries come first. Queries
+/// that have been slowed down (``ScheduledQuery/slowDown()``) come after all others. A long query yields its core at
+/// the points where it checks whether it has to stop.
 package final class Scheduler: Sendable {
     private struct Waiting {
         let query: ScheduledQuery
@@ -19,7 +20,7 @@ package final class Scheduler: Sendable {
     }
 
     private struct State {
-        /// The number of idle cores; if there is one, nothing is waiting.
+        /// The number of idle cores; while any core is idle, no work is waiting.
         var idle: Int
         /// The waiting work, in order of arrival.
         var waiting: [Waiting] = []

@@ -23,7 +23,7 @@ package struct TenantQueue<Work> {
 
     package func waitingCount(of tenant: TenantID) -> Int { waiting[tenant]?.count ?? 0 }
 
-    /// Counts work as running, if the tenant may run more and none of its work waits.
+    /// Starts a work item, if the limits allow it and no other work of the tenant is waiting; returns whether it did.
     ///
     /// - Parameter limit: The maximum number of running work items of the tenant.
     package mutating func begin(_ tenant: TenantID, atMost limit: Int = .max) -> Bool {
@@ -44,7 +44,9 @@ package struct TenantQueue<Work> {
         if runningOfTenant[tenant] == 0 { runningOfTenant[tenant] = nil }
     }
 
-    /// Starts work of the tenant that has used the least compute time, if the limits allow it.
+    /// Starts the next waiting work item of the tenant that has used the least compute time.
+    ///
+    /// Tenants for which the limits allow no more running work are skipped.
     ///
     /// - Parameters:
     ///   - limit: Returns the maximum number of running work items of a tenant.

@@ -61,7 +61,8 @@ package final class TenantThreads: Sendable {
         // A running part usually ends right after it enqueues another part of its tenant. In that case leave the new
         // part in the queue for the current thread, which is faster than waking another thread.
         guard !takeSuccessor(of: executor.tenant), let first = next() else { return }
-        // If the pool has stopped, the part runs on this thread, because every task has to finish.
+        // If the pool has stopped, `submit` still calls the closure, but with `mayRun` false. The closures ignore that
+        // argument and run the part anyway, because every task has to finish.
         guard freeCount.subtract(1, ordering: .relaxed).oldValue > 0 else {
             freeCount.add(1, ordering: .relaxed)
             return spareThreads.submit { _ in self.run(first) }

@@ -2,7 +2,8 @@ import Logging
 
 /// Builds one line of the log, of limited length.
 ///
-/// A field that does not fit is omitted, and the line says `truncated`; so a JSON line is always valid.
+/// A field that does not fit is omitted as a whole, so that a JSON line is always valid. The line then says
+/// `truncated`.
 struct LogLine {
     /// Longest line, including its newline, in bytes.
     ///

@@ -122,7 +122,9 @@ package final class PrometheusMetricsRegistry: MetricsFactory, Sendable {
 
     package func destroyTimer(_ handler: any TimerHandler) { remove(handler) }
 
-    /// Finds or creates a series; one that cannot be exposed still works, and is counted as dropped.
+    /// Finds or creates a series.
+    ///
+    /// If the series cannot be exposed, it is counted as dropped, but the caller can still record values in it.
     private func series<Storage: MetricSeriesStorage>(
         _ label: String,
         _ dimensions: [(String, String)],

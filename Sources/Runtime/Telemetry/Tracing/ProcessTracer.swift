@@ -143,7 +143,8 @@ package final class ProcessTracer: Tracer {
             case .job(isRare: false): sampling.includes(span.trace)
             }
         guard isSampled else { return nil }
-        // The calling process has already applied its rate limit; a second limit would leave gaps in its traces.
+        // Apply no rate limit to a call from another process. That process has already applied its own limit, and a
+        // second limit would leave gaps in its traces.
         return first(span, of: start.tenant, after: caller, isLimited: start.cause != .call)
     }
 

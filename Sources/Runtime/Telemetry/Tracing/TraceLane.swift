@@ -1,7 +1,7 @@
 /// A group of traces with the same tenant, name and origin, which share a rate limit and a part of the span queue.
 ///
-/// A client that requests a trace for every request thus cannot starve other tenants or routes. The number of lanes
-/// is fixed, so two sources may share one.
+/// Because each lane has its own limit, a client that asks for a trace of every request cannot starve other tenants or
+/// routes. The number of lanes is fixed, so unrelated traces may fall into the same lane.
 struct TraceLane: Sendable, Equatable {
     static let count = 1024
 

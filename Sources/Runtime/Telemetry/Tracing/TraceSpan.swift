@@ -26,7 +26,9 @@ package final class TraceSpan: Sendable {
         return begin(name(), in: context, kind: isCall ? .client : .internal)
     }
 
-    /// Begins the span of work in the background, which is a trace of its own unless a traced request waits for it.
+    /// Begins the span of a background job.
+    ///
+    /// The span begins a new trace, unless a traced request is waiting for the job.
     ///
     /// - Parameter isRare: Whether the job is so rare that every run is traced.
     package static func job(_ name: String, of tenant: String, isRare: Bool) -> TraceSpan? {

@@ -6,7 +6,9 @@ extension SQLObjectCatalog {
         "exists (select 1 from blocks where blocks.object_key = released_objects.object_key)"
     }
 
-    /// The minimum time for which a released object stays in the catalog, because its upload may still complete.
+    /// The minimum time for which the row of a released object stays in `released_objects`.
+    ///
+    /// The row is kept because an upload of the object may still complete.
     private static var memory: Duration { .seconds(7 * 86_400) }
 
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool {

@@ -114,7 +114,7 @@ struct SQLObjectCatalog<Store: SQLStore>: ObjectCatalog {
 
     static func list(_ keys: [String]) -> SQLStatement { .list(keys.map { "\($0)" }) }
 
-    /// The SQL condition that matches a block's row only if its `object_key` is unchanged.
+    /// The SQL condition that matches a block's row only if its `object_key` is still the one in `block`.
     static func names(_ block: BlockRecord) -> SQLStatement {
         "tenant_id = \(block.tenant) and block_id = \(block.id) and object_key = \(block.objectKey ?? "")"
     }

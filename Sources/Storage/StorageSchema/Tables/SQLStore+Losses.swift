@@ -74,7 +74,7 @@ extension SQLStore {
         }
     }
 
-    /// All losses, acknowledged ones included, by number.
+    /// All losses, including acknowledged ones, sorted by number.
     package func allLosses() async throws -> [DataLoss] { try await losses(where: "true") }
 
     /// Acknowledges a loss, so that it is no longer reported; the call may be repeated.

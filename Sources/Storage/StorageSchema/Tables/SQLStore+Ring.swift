@@ -112,7 +112,8 @@ extension SQLStore {
 
     /// Removes the member's row from the ring.
     ///
-    /// If the row is gone already, that is not an error, so the call may be repeated.
+    /// If the row is gone already, that is not an error, so the call may be repeated. If the instance has a row with
+    /// another epoch, the call throws `StoreError.fenced`.
     package func unregister(_ member: RingMember) async throws {
         try await write(.allTenants) { connection in
             // Find the highest number up to which no deletion request of any tenant is pending.

@@ -73,9 +73,10 @@ extension SQLStore {
         }
     }
 
-    /// Whether the standalone `engram` that may have unflushed samples in its log has shut down cleanly.
+    /// Whether a standalone `engram` whose log may hold unflushed samples has shut down cleanly.
     ///
-    /// - Returns: nil if the store has no standalone `engram`, or if it flushed all samples before it shut down.
+    /// - Returns: nil if the store has no standalone `engram`, or if that process flushed all samples before it shut
+    ///   down.
     func isUnflushedLogClosed() async throws -> Bool? {
         try await read(.cluster) { connection in
             try connection.query(

@@ -67,8 +67,9 @@ extension SQLStore {
         return losses
     }
 
-    /// The differences between the totals and the blocks, by tenant and day; one statement reads both tables in the
-    /// same state.
+    /// The differences between `catalog_totals` and the rows of `blocks`, by tenant and day.
+    ///
+    /// A single statement reads both tables, so that it sees them in the same snapshot.
     private static func differences(_ connection: Connection) throws -> [Difference] {
         try connection.query(
             """

@@ -2,10 +2,10 @@ import ClusterInterface
 import Dispatch
 import Synchronization
 
-/// A queue of work for a few threads that block.
+/// A queue of jobs for a few threads that may block.
 ///
-/// A slot is reserved before the work is submitted, so that a timeout or a cancelled task can release it before or
-/// after submission.
+/// An ID is reserved for each job before the job is submitted. With this ID, a timeout or a cancelled task can give up
+/// the job either before or after its submission.
 package final class WorkQueue<Worker>: Sendable {
     /// A piece of work.
     ///
@@ -26,7 +26,9 @@ package final class WorkQueue<Worker>: Sendable {
 
     private struct State {
         var jobStates: [UInt64: JobState] = [:]
-        /// The IDs of slots in the order in which their work was submitted; released slots are skipped.
+        /// The IDs of the submitted jobs, oldest first.
+        ///
+        /// It may still contain the IDs of jobs that were given up; threads skip these when they take the next job.
         var order: [UInt64] = []
         var lastID: UInt64 = 0
         var isClosed = false

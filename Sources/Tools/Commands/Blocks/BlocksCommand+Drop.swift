@@ -64,7 +64,7 @@ extension BlocksCommand {
             guard let lease else {
                 throw CommandFailure("another block of the tenant is being dropped; try again")
             }
-            // The loss is recorded first, so that there is never a gap without a warning.
+            // Record the loss before dropping the blocks, so that queries never miss samples without a warning.
             try await store.recordNew(
                 DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
             )

@@ -12,7 +12,7 @@ struct DemoMesh: Sendable {
     private static let sparseInterval: Int64 = 150_000
     /// The age up to which samples count as recent; only recent samples have exemplars.
     private static let recent: Int64 = 3_600_000
-    /// The time constant of the exponential growth of the scrape interval with the age of the samples.
+    /// The time constant with which the scrape interval grows exponentially as the samples get older.
     ///
     /// Each time the age increases by this much, the interval grows by the factor e. The growth must be slow, because
     /// `rate` treats a gap 10 % longer than average as the start of a series.

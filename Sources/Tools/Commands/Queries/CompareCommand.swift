@@ -83,7 +83,9 @@ struct CompareCommand: ServerCommand {
     )
     var timeout = 150.0
 
-    /// The default age of the evaluation time in seconds; newer samples may have reached only one of the servers.
+    /// How many seconds before now queries are evaluated by default.
+    ///
+    /// Newer samples may have reached only one of the servers.
     private static let usualAge = 300.0
 
     func validate() throws {

@@ -16,7 +16,7 @@ struct RetentionStatus: Decodable {
         var isRecorded: Bool
         var earlier: [RetentionStatus]?
 
-        /// Whether there was no retention before, as in a new store.
+        /// Whether no retention was set before the current one, as in a new store.
         var isFirstRetention: Bool {
             earlier?.allSatisfy { $0.period == "0" && $0.rules.isEmpty } ?? false
         }

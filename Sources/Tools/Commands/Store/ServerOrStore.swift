@@ -36,7 +36,7 @@ struct ServerOrStore: ParsableArguments {
             || namesStoreURL
     }
 
-    /// Whether a store URL is given but no server, whose address is then unknown.
+    /// Whether the options give the URL of a store, but nothing from which the address of a server is known.
     var namesOnlyStoreURL: Bool {
         get throws {
             guard try server == nil, !has(["--config", "--http-listen"]) else { return false }

@@ -4,7 +4,7 @@ internal import StorageSchema
 
 /// The record of lost samples, for commands.
 extension StoreAccess {
-    /// All losses, acknowledged ones included, by number.
+    /// All losses, including acknowledged ones, sorted by number.
     func losses() async throws -> [DataLoss] { try await database.allLosses() }
 
     /// - Returns: Whether there is a loss with this number.

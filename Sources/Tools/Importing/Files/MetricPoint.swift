@@ -3,8 +3,8 @@ internal import TextFormats
 
 /// Passes text-format samples to a ``SampleSpill``, with the start timestamp from the `_created` line that follows.
 ///
-/// To do so, it buffers the samples of a counter, histogram or summary until their timestamp changes. `_created` itself
-/// stays a series, as in Prometheus.
+/// To do so, it buffers the samples of a counter, histogram or summary until their timestamp changes. The `_created`
+/// line is also imported as a series of its own, as in Prometheus.
 struct MetricPoint {
     private struct Held {
         let key: Range<Int>

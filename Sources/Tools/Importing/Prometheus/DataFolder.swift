@@ -24,8 +24,8 @@ final class DataFolder {
 
     /// The approximate size of a chunk in bytes.
     ///
-    /// The progress weight of a day (``SourceDay/work``) is in bytes for the WAL, so the chunk counts of blocks are
-    /// converted.
+    /// The progress weight of a day (``SourceDay/work``) is measured in bytes for the WAL. This factor converts the
+    /// chunk counts of blocks to bytes too.
     private static let workOfChunk = 200
     /// The maximum number of successive compactions through which a block that has disappeared is followed.
     private static let maximumMerges = 4
@@ -144,8 +144,8 @@ final class DataFolder {
     /// Returns the blocks to import, each with its tenant.
     ///
     /// Outside a bucket, a block's labels may name its tenant: `__org_id__` of Cortex, or `tenant_id` of Thanos. If the
-    /// user names a tenant, all blocks are imported into it, with one exception: if the labels name several tenants,
-    /// the blocks labelled with other tenants are skipped.
+    /// user names a tenant, all blocks are imported into it. The exception is when the labels name several tenants:
+    /// then blocks that are labelled with a different tenant than the user's are skipped.
     private func owners(
         of blocks: [SourceBlock],
         context: ImportContext

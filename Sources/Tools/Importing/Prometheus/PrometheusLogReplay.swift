@@ -16,7 +16,7 @@ struct PrometheusLogReplay {
 
     private(set) var deletions: [Labels: [ClosedRange<Int64>]] = [:]
     private(set) var metadata: Set<MetricMetadata> = []
-    /// The number of samples whose series no record has defined.
+    /// The number of samples in the imported time range that belong to a series that no record has defined.
     private(set) var orphanCount = 0
     /// The highest series reference among the out-of-order samples of undefined series.
     private var highestLateOrphan: UInt64 = 0
@@ -29,7 +29,9 @@ struct PrometheusLogReplay {
     private var byReference: [UInt64: Int] = [:]
     private var byLabels: [Labels: Int] = [:]
 
-    /// The number of floats that are batched for each series, because the spill repeats the labels with each piece.
+    /// The number of floats of a series that are collected before they are passed to the spill.
+    ///
+    /// Batching saves space, because the spill stores the series' labels again with each piece.
     private static let floatsPerPiece = 28
     private static let histogramsPerPiece = 4
     static let maximumMetadataCount = 100_000

@@ -64,7 +64,8 @@ struct SourceBlock {
             }
         }
         if run.count > 0 { counts[run.day, default: 0] += run.count }
-        // If the index is damaged, count every day of the block, because damage is reported only when a day is read.
+        // If the index is damaged, count every day of the block. Damage is reported only when a day is read, and a day
+        // without a count would not be read.
         if hasDamage, !meta.range.isEmpty,
             let days = try days(meta.range.start, meta.range.end - 1, range)
         {

@@ -2,16 +2,16 @@ internal import MetricsModel
 
 /// Merges the series of HA replicas, which scrape the same target at different times, into one series.
 ///
-/// Keeping all samples would double `count_over_time` and `sum_over_time`, so a replica only fills the gaps of earlier
-/// replicas. Whether a sample fills a gap depends on its neighbours and on its own replica's interval, so merging the
-/// result with the same replicas again adds nothing.
+/// Keeping all samples would double `count_over_time` and `sum_over_time`, so each replica only fills the gaps of the
+/// replicas before it in the list. Whether a sample fills a gap depends on its neighbours and on its own replica's
+/// interval, so merging the result with the same replicas again adds nothing.
 struct ReplicaMerge {
     /// The time range of the samples; times outside it are unknown and do not count as gaps.
     let range: TimeRange
     /// Whether the name of the series is that of a counter.
     let isNamedAsCounter: Bool
 
-    /// The interval of a replica that has only one sample, in milliseconds.
+    /// The scrape interval in milliseconds that is assumed for a replica that has only one sample.
     fileprivate static let assumedInterval: Int64 = 60_000
     private static let counterSuffixes = ["_total", "_count", "_sum", "_bucket"]
 
@@ -114,7 +114,7 @@ private struct Line {
             ? ReplicaMerge.assumedInterval : distances[(distances.count - 1) / 2]
     }
 
-    /// Whether it behaves like a counter.
+    /// Whether the values behave like those of a counter.
     var isCounter: Bool {
         hasCountingHistograms || !zip(values, values.dropFirst()).contains { $0 > $1 }
     }

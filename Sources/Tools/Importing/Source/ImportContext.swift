@@ -50,8 +50,8 @@ package final class ImportContext {
 
     /// Reports damaged data that is skipped, with its location and the reason.
     ///
-    /// The import continues, and ends with a status other than 0. The same text is shown once, and only the first
-    /// ones are shown at all.
+    /// The import continues, and ends with an exit status other than 0. The same text is shown once, and only a limited
+    /// number of failures is shown at all.
     package func fail(_ text: String) { receive(.failure(text)) }
 
     /// Adds a metric's metadata to the day being read or, if no day has been read yet, to all days.

@@ -17,12 +17,11 @@ package protocol ImportSource: AnyObject {
 
     /// Gives the series of a day to `receive`, and reports the progress to the context.
     ///
-    /// Series may come in any order and several times, also with the same samples. Samples outside the day are
-    /// ignored. Days are read in order of tenant and time, and some are passed over.
+    /// Series may come in any order and several times, even with the same samples. Samples outside the day are ignored.
+    /// The importer reads days in order of tenant and time, and may skip some days.
     ///
-    /// - Throws: Any error that `receive` throws, or why the day cannot be read. Nothing of the day is stored then,
-    ///   and the import continues with the next day. To store the rest of the day, call ``ImportContext/fail(_:)``
-    ///   instead.
+    /// - Throws: Any error that `receive` throws, or why the day cannot be read. Nothing of the day is stored then, and
+    ///   the import continues with the next day. To store the rest of the day, call ``ImportContext/fail(_:)`` instead.
     func read(
         _ day: SourceDay,
         for context: ImportContext,
@@ -57,7 +56,7 @@ package struct SourceDay: Sendable, Hashable {
         time / milliseconds - (time % milliseconds < 0 ? 1 : 0)
     }
 
-    /// The day in milliseconds, limited to the range of `Int64`.
+    /// The start and end of the day in milliseconds since the Unix epoch, clamped to the range of `Int64`.
     package var range: TimeRange { Self.range(of: number) }
 
     static func range(of number: Int64) -> TimeRange {
@@ -72,7 +71,7 @@ package struct SourceDay: Sendable, Hashable {
 
 /// Some samples of one series, as a source has them.
 ///
-/// The importer checks all of it, and counts what it omits.
+/// The importer validates the labels, samples and exemplars, and counts what it omits.
 package struct SourceSeries: Sendable {
     package var labels: Labels
     /// The labels of the server that collected the series, as Thanos has them.
@@ -85,7 +84,8 @@ package struct SourceSeries: Sendable {
     package var samples: SampleColumns
     /// The exemplars, in any order.
     ///
-    /// They are stored if the series has a sample on their day, which may come in another call.
+    /// An exemplar is stored only if the series has a sample on the same day. That sample may be in another
+    /// ``SourceSeries``.
     package var exemplars: [Exemplar]
 
     package init(

@@ -145,7 +145,7 @@ struct DayWriter {
     /// Whether a series seems to mix the values of several counters.
     ///
     /// A gauge that drifts upwards looks like a mix of many counters. So the check allows for at most two counters,
-    /// unless the series has a counter's name.
+    /// unless the series has a counter's name or has only histograms.
     private func isMixture(_ samples: SampleColumns, of labels: Labels) -> Bool {
         let isCounter =
             samples.values.isEmpty || ReplicaMerge(labels, range: day.taken).isNamedAsCounter

@@ -12,8 +12,8 @@ extension Expression {
         case .aggregation(let node):
             return node.expression.allowsPinning && (node.parameter?.allowsPinning ?? true)
         case .call(let node):
-            // Allow only a plain selector as the input of `info`, because it reads at the evaluation time if its input
-            // mixes different `@` times.
+            // Allow only a plain selector as the input of `info`. If the input mixed different `@` times, `info` would
+            // read at the evaluation time.
             if node.function == .info {
                 guard case .vectorSelector = node.arguments[0] else { return false }
             }

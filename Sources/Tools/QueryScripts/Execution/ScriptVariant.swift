@@ -17,7 +17,10 @@ struct ScriptVariant {
     /// The distance of the steps in range mode, in milliseconds.
     private static let rangeStep: Int64 = 60_000
 
-    /// Returns the original query, copies that are pinned with `@` and run at other times, and all these in range mode.
+    /// Returns the variants in which to run an `eval`.
+    ///
+    /// For an instant query, these are the original query, copies that are pinned with `@` and run at other times, and
+    /// all of these in range mode, as far as the query allows that. A range query runs only in its original form.
     ///
     /// - Parameter expression: The parsed query. If it is nil, only the original query is returned.
     static func all(of evaluation: ScriptEvaluation, _ expression: Expression?) -> [ScriptVariant] {

@@ -2,7 +2,8 @@ internal import MetricsModel
 internal import PromQL
 internal import Querying
 
-/// Evaluates each query twice over samples in memory: with only the samples in the planned ranges, and with all.
+/// Evaluates each query twice over samples in memory: once with only the samples in the planned time ranges, and once
+/// with all samples.
 ///
 /// The results must be equal bit for bit, because a plan must name everything that a query needs.
 struct InMemoryScriptSource: ScriptSource {

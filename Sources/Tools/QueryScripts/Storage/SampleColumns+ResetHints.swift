@@ -4,11 +4,11 @@ internal import PromQL
 extension HistogramColumns {
     /// Marks each histogram without a reset hint as "not a reset" if it continues the previous histogram's counts.
     ///
-    /// Scripts expect the storage to do this. A histogram that does not continue the previous one keeps its
-    /// hint; Prometheus' storage also says `unknown` whenever it begins a new chunk.
+    /// Scripts expect the storage to do this. A histogram that does not continue the previous one keeps its hint;
+    /// Prometheus' storage also says `unknown` whenever it begins a new chunk.
     ///
-    /// - Parameter breaks: Times (ms) of samples that are not histograms. A histogram after such a sample
-    ///   continues nothing.
+    /// - Parameter breaks: The times in milliseconds of the samples that are not histograms. The first histogram after
+    ///   such a sample keeps its hint.
     mutating func fillResetHints(breaks: [Int64]) {
         var breaks = breaks[...]
         for index in values.indices.dropFirst() where values[index].resetHint == .unknown {

@@ -10,7 +10,9 @@ struct StoreSource: ScriptSource {
 
     let printsQueries = true
 
-    /// Stores the samples in a head, and flushes those before `end` (in milliseconds) to blocks; none if `end` is nil.
+    /// Stores the samples in a head, and flushes those before `end` (in milliseconds) to blocks.
+    ///
+    /// If `end` is nil, nothing is flushed.
     ///
     /// - Throws: ``StorageFault`` if a sample cannot be stored.
     init(_ series: [SeriesSamples], cutBefore end: Int64?, _ features: QueryFeatures) throws {
