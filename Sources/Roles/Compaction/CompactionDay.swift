@@ -17,7 +17,7 @@ public struct CompactionDay: Sendable, Hashable {
         number = time / Self.milliseconds - (rest < 0 ? 1 : 0)
     }
 
-    /// The day in milliseconds, limited to the range of `Int64`.
+    /// The start and the end of the day, in milliseconds since the Unix epoch, clamped to the range of `Int64`.
     public var range: TimeRange {
         let start = number.multipliedReportingOverflow(by: Self.milliseconds)
         let end = (number + 1).multipliedReportingOverflow(by: Self.milliseconds)

@@ -5,7 +5,7 @@ internal import MetricsModel
 ///
 /// Once a day is over, its blocks become one block, or several with different series if one would be too large. Blocks
 /// with late samples are merged in batches at first, and later with the whole day. Before the day is over, only windows
-/// with many small blocks are merged. Every job reduces the number of blocks below ``dayLevel``, so a day cannot
+/// with many small blocks are merged. Every job leaves fewer blocks whose level is below ``dayLevel``, so a day cannot
 /// produce jobs forever.
 public struct CompactionPlan: Sendable, Equatable {
     /// A change to live blocks of one day.
@@ -124,9 +124,9 @@ public struct CompactionPlan: Sendable, Equatable {
 
     /// The jobs of a day that is already in the bucket; at most one.
     ///
-    /// Rewriting is costly there, because replaced objects are kept for weeks. So blocks with late samples are merged
-    /// only with day-level blocks whose total size is at most their own. If there are none, they become a separate
-    /// small day-level block.
+    /// Rewriting is costly there, because replaced objects are kept for weeks. So blocks with late samples are usually
+    /// merged only with day-level blocks that are together no larger than the late blocks. If no day-level block is
+    /// that small, the late blocks become a separate small day-level block.
     private static func late(
         _ fresh: [BlockRecord],
         beside merged: [BlockRecord],

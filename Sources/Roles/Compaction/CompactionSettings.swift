@@ -26,8 +26,9 @@ public struct CompactionSettings: Sendable {
     public var maximumBlockSize = 128 << 20
     /// The approximate limit in bytes on a series' decoded samples per block; a larger series spans several blocks.
     package var maximumSeriesSize = Int.max
-    /// The limit in bytes on the directories of all input blocks together; the same limit applies to one series of one
-    /// block.
+    /// The limit in bytes on the directories of all input blocks together.
+    ///
+    /// The same limit applies separately to the decoded samples that one series has in one input block.
     package var maximumInputSize = Int.max
     /// Called with the bytes by which the memory of a merge has grown, or shrunk if they are negative.
     package var noteMemory: @Sendable (Int, TenantID) -> Void = { _, _ in }

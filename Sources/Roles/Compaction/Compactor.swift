@@ -45,8 +45,9 @@ public final class Compactor: Sendable {
     ///   - deletions: What is needed to process deletion requests; nil if other compactors process them.
     ///   - now: Returns the current time in milliseconds since the Unix epoch.
     ///   - clock: Measures the time until leases are renewed.
-    ///   - order: Sorts the days of a pass; the last one of a tenant is merged first, and tenants are served
-    ///     round-robin.
+    ///   - order: Sorts the days of a pass. Among the days of one tenant, the last in this order is merged first. The
+    ///     days of different tenants are then interleaved, so that each tenant gets about the same number of bytes
+    ///     merged.
     ///   - onEvent: Called with each event; must return at once.
     public convenience init(
         settings: CompactionSettings,
@@ -115,7 +116,7 @@ public final class Compactor: Sendable {
             try await delete(tally)
             try await compact(tally)
             try await clean(tally)
-            // Gives back the space of what was just removed.
+            // Let the database reclaim the space of the blocks that were just removed.
             if tally.report.removed > 0 {
                 try await cleaning(tally) { try await self.store.maintain() }
             }

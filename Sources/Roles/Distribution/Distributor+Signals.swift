@@ -41,7 +41,8 @@ extension Distributor {
 
     /// Detects series with several senders whose writes arrive at different distributors.
     ///
-    /// To compare the senders that they have seen, all distributors send those of a tenant to the same ingester.
+    /// All distributors send the senders that they have seen for a tenant to the same ingester, and compare them
+    /// through that ingester.
     package func compareSenders(at now: Int64) async {
         for (tenant, keys) in sharedSeries.takeQueued() {
             let targets = ring.current(for: tenant)

@@ -112,7 +112,7 @@ public final class Distributor: Sendable {
     /// Counts a new request against the in-flight limit, before anything of it is read; call ``leave(_:)`` when it has
     /// ended.
     ///
-    /// - Parameter weight: The weight of the tenant.
+    /// - Parameter weight: The tenant's weight, which determines its share of the limit relative to other tenants.
     public func enter(_ tenant: TenantID, weight: Int = 1) throws(PushError) {
         let limit = settings.maximumInFlightRequests
         let (refusal, total) = requests.withLock { requests in

@@ -1,12 +1,16 @@
 /// The result of a request that was decoded and that a quorum has answered.
 public struct PushOutcome: Sendable, Equatable {
-    /// The number of samples that a quorum has stored, in this request or an earlier one.
+    /// The number of the request's samples that a quorum has stored, including any that an earlier request had already
+    /// delivered.
     public internal(set) var samplesWritten = 0
-    /// The number of native histograms that a quorum has stored, in this request or an earlier one.
+    /// The number of the request's native histograms that a quorum has stored, including any that an earlier request
+    /// had already delivered.
     public internal(set) var histogramsWritten = 0
-    /// The number of exemplars that a quorum has stored, in this request or an earlier one.
+    /// The number of the request's exemplars that a quorum has stored, including any that an earlier request had
+    /// already delivered.
     public internal(set) var exemplarsWritten = 0
-    /// The number of metadata entries that a quorum has stored, in this request or an earlier one.
+    /// The number of the request's metadata entries that a quorum has stored, including any that an earlier request had
+    /// already delivered.
     public internal(set) var metadataWritten = 0
     /// The data that was dropped on purpose, by the tenant's settings.
     public internal(set) var dropped = IntendedDrops()

@@ -90,7 +90,8 @@ struct AnswerComparison {
             }
     }
 
-    /// The points of each series by time; nil if two series have the same labels.
+    /// Returns the points of each series in time order, keyed by the series' labels; nil if two series have the same
+    /// labels.
     private func series(of result: QueryAnswer.Result) -> [ByteString: [Point]]? {
         let series: [(Labels, [Point])] =
             switch result {

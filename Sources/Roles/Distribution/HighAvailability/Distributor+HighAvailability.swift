@@ -64,7 +64,7 @@ extension Distributor {
         tracker?.adopt(rows, areAll: false, at: now)
     }
 
-    /// Writes to the store when each elected replica last sent a request, if the store's record of that is outdated.
+    /// Updates the store's record of each elected replica's last request, if that record is outdated.
     ///
     /// It stops at the first failure.
     public func writeElections(at now: Int64) async throws {

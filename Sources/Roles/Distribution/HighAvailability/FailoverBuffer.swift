@@ -34,7 +34,7 @@ struct FailoverBuffer: Sendable {
     private var queues: [HAClusterID: Queue] = [:]
     private var lastNumber = 0
     private(set) var size = 0
-    /// Bytes of requests that are kept as they were decoded.
+    /// The total size in bytes of the buffered requests that have stayed in decoded form instead of being compacted.
     private var decodedSize = 0
 
     /// - Parameter limit: The maximum size in bytes of the buffer, for all HA clusters together.

@@ -209,7 +209,8 @@ struct HAElection: Sendable, Equatable {
         return !isSame
     }
 
-    /// Notes that the store has lost the election's row, which is written again at the elected replica's next request.
+    /// Notes that the store has lost the election's row, so that the next ``refresh(at:jitter:by:)`` returns a change
+    /// that writes the row again.
     mutating func forgetRow() {
         elected?.version = 0
         elected?.storedReceivedAt = .min

@@ -207,7 +207,7 @@ public final class HATracker: Sendable {
 
     // MARK: Rows
 
-    /// Adopts the store's answer to a change; an answer without a row means that the store has lost it.
+    /// Adopts the store's answer to a change; an answer without a row means that the store has lost the election's row.
     func adopt(_ answer: HAElectionAnswer, to change: HAElectionChange, at now: Int64) {
         let expected = answer.isWritten ? nil : change.expectedVersion
         state.withLock { state in
@@ -333,7 +333,8 @@ public final class HATracker: Sendable {
         prune(id, at: now, in: &state)
     }
 
-    /// Drops requests without samples newer than the elected replica's newest: no failover needs them.
+    /// Drops the buffered requests that no failover needs: those that are too old, and those with no sample newer than
+    /// the elected replica's newest.
     private func prune(_ id: HAClusterID, at now: Int64, in state: inout State) {
         guard let cluster = state.clusters[id], !cluster.awaitsReplay, !cluster.isBusy else {
             return

@@ -21,8 +21,9 @@ public struct DiscardedSeries: Sendable, Equatable {
     public var fault: String
     /// The limit that was reached; nil if no limit caused the refusal.
     public var limit: MetLimit?
-    /// The number of samples, exemplars or metadata entries that were refused for this reason; the real number may be
-    /// higher.
+    /// The number of samples, exemplars or metadata entries that were refused for this reason.
+    ///
+    /// The real number may be higher, because only some refusals of each request are recorded.
     public var count: Int
     /// When the series was first refused for this reason, in milliseconds since the Unix epoch; ``lastTime`` is the
     /// latest time.

@@ -263,8 +263,8 @@ extension WritePlan {
         of write: PreparedWrite
     ) throws(AnswerError) -> [QuorumWrite.RefusedSample] {
         guard answer.unknownRows.allSatisfy({ Int($0) < target.batch.rowCount }),
-            // Each row may be named at most once; otherwise the batch that resends these rows could be larger than the
-            // original batch.
+            // Refuse an answer that names more unknown rows than the batch has; otherwise the batch that resends these
+            // rows could be larger than the original batch.
             answer.unknownRows.count <= target.batch.rowCount
         else { throw .outOfRange }
         var refused: [QuorumWrite.RefusedSample] = []

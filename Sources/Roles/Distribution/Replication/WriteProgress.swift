@@ -66,8 +66,10 @@ final class WriteProgress: Sendable {
         waiter?.resume()
     }
 
-    /// Returns once the outcome is certain, and the replicas that have not answered yet, if any, may finish in the
-    /// background.
+    /// Returns once the outcome is certain.
+    ///
+    /// It also waits for the replicas that have not answered yet if they may have to withdraw refused samples, or if
+    /// the limit on background writes is reached.
     func waitForOutcome() async {
         await withCheckedContinuation { continuation in
             let isReleased = state.withLock { state in

@@ -13,7 +13,10 @@ internal import Synchronization
 final class KnownSeries: Sendable {
     /// Number of slots for ingesters.
     static let slotCount = 63
-    /// Set in every entry, so that the entry of a series is not 0 even if no ingester has its labels.
+    /// The bit that is set in the slot mask of every cached series.
+    ///
+    /// A mask of 0 means that the series is not in the cache. Without this bit, a cached series whose labels no
+    /// ingester has would have that mask too.
     static let presentMask: UInt64 = 1 << 63
 
     private let memory: StripedSeriesCache<UInt64>

@@ -18,7 +18,10 @@ package struct BucketOwner: Sendable {
         return try await claim(remembering: &owned)
     }
 
-    /// Claims the bucket, without the usual wait if this process owned it before its database restarted or failed over.
+    /// Claims the bucket like ``claim()``, but skips the usual wait if the owner mark has the identity `owned`.
+    ///
+    /// That is the case if this process worked for the owner, and has reconnected after a restart or a failover of the
+    /// database.
     ///
     /// - Parameter owned: The identity that the database had when the caller last found it to be the owner; it is
     ///   updated if the database is the owner now.
