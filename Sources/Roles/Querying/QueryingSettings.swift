@@ -22,7 +22,8 @@ public struct QueryingSettings: Sendable {
     public var maximumExemplars = 100_000
     /// The size in bytes of the cache of block pages.
     ///
-    /// In addition, the cache of block directories and the results cache each get a quarter of that size.
+    /// Other caches take additional memory in proportion to this size. The largest are the cache of block directories
+    /// and the results cache, with a quarter of the size each.
     public var cacheSize = 256 << 20
     /// The approximate number of bytes of samples that a streaming read, such as remote read, holds in memory at a
     /// time.

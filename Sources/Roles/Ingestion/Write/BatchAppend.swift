@@ -35,7 +35,7 @@ struct BatchAppend {
     private(set) var repeated: [UInt64] = []
     /// The index of the next row to append, and how many of its floats and histograms were already processed.
     private var next = (row: 0, floats: 0, histograms: 0)
-    /// How much more work the current slice may do, in floats.
+    /// How much more work the current slice may do, where appending one float sample counts as 1.
     private var budget = 0
 
     /// The work budget of one slice, in floats.

@@ -69,13 +69,14 @@ extension Ingester {
             guard !withdrawn.samples.isEmpty else { return [] }
             let removed = state.head.withdraw(withdrawn)
             guard !removed.isEmpty else { return [] }
-            // Log only the samples that were removed, because a replay does not know which cuts were sealed.
+            // Log only the samples that were removed. Samples in a sealed cut stay because they may already be in a
+            // block, and a replay does not know which cuts were sealed.
             withdrawn.samples.removeAll { !removed.contains($0) }
             let change = latestChange.add(1, ordering: .relaxed).newValue
             for time in removed.sorted() { _ = state.changes.note(time, number: change) }
             progress.ticket = journal.append(LogRecordEncoder.withdrawal(withdrawn, tenant: tenant))
-            // Confirm nothing during a replay, which may flush the samples for lack of memory before it reads this
-            // record.
+            // During a replay, do not report any sample as withdrawn. If memory is short, the replay may flush these
+            // samples before it reads the record of their withdrawal.
             return head.isTemporary ? [] : removed
         }
     }

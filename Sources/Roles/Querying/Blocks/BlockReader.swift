@@ -21,7 +21,7 @@ struct BlockReader: Sendable {
 
     /// - Parameters:
     ///   - cacheSize: The size of the page cache in bytes. In addition, the cache of directories gets a quarter of that
-    ///     size, and the cache of label names and values an eighth.
+    ///     size, and the cache of label names and values gets an eighth, but at least 1 MiB.
     ///   - workers: The threads that check and decompress pages.
     init(
         store: any BlockStore,

@@ -101,7 +101,7 @@ final class StoredSelection: Sendable {
     private static let samplesPerKept = 32
     /// The number of samples that a series needs for a summary to provide `.pairs`: most of a day at 30 s intervals.
     private static let fewestForPairs = 2000
-    /// The minimum number of floats per series and window boundary at which omitting samples saves time.
+    /// The minimum ratio of a series' floats to the query's window boundaries at which omitting samples saves time.
     ///
     /// A histogram counts as two floats.
     private static let samplesPerEdge = 16

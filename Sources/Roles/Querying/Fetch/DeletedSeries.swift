@@ -79,8 +79,8 @@ extension Fetcher {
         var part = request
         while true {
             let (asked, limit) = (try await recentSeries(part), part.limit ?? .max)
-            // Truncate the union of the ingesters' answers to the limit, because beyond it the series of some ingesters
-            // are missing.
+            // Each ingester has sent only its first `limit` series. So the union of their answers is complete only up
+            // to its first `limit` series, and is truncated there.
             let found = Array(asked.answer.prefix(limit))
             if let chosen = try await choose(found, part, found.count < limit) {
                 return asked.map { _ in chosen }

@@ -58,7 +58,7 @@ public final class LossCopy: Sendable {
         self.uptime = uptime
     }
 
-    /// The losses as they were last read, by number.
+    /// The losses as they were last read, sorted by number.
     public var losses: [DataLoss] { state.withLock { $0.losses } }
 
     /// Reads the losses again; if that fails, the copy stays as it is.
@@ -67,7 +67,7 @@ public final class LossCopy: Sendable {
         var losses = try await store.unacknowledgedLosses()
         let gone = Set(self.losses).subtracting(losses)
         if !gone.isEmpty {
-            // Record the losses that have vanished from the store again, because the database may have reverted to an
+            // If losses have vanished from the store, record them again, because the database may have reverted to an
             // earlier state. If a loss vanished because it was acknowledged, this changes nothing. Skip
             // `.objectsUnknown`: a recovery from the bucket removes that loss, and a sweep records it again if it still
             // applies.

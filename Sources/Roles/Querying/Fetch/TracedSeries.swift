@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Wraps the series of one selector, and records how much of them is read for the query's trace.
+/// Wraps the series of one selector, so that the query's trace can show how much of their data was read.
 final class TracedSeries: SizedSource, SenderSource {
     private let base: any SizedSource
     private let readCount = Atomic(0)

@@ -10,7 +10,7 @@ struct LabelPages {
         let selection: BlockSelection
         /// Pages that were not read yet.
         var pages: ArraySlice<NeededPage>
-        /// The matching series from the most recently read pages that were not taken yet, in the order of the block.
+        /// The matching series that were read but not taken yet, in the order of the block.
         var series: ArraySlice<BlockSeries> = []
         /// The size in bytes of each series as a separate label set, which can be far more than in a page, where values
         /// are shared.
@@ -75,8 +75,8 @@ struct LabelPages {
     /// Prepares to read the labels of the blocks that may have matching series, oldest block first.
     ///
     /// - Parameters:
-    ///   - size: The approximate size in bytes of the labels that are taken together. The pages that are read at a time
-    ///     have a quarter of this size as stored, but at least one page of each block is read.
+    ///   - size: The approximate size in bytes of the labels that are taken together. The stored size of the pages that
+    ///     are read at a time is about a quarter of `size`, but at least one page of each block is read.
     ///   - memory: Accounts for the pages in memory.
     init(
         _ request: SelectRequest,

@@ -12,7 +12,9 @@ struct JoinedResult {
     ///
     /// The numbers cover only some of the steps.
     private var infosWithNumbers: [ByteString: String] = [:]
-    /// Whether the parts have different info annotations.
+    /// Whether two parts have different info annotations.
+    ///
+    /// Annotations with numbers are ignored in this comparison, and so are parts that have no other info annotations.
     private var infosDiffer = false
     /// Whether some part has info annotations that are known to come from steps of this query.
     private var hasOwnInfos = false

@@ -33,7 +33,7 @@ struct ResultsCache: Sendable {
     }
 
     private let cache: ShardedCache<Key, PartialResult>
-    /// The maximum number of bytes that are cached of one query's result, so that the cache has room for many queries.
+    /// The size in bytes above which a query's result is not cached, so that the cache has room for many queries.
     private let maximumSize: Int
 
     /// - Parameter size: The maximum number of bytes of all results.
@@ -93,7 +93,7 @@ struct PartialResult: Sendable {
         )
     }
 
-    /// Approximate bytes in memory.
+    /// The approximate size in bytes of this result in memory, once it is split into `count` pieces.
     fileprivate func size(inPieces count: Int) -> Int {
         series.reduce(0) { size, one in
             size + count * (200 + one.labels.key.count) + one.pointSize

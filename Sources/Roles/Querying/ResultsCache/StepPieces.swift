@@ -19,7 +19,9 @@ struct StepPieces: Sendable, Equatable {
     static let usualReach = 120 * minute
     /// The maximum number of pieces, because each has a fixed cost.
     private static let maximumCount: Int64 = 400
-    /// The shortest range that is cached; for shorter ones, a lookup takes about as long as the evaluation.
+    /// The length in milliseconds of the shortest query range that is cached.
+    ///
+    /// For a shorter range, a lookup takes about as long as the evaluation.
     private static let shortestKept = 60 * minute
     /// The maximum number of pieces if they are shorter than a day.
     ///

@@ -2,10 +2,11 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Scheduling
 
-/// Caches what the store knows about past removals of a tenant's series by earlier retention policies and recovered
-/// deletions.
+/// Caches what the store knows about the series that a tenant's earlier retention policies and recovered deletions have
+/// removed.
 ///
-/// The tenant's ordinary deletion requests are not included.
+/// A recovered deletion is one that a recovery has found in the bucket. The tenant's ordinary deletion requests are not
+/// included.
 final class RemovalHistoryCache: Sendable {
     struct History: Equatable {
         /// The policies that have removed series, and that are no longer in force.

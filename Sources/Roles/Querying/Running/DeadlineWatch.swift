@@ -66,7 +66,8 @@ final class DeadlineWatch: Sendable {
 
     /// Starts a task that ends overdue queries at the given time.
     ///
-    /// The task is detached because it outlives the query that started it. Only the earliest task is kept.
+    /// The task is detached because it outlives the query that started it. It replaces any task that would wake up
+    /// later.
     private func sleep(until time: Duration) {
         let superseded = state.withLock { state -> Task<Void, Never>? in
             guard state.wake == time else { return nil }

@@ -10,7 +10,9 @@ public struct QuerySubject: Sendable {
     public let tenants: TenantSet
     /// The expression, or the selectors.
     public let text: String
-    /// The first step or the start of the time range that is read; `end` is the last step or the end of that range.
+    /// The time of the first step, or the start of the requested time range if the request is not a PromQL query.
+    ///
+    /// In the same way, `end` is the time of the last step or the end of that range.
     public let start: Int64
     public let end: Int64
     /// The step, in milliseconds like all times in this type; 0 if the request has no steps.

@@ -150,8 +150,9 @@ struct TenantSelection: Sendable {
         // deletions.
         let latest = try await fetcher.deletions(request)
         guard latest.contains(where: { $0.phase == .done }) else { return try await body(latest) }
-        // Include requests from before the last recovery even if they record no removed samples. A database that was
-        // restored from a backup does not know what the deletions that were pending then have removed since.
+        // Include deletion requests from before the last recovery, even if their count of removed samples is 0. A
+        // request may have been pending when a backup was made, and have removed samples afterwards. A database that
+        // was restored from that backup does not know of the removal.
         let recoveredAt = try await fetcher.removalHistory(of: tenant)?.recoveredAt ?? 0
         try await fetcher.forEachPageOfDeletions(request) { page in
             try await body(

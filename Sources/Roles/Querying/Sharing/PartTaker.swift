@@ -25,9 +25,10 @@ struct PartTaker: QuerierClient {
         }.value
     }
 
-    /// Checks that the calling querier has the same retention policies as this one.
+    /// Checks that the calling querier has the same retention policies as this querier.
     ///
-    /// Changes of retention reach the queriers at different times, and the caller may cache the result of the part.
+    /// Changes of retention reach the queriers at different times. Without the check, the caller could cache a result
+    /// that was computed under a different policy.
     private func checkRetention(of part: QueryPart) throws {
         guard part.retention != gate.settings.retention.digest(of: part.request.tenants) else {
             return

@@ -139,8 +139,10 @@ struct SplitStage: Sendable {
         return size
     }
 
-    /// Evaluates consecutive pieces as one query, or one after the other if that fails, since they may be larger than
-    /// estimated.
+    /// Evaluates consecutive pieces as one query.
+    ///
+    /// The pieces may be larger than estimated. So after an evaluation or memory error, they are evaluated again one
+    /// after the other.
     private func evaluate(together pieces: ArraySlice<PlannedQuery>) async throws -> QueryResult {
         let (first, last) = (pieces[pieces.startIndex], pieces[pieces.endIndex - 1])
         try first.read.check()

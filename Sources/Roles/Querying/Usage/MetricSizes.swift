@@ -25,7 +25,9 @@ struct MetricSizes {
         neededPages = Set(borders).sorted { $0.range.lowerBound < $1.range.lowerBound }
     }
 
-    /// The size in bytes of each metric in the block's directory; the sizes add up to the size of the block.
+    /// The number of bytes that each metric takes in the block; the numbers add up to the size of the block.
+    ///
+    /// The metrics are in the order of the block's directory.
     ///
     /// - Parameter open: The opened pages that ``neededPages`` lists.
     func sizes(_ open: [OpenPage]) throws(BlockFormatError) -> [Int] {
