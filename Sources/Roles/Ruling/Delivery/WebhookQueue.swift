@@ -182,8 +182,8 @@ struct WebhookQueue: ReceiverQueue {
         let gone = removeAll { entry in
             let age = now - entry.alert.endsAt
             guard entry.isWaiting else { return age > Self.retention }
-            // A firing alert expires at its end time unless its rule has passed it to the queue again, because its
-            // state is then unknown.
+            // A firing alert expires at its end time. Its rule moves that time forward whenever it passes the alert to
+            // the queue, so after the end time it is not known whether the alert still fires.
             return age > (entry.alert.isResolved ? QueueLimits.maximumAge : 0)
         }
         for entry in gone where entry.hasNews { report.drop(.expired) }

@@ -11,8 +11,7 @@ package struct EvaluationOptions: Sendable {
     package var delay: Int64 = 0
     /// Whether an interrupted evaluation for the same time may already have stored the results.
     package var mayBeRepeated = false
-    /// Whether only the affected rule fails if it cannot read or write at the moment, instead of its whole group being
-    /// postponed.
+    /// Whether a rule that cannot read or write at the moment fails on its own, instead of postponing its whole group.
     package var skipsUnavailable = false
     /// The timestamp of the newest sample that clients have sent for the tenant; nil if that is not known.
     package var newestSent: Int64?
@@ -23,7 +22,9 @@ package struct EvaluationOptions: Sendable {
     package var hasSeveralTenants = false
     /// The claim that is charged for the alerts and series of the group; nil if they have no limit.
     var memory: MemoryClaim?
-    /// The namespace of the group, which distinguishes the series of service level objectives that have the same name.
+    /// The namespace of the group.
+    ///
+    /// If two service level objectives have the same name, the namespace keeps their series apart.
     package var namespace = ""
 
     package init() {}

@@ -120,7 +120,8 @@ package struct GroupEvaluator: Sendable {
         if notifications.contains(where: \.isResolved) { keepFiring(&state, &notifications) }
         await endAbandoned(&state, of: tenant, at: slot - offset)
         let past = objective?.past(at: slot - offset)
-        // If the objective's past counts do not fit in memory, they are dropped and each evaluation recounts them.
+        // If the objective's past counts do not fit in memory, they are dropped, and each evaluation computes them
+        // again.
         let room = RuleMemory(options.memory, besides: size - (state.past?.size ?? 0))
         state.past = past.flatMap { (try? room.cover($0.size)) == nil ? nil : $0 }
         state.lastSlot = slot

@@ -20,8 +20,9 @@ struct RuleEvaluation {
     let interval: Int64
     /// The evaluation time.
     var slot: Int64
-    /// The evaluation time minus the query offset, which is both the time of the query and the timestamp of written
-    /// samples.
+    /// The evaluation time minus the query offset.
+    ///
+    /// The rule's query runs at this time, and the written samples get it as their timestamp.
     var sampleTime: Int64
     /// The rule's ``RuleState/gapSearchStart`` before this evaluation.
     let gapSearchStart: Int64

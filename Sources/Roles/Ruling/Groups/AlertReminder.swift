@@ -7,8 +7,8 @@ internal import MetricsModel
 struct AlertReminder: Sendable {
     /// How many milliseconds an evaluation may be late before the reminder resends the group's alerts.
     private static let tolerance: Int64 = 5000
-    /// How many milliseconds alerts that have already expired in Alertmanager are held back, so that evaluations can
-    /// catch up first.
+    /// How many milliseconds the reminder holds back alerts that have already expired in Alertmanager, so that
+    /// evaluations can catch up first.
     private static let catchUpTime = BacklogWait.patience + 30_000
 
     /// Whether the group was just taken over from another process, which may have left alerts unsent.

@@ -28,9 +28,9 @@ struct BacklogWait: Sendable {
         }
     }
 
-    /// The maximum wait while no samples arrive; senders retry within this time.
+    /// The maximum wait in milliseconds while no samples arrive; senders retry within this time.
     static let patience: Int64 = 60_000
-    /// The maximum total wait.
+    /// The maximum total wait in milliseconds.
     static let maximumWait: Int64 = 600_000
     /// How many milliseconds more than usual a source may lag and still count as having caught up.
     static let slack: Int64 = 5000

@@ -25,8 +25,9 @@ extension GroupQueue {
         return reminders.sorted { $0.group < $1.group }
     }
 
-    /// Resolves the alerts of rules that were removed from their groups so long ago that the alerts expire in
-    /// Alertmanager.
+    /// Resolves the alerts of rules that were removed from their groups more than four resend delays ago.
+    ///
+    /// By then, Alertmanager lets these alerts expire.
     mutating func takeEndsOfDeparted(
         at now: Int64,
         if isHeld: (HeldPartition) -> Bool

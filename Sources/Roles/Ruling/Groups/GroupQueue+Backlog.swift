@@ -54,8 +54,9 @@ extension GroupQueue {
         Set(metrics.flatMap { recorders[key.tenant]?[$0] ?? [] }).subtracting([key])
     }
 
-    /// The earliest next evaluation time among the given groups; nil if none of them is known to be evaluated by any
-    /// worker.
+    /// The earliest next evaluation time among the given groups; nil if no such time is known.
+    ///
+    /// Groups that this worker knows to be suspended are ignored.
     ///
     /// - Parameter stored: The last evaluation times of groups that other workers evaluate.
     func nextEvaluation(of keys: Set<RuleGroupKey>, stored: [RuleGroupKey: Int64]) -> Int64? {

@@ -5,7 +5,7 @@ package import MetricsModel
 ///
 /// Times are milliseconds since the Unix epoch.
 package struct GroupQueue: Sendable {
-    /// The delay before retrying after the cluster did not respond.
+    /// The delay in milliseconds before retrying after the cluster did not respond.
     package static let retryInterval: Int64 = 5000
     /// How many milliseconds the clock of the worker that had a group before may have been ahead.
     ///

@@ -30,7 +30,7 @@ package struct GroupState: Sendable, Equatable, Codable {
     var departed: [DepartedRule] = []
     /// Whether the group may be evaluated; nil until it is in a ``GroupQueue``, and in states from earlier releases.
     var standing: GroupStanding?
-    /// How far the tenant's samples have arrived, and how much they lag; nil until a client has sent a sample.
+    /// The timestamp of the tenant's newest sample, and how much it lags; nil until a client has sent a sample.
     var arrival: SampleArrival?
     /// Why alerts of the tenant do not reach a receiver; nil if they do, or if the group has no alerts.
     package internal(set) var deliveryError: String?

@@ -2,7 +2,7 @@ package import ClusterInterface
 package import MetricsModel
 
 extension RuleGroupKey {
-    /// Namespace and name, which order the groups of a tenant.
+    /// The namespace and the name, by which the groups of a tenant are sorted.
     package var names: (ByteString, ByteString) { (ByteString(namespace), ByteString(name)) }
 }
 

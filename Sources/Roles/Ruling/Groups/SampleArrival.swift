@@ -1,4 +1,6 @@
-/// Tracks how far the samples of a group's tenant have arrived; times are milliseconds since the Unix epoch.
+/// Tracks the timestamp of the newest sample of a group's tenant, and how far it lags behind the evaluations.
+///
+/// Times are milliseconds since the Unix epoch.
 struct SampleArrival: Sendable, Equatable, Codable {
     /// The timestamp of the newest sample from a client, which is saved in the store because ingesters forget it on a
     /// restart.

@@ -19,7 +19,7 @@ struct ScheduledGroup: Sendable {
     var unfinishedCount: Int?
     /// Whether the cluster did not answer in the last evaluation.
     var isPostponed = false
-    /// Whether a new rule may have had alerts in another group, so that these are looked up before the next evaluation.
+    /// Whether the next evaluation waits for a lookup of the alerts that a new rule may have had in another group.
     var awaitsAlerts = false
     /// Whether this process has completed an evaluation of the group's current definition.
     var isProven = false

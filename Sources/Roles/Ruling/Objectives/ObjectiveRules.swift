@@ -43,7 +43,8 @@ final class ObjectiveRules: Sendable {
     /// The shortcuts, by the text of their expression.
     let shortcuts: [ByteString: Shortcut]
 
-    /// - Parameter shortcuts: The shortcut of each rule, with nil for a rule that was not generated from the objective.
+    /// - Parameter shortcuts: The shortcut of each rule, or nil if the caller has none for it. A rule with nil still
+    ///   gets the shortcut `absent` if its expression applies `absent()` to the counters of total events.
     init(_ objective: Objective, rules: [Rule], shortcuts: [Shortcut?]) {
         self.objective = objective
         self.shortcuts = zip(rules, shortcuts).reduce(into: [:]) { all, pair in

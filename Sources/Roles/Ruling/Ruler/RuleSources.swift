@@ -48,7 +48,7 @@ package final class RuleSources: Sendable {
         snapshot.groups.compactMapValues(\.objective)
     }
 
-    /// The objectives of a tenant as they are stored now, by namespace and name.
+    /// The objectives of a tenant as they are stored now, sorted by namespace and name.
     package func objectives(
         of tenant: TenantID
     ) async throws -> [(namespace: String, objective: Objective)] {

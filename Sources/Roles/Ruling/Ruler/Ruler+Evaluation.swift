@@ -32,10 +32,10 @@ extension Ruler {
         claims.withLock { claims in for key in ended { claims[key] = nil } }
     }
 
-    /// Evaluates a group at each evaluation time that has passed since its last evaluation, as far as the samples have
-    /// arrived.
+    /// Evaluates a group at each evaluation time that has passed since its last evaluation.
     ///
-    /// The evaluations that do not fit into ``turnSeconds`` stay due.
+    /// Evaluation times that have to wait for delayed samples or recordings stay due, and so do those that do not fit
+    /// into ``turnSeconds``.
     ///
     /// If ``DueGroup/isWatched`` is set, the group's stored state is marked as being evaluated, so that the next
     /// process can detect a crash.

@@ -25,7 +25,7 @@ package struct TenantRules: Sendable {
         self.logger = logger
     }
 
-    /// The groups of a tenant, by namespace and name.
+    /// The groups of a tenant, sorted by namespace and name.
     package func groups(of tenant: TenantID) async throws -> [EvaluatedGroup] {
         try await sources.pollForRequest(of: tenant)
         var groups = ruler?.groups(of: tenant) ?? [:]

@@ -36,7 +36,8 @@ package struct WorkerShare: Sendable {
 
     /// How many milliseconds a worker keeps using its leases after repeated failed renewals.
     ///
-    /// This is longer than the next renewal takes to fail, so the worker continues throughout an outage of the store.
+    /// Each further failed renewal restarts this period before it ends, so the worker continues throughout an outage of
+    /// the store.
     private static let outageStep: Int64 = 60_000
 
     private static let workers = RuleLeases.prefix + "workers/"
