@@ -91,6 +91,17 @@ extension Head {
         return newest
     }
 
+    /// Adds the series of a copy whose log segment is not known.
+    ///
+    /// The head then assumes that it needs all log segments until the windows of these series are flushed.
+    @available(*, deprecated, message: "Use restoreSeries(_:since:define:).")
+    public mutating func restoreSeries(
+        _ copy: UnsafeRawBufferPointer,
+        define: (_ number: UInt32, SeriesReference) -> Void
+    ) throws(StoredBytesError) -> Int64 {
+        try restoreSeries(copy, since: 0, define: define)
+    }
+
     private mutating func restoreSeries(
         _ fingerprint: Fingerprint,
         _ reader: inout ByteReader<StoredBytesError>
