@@ -30,7 +30,7 @@ package final class FlushDirectory: FlushArchive {
     package func load() throws -> FlushArchiveContents {
         try LocalDirectory.create(path)
         var contents = FlushArchiveContents()
-        let names = try names()
+        let names = try LocalDirectory.entries(path)
         for name in names {
             do {
                 if name == Self.notesName {
@@ -84,21 +84,6 @@ package final class FlushDirectory: FlushArchive {
     }
 
     private static func name(_ number: UInt64) -> String { "\(number)\(blockSuffix)" }
-
-    private func names() throws(FileLogError) -> [String] {
-        guard let directory = opendir(path) else {
-            throw .system(operation: "list", path: path, code: errno)
-        }
-        defer { closedir(directory) }
-        var names: [String] = []
-        while let entry = readdir(directory) {
-            let name = withUnsafeBytes(of: &entry.pointee.d_name) { bytes in
-                String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-            }
-            names.append(name)
-        }
-        return names
-    }
 
     private func read(_ name: String, limit: Int = .max) throws(FileLogError) -> [UInt8] {
         let file = "\(path)/\(name)"

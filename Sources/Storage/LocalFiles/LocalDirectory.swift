@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// Creates directories that are still there after a power failure.
+/// Creates, syncs and lists directories, so that their entries are still there after a power failure.
 package enum LocalDirectory {
     /// Creates the directory and its parents if needed, and syncs each new one into its parent.
     package static func create(_ path: String) throws(FileLogError) {
@@ -16,30 +16,46 @@ package enum LocalDirectory {
         }
     }
 
+    /// Writes the entries of a directory to stable storage, unless the process has no permission to read it.
     package static func sync(_ path: String) throws(FileLogError) {
         let handle = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        // Skip the sync if the directory cannot be opened: a process may be allowed to create a directory without being
-        // allowed to read its parent.
-        guard handle >= 0 else { return }
+        guard handle >= 0 else {
+            // A process may be allowed to create a directory without being allowed to read its parent.
+            if errno == EACCES { return }
+            throw .system(operation: "sync", path: path, code: errno)
+        }
         defer { close(handle) }
         guard fsync(handle) == 0 else {
             throw .system(operation: "sync", path: path, code: errno)
         }
     }
 
-    package static func entries(_ path: String) throws(FileLogError) -> [String] {
+    /// The names in a directory, including `.` and `..`.
+    ///
+    /// - Parameters:
+    ///   - path: The directory to list.
+    ///   - next: Reads one entry. Tests replace it with a call that fails.
+    /// - Throws: If any part of the directory cannot be read, because a partial list would hide files of the log.
+    static func entries(
+        _ path: String,
+        next: (OpaquePointer) -> UnsafeMutablePointer<dirent>? = { readdir($0) }
+    ) throws(FileLogError) -> [String] {
         guard let stream = opendir(path) else {
             throw .system(operation: "list", path: path, code: errno)
         }
         defer { closedir(stream) }
         var names: [String] = []
-        while let entry = readdir(stream) {
+        // `readdir` returns nil both at the end and after an error. Only `errno` tells them apart.
+        errno = 0
+        while let entry = next(stream) {
             names.append(
                 withUnsafeBytes(of: &entry.pointee.d_name) { name in
                     String(decoding: name.prefix { $0 != 0 }, as: UTF8.self)
                 }
             )
+            errno = 0
         }
+        guard errno == 0 else { throw .system(operation: "list", path: path, code: errno) }
         return names
     }
 }

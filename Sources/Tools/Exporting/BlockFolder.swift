@@ -112,14 +112,14 @@ package final class BlockFolder: ExportOutput {
             size += bytes.count
         }
         for file in files.values { try file.synchronize() }
-        for folder in folders { OutputFile.synchronize(folder: folder) }
+        for folder in folders { try OutputFile.synchronize(folder: folder) }
     }
 
     package func finish() throws {
         for id in blocks where rename("\(path)/\(id)\(Self.unfinished)", "\(path)/\(id)") != 0 {
             throw ExportError.system("rename a block in", path)
         }
-        OutputFile.synchronize(folder: path)
+        try OutputFile.synchronize(folder: path)
     }
 
     package func discard() {

@@ -57,12 +57,17 @@ final class OutputFile {
         guard fsync(descriptor) == 0 else { throw .system("write to", name) }
     }
 
-    /// Syncs a folder's entries to stable storage; errors are ignored, because not every file system supports it.
-    static func synchronize(folder: String) {
+    /// Syncs a folder's entries to stable storage, unless the folder may not be read or its file system cannot do that.
+    static func synchronize(folder: String) throws(ExportError) {
         let descriptor = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard descriptor >= 0 else { return }
-        fsync(descriptor)
-        close(descriptor)
+        guard descriptor >= 0 else {
+            if errno == EACCES { return }
+            throw .system("write to", folder)
+        }
+        defer { close(descriptor) }
+        guard fsync(descriptor) == 0 || errno == EINVAL || errno == ENOTSUP else {
+            throw .system("write to", folder)
+        }
     }
 }
 

@@ -36,7 +36,7 @@ final class TextDestination {
         guard rename(path + Self.unfinished, path) == 0 else {
             throw ExportError.system("create", path)
         }
-        OutputFile.synchronize(folder: URL(filePath: path).deletingLastPathComponent().path)
+        try OutputFile.synchronize(folder: URL(filePath: path).deletingLastPathComponent().path)
     }
 
     func discard() {

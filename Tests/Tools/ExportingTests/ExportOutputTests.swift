@@ -26,6 +26,13 @@ import TextFormats
         return try TextExport(path, writer: JSONLinesWriter())
     }
 
+    @Test func `a folder that cannot be synced is an error`() throws {
+        try OutputFile.synchronize(folder: folder)
+        #expect(throws: ExportError("cannot write to \(path): no such file or directory")) {
+            try OutputFile.synchronize(folder: path)
+        }
+    }
+
     private static func series(_ name: String, at time: Int64 = 1000) -> HistoryReader.Series {
         let samples = SampleColumns(timestamps: [time], values: [1], startTimestamps: [5])
         return .init(labels: ["__name__": name], samples: samples, exemplars: [])
