@@ -31,6 +31,11 @@ extension SQLStatement {
         "\(now) + \(milliseconds(duration))\(perMillisecond)"
     }
 
+    /// The size in bytes of the text in a column; `length` would count characters.
+    static func size(ofText column: String) -> SQLStatement {
+        either(postgres: "octet_length(\(column))", sqlite: "length(cast(\(column) as blob))")
+    }
+
     /// How long ago the time in a column was, to be read with ``SQLRow/age(_:)``.
     package static func age(of column: String) -> SQLStatement {
         either(

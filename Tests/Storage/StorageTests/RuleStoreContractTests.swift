@@ -126,6 +126,25 @@ import Testing
     }
 
     @Test(arguments: StoreKind.available)
+    func `the smallest states that fit a size are chosen by their bytes`(
+        kind: StoreKind
+    ) async throws {
+        try await kind.withStore { store in
+            // These documents have 6 bytes in 6 characters, and 8 bytes in 4 characters.
+            for (name, document) in [("ascii", #""abcd""#), ("kanji", #""日本""#)] {
+                let row = RuleStateRow(key: key(name), evaluatedAt: 1, document: document)
+                try await store.write(row, under: nil)
+            }
+            for (size, names) in [
+                (5, []), (6, ["ascii"]), (13, ["ascii"]), (14, ["ascii", "kanji"]),
+            ] {
+                let rows = try await store.ruleStates(totalSize: size)
+                #expect(Set(rows.map(\.key)) == Set(names.map { key($0) }), "in \(size) bytes")
+            }
+        }
+    }
+
+    @Test(arguments: StoreKind.available)
     func `a process renews its leases for rules, and sees those of all others`(
         kind: StoreKind
     ) async throws {

@@ -42,9 +42,7 @@ public protocol RuleStore: LeaseStore {
     /// - Parameter tenant: nil for the groups of all tenants.
     func ruleStates(of tenant: TenantID?) async throws -> [RuleStateRow]
 
-    /// Reads as many saved states of all tenants as fit into `totalSize`, and prefers the shortest documents.
-    ///
-    /// The SQL stores measure the length of a document in characters, not in bytes.
+    /// Reads as many saved states of all tenants as fit into `totalSize` bytes, and prefers the shortest documents.
     func ruleStates(totalSize: Int) async throws -> [RuleStateRow]
 
     /// Replaces the saved evaluation state of a group.

@@ -95,12 +95,13 @@ extension SQLStore {
     }
 
     package func ruleStates(totalSize: Int) async throws -> [RuleStateRow] {
-        try await ruleStates(
+        let size = SQLStatement.size(ofText: "document")
+        return try await ruleStates(
             in: .allTenants,
             """
             where (tenant_id, namespace, name) in (select tenant_id, namespace, name from (
                 select tenant_id, namespace, name,
-                    sum(length(document)) over (order by length(document) rows unbounded preceding) as total
+                    sum(\(size)) over (order by \(size) rows unbounded preceding) as total
                 from rule_states) sized where total <= \(totalSize))
             """
         )
