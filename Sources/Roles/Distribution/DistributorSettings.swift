@@ -12,8 +12,9 @@ public struct DistributorSettings: Sendable, Equatable {
     ///
     /// A request counts until its last replica has answered.
     ///
-    /// A request that is larger than the limit is accepted if no other request is in flight. Tenants that use less than
-    /// their share may exceed the limit by a quarter; the same holds for ``maximumInFlightRequests``.
+    /// A request that is larger than the limit is accepted if no other request is in flight, unless it needs more memory
+    /// for labels that are assembled or relabelled. Tenants that use less than their share may exceed the limit by a
+    /// quarter; the same holds for ``maximumInFlightRequests``.
     public var maximumInFlightBytes = 512 << 20
     /// The maximum number of requests that are received and processed at the same time.
     public var maximumInFlightRequests = 2000

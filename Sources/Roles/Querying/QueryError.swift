@@ -3,7 +3,7 @@ public import PromQL
 
 /// Why a query failed.
 public enum QueryError: Error, CustomStringConvertible {
-    /// The query or a parameter is invalid; the text is the whole message.
+    /// The query or a parameter is invalid; the string is shown to the client as the error message.
     case badData(String)
     case parse(ParseError)
     case evaluation(EvaluationError)

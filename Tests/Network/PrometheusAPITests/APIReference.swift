@@ -114,7 +114,8 @@ enum APIReference {
         case .operators: "operators"
         case .tenant: "one tenant"
         case .tenants: "one tenant or several"
-        case .optionalTenants: "anyone; if the request names tenants, their PromQL features apply"
+        case .optionalTenants:
+            "any tenants or none; their limits decide which PromQL features are on"
         }
     }
 }

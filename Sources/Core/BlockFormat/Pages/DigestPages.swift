@@ -32,7 +32,7 @@ struct DigestPageWriter {
 }
 
 extension BlockDirectory {
-    /// The byte ranges of the body with the digests of all series, for ``digests(in:)``.
+    /// The byte ranges in the block's body that hold the digests of all series; ``digests(in:)`` reads their bytes.
     public var digestRanges: [Range<Int>] { digestPages.map(\.range) }
 
     /// Reads the digests of all series, in the order of rows.

@@ -30,9 +30,9 @@ struct CustomBoundsMapping: Sendable {
         return result
     }
 
-    /// The index of the target bucket that contains bucket `index`.
+    /// The index of the bucket of `target` that contains the source bucket at `index`.
     ///
-    /// That target bucket ends at the first target bound that is not below the bound of bucket `index`, or at +Inf.
+    /// It is the first bucket whose upper bound is at least that of the source bucket. The last bucket ends at +Inf.
     func index(of index: Int32) -> Int32 {
         let position = max(0, Int(index))
         guard position < bounds.count else { return Int32(clamping: target.count) }

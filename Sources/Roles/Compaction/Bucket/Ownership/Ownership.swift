@@ -131,7 +131,12 @@ struct Ownership: Equatable, Sendable {
             : .claim(write(fresh, after: found, isOwner: false))
     }
 
-    /// - Parameter isOwner: Whether the database keeps its right if the mark does not reach the bucket.
+    /// Records the next owner mark of this database, and returns it for the caller to upload to the bucket.
+    ///
+    /// - Parameters:
+    ///   - fresh: A new mark with the identity and the current time of this database.
+    ///   - found: The mark in the bucket.
+    ///   - isOwner: Whether the database may act as the bucket's owner even if that upload fails.
     private mutating func write(
         _ fresh: OwnerMark,
         after found: OwnerMark?,
