@@ -4,6 +4,7 @@ internal import BlockInspection
 internal import ClusterInterface
 internal import Compaction
 internal import MetricsModel
+internal import ObjectStorage
 internal import Settings
 internal import StorageSchema
 
@@ -47,6 +48,11 @@ extension BlocksCommand {
                 print(
                     "block \(block.id) of tenant \(block.tenant) dropped, with \(block.sampleCount.of("sample"))"
                 )
+                if access.settings.objects.bucket.url != nil {
+                    print(
+                        "other objects may still have these samples; run engram blocks recover before you acknowledge the loss"
+                    )
+                }
             }
         }
 

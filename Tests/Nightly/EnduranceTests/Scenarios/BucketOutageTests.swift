@@ -134,6 +134,7 @@ extension EnduranceTests.BucketOutageTests {
         try server.remove(key, from: name)
         let dropped = try CommandRun(drop)
         #expect(dropped.status == 0 && dropped.text.contains("with 48 samples"), "\(dropped)")
+        #expect(dropped.text.contains("run engram blocks recover"), "\(dropped)")
         try engram.start()
         try eventually(within: 60, "the warning") {
             let answer = try ask(daysAgo: 10, engram)

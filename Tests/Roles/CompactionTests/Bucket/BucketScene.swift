@@ -17,6 +17,8 @@ struct BucketScene {
     let place: StoreFixture
     let bucket: MemoryBucket
     var expected: [Labels: SampleColumns] = [:]
+    /// The file of the store, if it is not the first store of the folder.
+    var path: String?
 
     static let deletions = DeletionSupport(
         parse: { try Parser.parseSelector($0).matchers },
@@ -137,14 +139,32 @@ struct BucketScene {
         _ = try await place.store.removeRetiredBlocks(of: .anonymous, limit: 1000)
     }
 
+    /// Does what `engram blocks drop` does.
+    func drop(_ block: BlockRecord) async throws {
+        let store = place.store
+        let lease = try #require(
+            try await store.acquireLease(
+                "drop",
+                of: block.tenant,
+                holder: "operator",
+                lasting: .seconds(60)
+            )
+        )
+        try await store.recordNew(
+            DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
+        )
+        try await store.replace([block], with: [], under: lease, grace: .seconds(900))
+        try await store.releaseLease(lease)
+    }
+
     /// Makes the store look like a PostgreSQL that was restarted.
     func beginTerm(_ name: String) { place.store.memory.fileIdentity.withLock { $0?.term = name } }
 
     /// Copies the file of the store.
     func backUp() throws -> String {
-        let path = "\(place.folder)/\(UUID().uuidString).db"
-        try EmbeddedStore.copy(place.folder + "/engram.db", to: path)
-        return path
+        let copy = "\(place.folder)/\(UUID().uuidString).db"
+        try EmbeddedStore.copy(path ?? place.folder + "/engram.db", to: copy)
+        return copy
     }
 
     /// Runs `body` with the same bucket and a backup, or an empty store.
@@ -152,12 +172,14 @@ struct BucketScene {
         _ backup: String?,
         _ body: (inout BucketScene) async throws -> Void
     ) async throws {
-        let store = try EmbeddedStore(path: backup ?? "\(place.folder)/\(UUID().uuidString).db")
+        let path = backup ?? "\(place.folder)/\(UUID().uuidString).db"
+        let store = try EmbeddedStore(path: path)
         try await store.migrate()
         var scene = BucketScene(
             place: StoreFixture(store: store, folder: place.folder),
             bucket: bucket,
-            expected: expected
+            expected: expected,
+            path: path
         )
         try await body(&scene)
         await store.close()

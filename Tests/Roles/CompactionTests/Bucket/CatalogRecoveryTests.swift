@@ -136,8 +136,11 @@ import Testing
         }
     }
 
-    @Test(arguments: [true, false])
-    func `a deletion can stay undone, also in the next recovery`(hasBackup: Bool) async throws {
+    @Test(arguments: [false, true], [false, true])
+    func `a deletion can stay undone, also in the next recovery`(
+        hasBackup: Bool,
+        isSwept: Bool
+    ) async throws {
         try await BucketScene.with { scene async throws in
             try await scene.write(0...3)
             try await scene.settle()
@@ -150,10 +153,11 @@ import Testing
                 try await second.recover()
                 #expect(try await second.faults == [])
                 _ = try await BucketOwner(second.managed).takeOver()
-                try await second.place.sweep(second.bucket)
-                try await second.settle()
+                if isSwept { try await second.place.sweep(second.bucket) }
+                try await BucketDescriber(second.managed).describeAll()
+                if isSwept { try await second.settle() }
                 try await second.withSuccessor(nil) { third async throws in
-                    try await third.recover()
+                    try await third.recover { $0.unconfirmed = isSwept ? nil : .apply }
                     #expect(try await third.faults == [])
                 }
             }

@@ -48,6 +48,36 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func `a recovery replaces a dropped block by its parents`(isMarked: Bool) async throws {
+        try await BucketScene.with { scene async throws in
+            for offset: Int64 in 0...1 {
+                try await scene.place.store.publish(
+                    try await scene.uploadImport(0...3, offset: offset)
+                )
+            }
+            try await scene.delete(1)
+            try await scene.settle()
+            let merged = try await scene.blocks
+            try #require(merged.count == 1)
+            let key = try #require(merged[0].objectKey)
+            scene.bucket.objects.withLock { $0[key]?[merged[0].size - 1] ^= 1 }
+            try await scene.drop(merged[0])
+            if isMarked { try await scene.settle() }
+
+            #expect(try await scene.recover { $0.isDryRun = true }.entered.count > 0)
+            #expect(try await scene.blocks == [])
+            #expect(try await scene.recover().failures == [])
+            #expect(try await scene.faults == [])
+            #expect(try await !scene.blocks.contains { $0.objectKey == key })
+
+            try await scene.withSuccessor(nil) { restored async throws in
+                try await restored.recover()
+                #expect(try await restored.faults == [])
+            }
+        }
+    }
+
     @Test func `the parents stay if their mark has no room for a damaged successor`() async throws {
         try await BucketScene.with { scene async throws in
             for offset: Int64 in 0...1 {

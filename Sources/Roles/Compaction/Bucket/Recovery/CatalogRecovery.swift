@@ -10,7 +10,7 @@ package struct CatalogRecovery: Sendable {
     package typealias Progress = @Sendable (Double, String) -> Void
 
     let bucket: ManagedBucket
-    let store: any BlockMaintenance & DeletionStore
+    let store: any BlockMaintenance & DeletionStore & DataLossStore
     let workers: any WorkerPool
     let settings: CompactionSettings
     let parse: @Sendable (String) throws -> [LabelMatcher]
@@ -18,7 +18,7 @@ package struct CatalogRecovery: Sendable {
 
     package init(
         _ bucket: ManagedBucket,
-        store: any BlockMaintenance & DeletionStore,
+        store: any BlockMaintenance & DeletionStore & DataLossStore,
         workers: any WorkerPool,
         settings: CompactionSettings,
         deletions: DeletionSupport,
@@ -52,6 +52,16 @@ package struct CatalogRecovery: Sendable {
             )
         }
         return report
+    }
+
+    /// Whether a live block refers to an object.
+    ///
+    /// It is not enough that the catalog knows the object: a backup from the middle of a merge has staged blocks that
+    /// will never become live.
+    func isLive(_ key: String) async throws -> Bool {
+        guard let block = try await bucket.catalog.lookUp([key]).named.first else { return false }
+        return try await store.blocks(of: block.tenant, overlapping: block.range)
+            .contains { $0.objectKey == key }
     }
 
     private func recover(_ onProgress: @escaping Progress) async throws -> RecoveryReport {
@@ -103,6 +113,8 @@ package struct CatalogRecovery: Sendable {
         // and run again would mistake the other store's deletion requests for this store's.
         if !options.isDryRun, keys != state.keys { try await adopt(keys) }
         try await run.enterObjects(of: survey.blockCount, onProgress)
+        let search = try await DroppedBlockSearch(self)
+        if let search { try await run.enterCopies(foundBy: search, onProgress) }
         report = run.report
         guard !options.isDryRun else { return report }
         try await bucket.catalog.finishRecovery(
@@ -113,10 +125,27 @@ package struct CatalogRecovery: Sendable {
         report.right = try? await BucketOwner(bucket).claim()
         if case .copy = report.right { return report }
         let undone = deletions.broughtBack
+        if !undone.isEmpty || search != nil {
+            try await revokeMarks(of: marked.map(\.key), entered: run.entered)
+        }
         if !undone.isEmpty {
             try await BucketDescriber(bucket).describeAsUnconfirmed(undone, areUndone: true)
         }
         return report
+    }
+
+    /// Revokes the retirement marks of the objects that are live or were just entered, because their successors may
+    /// lack samples.
+    ///
+    /// Otherwise the next recovery would skip them. The new mark names the object as its own successor, since the
+    /// bucket may not allow deleting the old mark.
+    private func revokeMarks(of keys: [String], entered: Set<BlockID>) async throws {
+        for key in keys {
+            let isEntered = ObjectKeys.block(in: key).map { entered.contains($0.id) } ?? false
+            guard try await isEntered ? true : isLive(key) else { continue }
+            let mark = RetirementMark(successors: [key])
+            try await bucket.objects.put(mark.bytes, as: ObjectKeys.retirement(of: key))
+        }
     }
 
     /// Adds the retention policies that have removed series to the catalog, so that responses computed from the

@@ -8,7 +8,7 @@ struct RecoveryRun {
     private let deletions: RecoveredDeletions
     private(set) var report: RecoveryReport
     /// The blocks that this run has added to the catalog, whole or without their deleted samples.
-    private var entered: Set<BlockID> = []
+    private(set) var entered: Set<BlockID> = []
     /// The blocks of the catalog that this run has retired, or that a dry run would have retired.
     private var retired: Set<BlockID> = []
     private let marks: RetirementMarks
@@ -195,6 +195,23 @@ struct RecoveryRun {
         for block in marked { try await retireIfReplaced(block) }
     }
 
+    /// Adds the obsolete objects that may have the samples of dropped blocks; compaction merges the duplicates.
+    mutating func enterCopies(
+        foundBy search: DroppedBlockSearch,
+        _ onProgress: CatalogRecovery.Progress
+    ) async throws {
+        var listing = BucketListing(bucket.objects)
+        while let page = try await listing.next() {
+            for object in page.blocks where keys.owns(store: object.store) {
+                onProgress(1, "looking for copies of dropped blocks")
+                guard let found = try await search.block(in: object),
+                    entered.insert(found.block.record.id).inserted
+                else { continue }
+                try await add(found)
+            }
+        }
+    }
+
     private mutating func enter(_ listed: ArraySlice<BucketListing.Block>) async throws {
         let guessed = options.undescribed == .enter ? options.tenants : nil
         let read: @Sendable (BucketListing.Block) async throws -> Result<FoundBlock?, any Error> = {
@@ -269,7 +286,15 @@ struct RecoveryRun {
         let same = try await bucket.catalog.currentRecords(of: [record]).first
         var lostKey: String?
         if let same, try await isOutdated(same, by: found) { lostKey = same.objectKey }
-        if same == nil || lostKey != nil { report.add(record) } else { report.releasedCount += 1 }
+        var isDuplicate = same != nil && lostKey == nil
+        if isDuplicate {
+            isDuplicate = try await recovery.store.blocks(
+                of: record.tenant,
+                overlapping: record.range
+            )
+            .contains { $0.id == record.id }
+        }
+        if isDuplicate { report.releasedCount += 1 } else { report.add(record) }
         guard !options.isDryRun else { return }
         // If this recovery undoes a deletion, have the block's description rewritten. Otherwise the next recovery would
         // apply that deletion after all.
@@ -345,17 +370,5 @@ struct RecoveryRun {
         } catch is DamagedDocument {
             return deletions.unseen(by: block, nil)
         }
-    }
-}
-
-extension CatalogRecovery {
-    /// Whether a live block refers to an object.
-    ///
-    /// It is not enough that the catalog knows the object: a backup from the middle of a merge has staged blocks that
-    /// will never become live.
-    fileprivate func isLive(_ key: String) async throws -> Bool {
-        guard let block = try await bucket.catalog.lookUp([key]).named.first else { return false }
-        return try await store.blocks(of: block.tenant, overlapping: block.range)
-            .contains { $0.objectKey == key }
     }
 }
