@@ -83,8 +83,13 @@ package struct RoleBuilder: Sendable {
 
     /// Creates the service that polls the recorded data losses, which queries warn of.
     ///
-    /// - Parameter hasIngester: Whether the process has an ingester, which also saves the losses on its disk.
-    package func lossWatch(hasIngester: Bool) -> LossWatch {
+    /// - Parameters:
+    ///   - hasIngester: Whether the process has an ingester, which also saves the losses on its disk.
+    ///   - directory: The ring that queries use; nil if no ingester can leave it.
+    package func lossWatch(
+        hasIngester: Bool,
+        following directory: (any IngesterDirectory)? = nil
+    ) -> LossWatch {
         let interval = settings.membership.pollInterval
         // A copy that is 1.5 intervals old is still safe to use, because an ingester that has recorded a loss waits two
         // intervals before it serves reads again.
@@ -92,6 +97,7 @@ package struct RoleBuilder: Sendable {
             store: store,
             maximumAge: (interval * 1.5).milliseconds,
             revision: { [follower] in follower?.revision ?? 0 },
+            lastDeparture: { directory?.readers().knownSince ?? .min },
             doubt: { [follower] in follower?.warning },
             uptime: { [clock] in clock.uptime }
         )

@@ -39,7 +39,7 @@ package struct RingQuerier: Sendable {
         let builder = server.roles
         let roles = builder.settings.querier.roles
         let ring = builder.ring(over: transport, readiness: server.readiness)
-        let losses = builder.lossWatch(hasIngester: false)
+        let losses = builder.lossWatch(hasIngester: false, following: ring.watch)
         watch = ring.watch
         deletionCopy = DeletionCopy(clock: builder.clock)
         services = [builder.presence(of: process), RingWatchService(watch: watch), losses]

@@ -10,12 +10,14 @@ public final class LossCopy: Sendable {
         /// The uptime in milliseconds at which the last successful read of the losses began; nil if there was none.
         var readAt: Int64?
         var revision = 0
+        var lastDeparture = Int64.min
     }
 
     private let store: any DataLossStore
     private let maximumAge: Int64
     /// See `StoreFollower.revision`.
     let revision: @Sendable () -> Int
+    private let lastDeparture: @Sendable () -> Int64
     private let doubt: @Sendable () -> String?
     private let uptime: @Sendable () -> Int64
     private let state = Mutex(State())
@@ -43,17 +45,22 @@ public final class LossCopy: Sendable {
         )
     }
 
-    /// - Parameter doubt: The reason why losses may have gone unnoticed; see `StoreFollower.warning`.
+    /// - Parameters:
+    ///   - lastDeparture: Returns `ReadSet.knownSince`. Its change makes a query read the losses again, because the
+    ///     removal of a dead ingester records its loss only a moment before the ingester leaves the ring.
+    ///   - doubt: The reason why losses may have gone unnoticed; see `StoreFollower.warning`.
     package init(
         store: any DataLossStore,
         maximumAge: Int64,
         revision: @escaping @Sendable () -> Int,
+        lastDeparture: @escaping @Sendable () -> Int64 = { .min },
         doubt: @escaping @Sendable () -> String?,
         uptime: @escaping @Sendable () -> Int64
     ) {
         self.store = store
         self.maximumAge = maximumAge
         self.revision = revision
+        self.lastDeparture = lastDeparture
         self.doubt = doubt
         self.uptime = uptime
     }
@@ -63,7 +70,7 @@ public final class LossCopy: Sendable {
 
     /// Reads the losses again; if that fails, the copy stays as it is.
     public func refresh() async throws {
-        let (began, revision) = (uptime(), revision())
+        let (began, revision, lastDeparture) = (uptime(), revision(), lastDeparture())
         var losses = try await store.unacknowledgedLosses()
         let gone = Set(self.losses).subtracting(losses)
         if !gone.isEmpty {
@@ -78,7 +85,12 @@ public final class LossCopy: Sendable {
         }
         state.withLock { [losses] state in
             if began >= state.readAt ?? .min {
-                state = State(losses: losses, readAt: began, revision: revision)
+                state = State(
+                    losses: losses,
+                    readAt: began,
+                    revision: revision,
+                    lastDeparture: lastDeparture
+                )
             }
         }
     }
@@ -90,8 +102,8 @@ public final class LossCopy: Sendable {
     public func warnings(for tenants: [TenantID], in ranges: [TimeRange]) async -> [String] {
         let known = state.withLock { $0 }
         var failure: [String] = []
-        if known.readAt.map({ uptime() - $0 > maximumAge }) ?? true || known.revision != revision()
-        {
+        let isOld = known.readAt.map { uptime() - $0 > maximumAge } ?? true
+        if isOld || known.revision != revision() || known.lastDeparture != lastDeparture() {
             do { try await refresh() } catch {
                 // Warn only if the store refuses the read, as for a missing permission. An outage needs no warning,
                 // because no loss can be recorded during it.
