@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Assembly
 internal import BlockInspection
 internal import ClusterInterface
+internal import ClusterMembership
 internal import Compaction
 internal import MetricsModel
 internal import ObjectStorage
@@ -44,7 +45,18 @@ extension BlocksCommand {
                 guard report.damaged == 1 else {
                     throw CommandFailure("block \(block.id) is not damaged")
                 }
-                try await drop(block, access.database, access.settings.roles.compactor)
+                // Queries must never miss samples without a warning, and queriers need time to learn of the loss.
+                try await access.database.recordNew(
+                    DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
+                )
+                let delay = access.settings.roles.membership.pollInterval * 2
+                print(
+                    "the loss is recorded; waiting \(delay.components.seconds) s, until all queriers warn of it"
+                )
+                try await Task.sleep(for: delay)
+                guard try await access.database.drop(block, access.settings.roles.compactor) else {
+                    throw CommandFailure("another block of the tenant is being dropped; try again")
+                }
                 print(
                     "block \(block.id) of tenant \(block.tenant) dropped, with \(block.sampleCount.of("sample"))"
                 )
@@ -54,28 +66,6 @@ extension BlocksCommand {
                     )
                 }
             }
-        }
-
-        private func drop(
-            _ block: BlockRecord,
-            _ store: any SQLStore,
-            _ settings: CompactionSettings
-        ) async throws {
-            let lease = try await store.acquireLease(
-                "drop",
-                of: block.tenant,
-                holder: settings.holder,
-                lasting: settings.leaseDuration
-            )
-            guard let lease else {
-                throw CommandFailure("another block of the tenant is being dropped; try again")
-            }
-            // Record the loss before dropping the blocks, so that queries never miss samples without a warning.
-            try await store.recordNew(
-                DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
-            )
-            try await store.replace([block], with: [], under: lease, grace: settings.grace)
-            try await store.releaseLease(lease)
         }
     }
 }

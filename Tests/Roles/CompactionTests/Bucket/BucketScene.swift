@@ -141,20 +141,10 @@ struct BucketScene {
 
     /// Does what `engram blocks drop` does.
     func drop(_ block: BlockRecord) async throws {
-        let store = place.store
-        let lease = try #require(
-            try await store.acquireLease(
-                "drop",
-                of: block.tenant,
-                holder: "operator",
-                lasting: .seconds(60)
-            )
-        )
-        try await store.recordNew(
+        try await place.store.recordNew(
             DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
         )
-        try await store.replace([block], with: [], under: lease, grace: .seconds(900))
-        try await store.releaseLease(lease)
+        try #require(try await place.store.drop(block, CompactionSettings()))
     }
 
     /// Makes the store look like a PostgreSQL that was restarted.
