@@ -75,7 +75,7 @@ package struct ManagedBucket: Sendable {
         let body = try await objects.read([BlockRead(block, ranges: [0..<block.size])], for: nil)[
             0
         ][0]
-        try block.verify(body, in: "the bucket")
+        try block.verify(body, in: "the object \(block.objectKey ?? "")")
         return body
     }
 }

@@ -74,7 +74,9 @@ extension RecoveryReport {
         let span = times.map {
             ", from \(CalendarDate.text(milliseconds: $0.start)) to \(CalendarDate.text(milliseconds: $0.end))"
         }
-        let deletions = options.undoesDeletions ? "left undone" : "taken from the bucket"
+        let deletions =
+            options.undoesDeletions
+            ? "undone, as far as the bucket still has the deleted samples" : "taken from the bucket"
         let rewritten =
             options.isDryRun
             ? "would be searched for deleted series" : "written again without deleted series"
@@ -119,6 +121,12 @@ extension RecoveryReport {
         if failedCount > refusedCount {
             problems.append(
                 "\((failedCount - refusedCount).of("object")) cannot be entered; put them back, or give them up with --undescribed discard"
+            )
+        }
+        if missingCount > 0 {
+            problems.append(
+                "the bucket lacks the objects of \(missingCount.of("block")), so queries of their times fail; list them with "
+                    + "engram blocks verify, put them back or drop them, and repeat the recovery"
             )
         }
         if undescribedCount > 0 {

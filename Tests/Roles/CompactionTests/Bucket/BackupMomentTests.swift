@@ -111,7 +111,8 @@ import Testing
                 for _ in 0..<2 {
                     #expect(try await restored.place.sweep(restored.bucket)?.removed == 0)
                 }
-                #expect(try await restored.recover().entered.count == 1)
+                let report = try await restored.recover()
+                #expect(report.entered.count == 1 && report.missingCount == 1)
             }
         }
     }

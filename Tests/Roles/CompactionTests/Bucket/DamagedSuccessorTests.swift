@@ -48,8 +48,11 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true])
-    func `a recovery replaces a dropped block by its parents`(isMarked: Bool) async throws {
+    @Test(arguments: [false, true], [false, true])
+    func `a recovery replaces a dropped block by its parents`(
+        isMarked: Bool,
+        isRepeated: Bool
+    ) async throws {
         try await BucketScene.with { scene async throws in
             for offset: Int64 in 0...1 {
                 try await scene.place.store.publish(
@@ -69,10 +72,20 @@ import Testing
             #expect(try await scene.blocks == [])
             #expect(try await scene.recover().failures == [])
             #expect(try await scene.faults == [])
+            if isRepeated {
+                // The merge produces the dropped block again, in a new object.
+                try await scene.settle()
+                try #require(try await scene.blocks.map(\.id) == [merged[0].id])
+                try await scene.recover()
+            }
             #expect(try await !scene.blocks.contains { $0.objectKey == key })
+            try await BucketDescriber(scene.managed).describeAll()
 
             try await scene.withSuccessor(nil) { restored async throws in
-                try await restored.recover()
+                #expect(try await restored.recover().failures == [])
+                // Only a retirement mark tells a new database that the damaged object was given up.
+                let isEntered = try await restored.blocks.contains { $0.objectKey == key }
+                #expect(isEntered == (!isMarked && !isRepeated))
                 #expect(try await restored.faults == [])
             }
         }

@@ -125,7 +125,7 @@ import Testing
             let report = try await next.recover {
                 if complication == .undoing { $0.unconfirmed = .apply }
             }
-            #expect(report.failures == [])
+            #expect(report.failures == [] && report.missingCount == 0)
             try #require(try await next.faults == [], "recovery of generation \(generation)")
             #expect(try await BucketOwner(next.managed).takeOver() == nil)
             try await live(

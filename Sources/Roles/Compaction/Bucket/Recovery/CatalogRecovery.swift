@@ -69,7 +69,9 @@ package struct CatalogRecovery: Sendable {
         try await state.check(bucket.objects)
         var (listing, survey) = (BucketListing(bucket.objects), BucketSurvey(bucket, state))
         var (marked, unknown) = ([BucketListing.Block](), [BucketListing.Block]())
+        var present: Set<ByteString> = []
         while let page = try await listing.next() {
+            present.formUnion(page.blocks.filter { $0.size != nil }.map { ByteString($0.key) })
             unknown += try await survey.add(page).unknown
             marked += page.blocks.filter(\.isRetired)
             onProgress(0, "\(survey.blockCount) objects listed")
@@ -116,6 +118,7 @@ package struct CatalogRecovery: Sendable {
         let search = try await DroppedBlockSearch(self)
         if let search { try await run.enterCopies(foundBy: search, onProgress) }
         report = run.report
+        report.missingCount = try await countMissingObjects(listed: present, retired: run.retired)
         guard !options.isDryRun else { return report }
         try await bucket.catalog.finishRecovery(
             leaving: BucketSurvey.unknownObjects(in: bucket, pages: .max)
@@ -126,7 +129,7 @@ package struct CatalogRecovery: Sendable {
         if case .copy = report.right { return report }
         let undone = deletions.broughtBack
         if !undone.isEmpty || search != nil {
-            try await revokeMarks(of: marked.map(\.key), entered: run.entered)
+            try await revokeMarks(of: marked.map(\.key), entered: run.enteredMarked)
         }
         if !undone.isEmpty {
             try await BucketDescriber(bucket).describeAsUnconfirmed(undone, areUndone: true)
@@ -134,15 +137,40 @@ package struct CatalogRecovery: Sendable {
         return report
     }
 
+    /// Counts the live blocks of the catalog whose objects the bucket lacks.
+    ///
+    /// - Parameters:
+    ///   - listed: The keys of the objects that the bucket had when the recovery began.
+    ///   - retired: The blocks that the recovery has retired, or that a dry run would have retired.
+    private func countMissingObjects(
+        listed: Set<ByteString>,
+        retired: Set<BlockID>
+    ) async throws -> Int {
+        var (count, last) = (0, "")
+        while true {
+            let page = try await bucket.catalog.movedBlocks(
+                after: last,
+                limit: ManagedBucket.pageSize
+            )
+            for block in page where !retired.contains(block.id) {
+                guard let key = block.objectKey, !listed.contains(ByteString(key)),
+                    try await isLive(key),
+                    try await !bucket.objects.has(key, size: block.size)
+                else { continue }
+                count += 1
+            }
+            guard let next = page.last?.objectKey else { return count }
+            last = next
+        }
+    }
+
     /// Revokes the retirement marks of the objects that are live or were just entered, because their successors may
     /// lack samples.
     ///
     /// Otherwise the next recovery would skip them. The new mark names the object as its own successor, since the
     /// bucket may not allow deleting the old mark.
-    private func revokeMarks(of keys: [String], entered: Set<BlockID>) async throws {
-        for key in keys {
-            let isEntered = ObjectKeys.block(in: key).map { entered.contains($0.id) } ?? false
-            guard try await isEntered ? true : isLive(key) else { continue }
+    private func revokeMarks(of keys: [String], entered: Set<ByteString>) async throws {
+        for key in keys where try await entered.contains(ByteString(key)) ? true : isLive(key) {
             let mark = RetirementMark(successors: [key])
             try await bucket.objects.put(mark.bytes, as: ObjectKeys.retirement(of: key))
         }

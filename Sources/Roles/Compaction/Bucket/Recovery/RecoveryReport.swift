@@ -54,6 +54,8 @@ package struct RecoveryReport: Sendable, Equatable {
     /// The number of objects that are not needed, and will be removed after ``MovingSettings/keepingTime``.
     package var releasedCount = 0
     package var undescribedCount = 0
+    /// The number of live blocks of the catalog whose objects the bucket lacks.
+    package var missingCount = 0
     /// One line for each damaged retention policy record that the operator has chosen to discard.
     package var skippedRetentions: [String] = []
     /// One line for each object that could not be added to the catalog, up to a hundred.

@@ -8,9 +8,11 @@ struct RecoveryRun {
     private let deletions: RecoveredDeletions
     private(set) var report: RecoveryReport
     /// The blocks that this run has added to the catalog, whole or without their deleted samples.
-    private(set) var entered: Set<BlockID> = []
+    private var entered: Set<BlockID> = []
+    /// The keys of the objects with retirement marks that this run has added to the catalog.
+    private(set) var enteredMarked: Set<ByteString> = []
     /// The blocks of the catalog that this run has retired, or that a dry run would have retired.
-    private var retired: Set<BlockID> = []
+    private(set) var retired: Set<BlockID> = []
     private let marks: RetirementMarks
     private var successors: SuccessorCheck
 
@@ -204,10 +206,9 @@ struct RecoveryRun {
         while let page = try await listing.next() {
             for object in page.blocks where keys.owns(store: object.store) {
                 onProgress(1, "looking for copies of dropped blocks")
-                guard let found = try await search.block(in: object),
-                    entered.insert(found.block.record.id).inserted
-                else { continue }
-                try await add(found)
+                guard let found = try await search.block(in: object) else { continue }
+                if object.isRetired { enteredMarked.insert(ByteString(object.key)) }
+                if entered.insert(found.block.record.id).inserted { try await add(found) }
             }
         }
     }
@@ -262,6 +263,7 @@ struct RecoveryRun {
         if marks.isSuccessor(object.key) { try await successors.verify(record) }
         try await add(found)
         entered.insert(record.id)
+        if object.isRetired { enteredMarked.insert(ByteString(object.key)) }
     }
 
     /// Adds a block to the catalog, without the samples that were deleted since it was written.
