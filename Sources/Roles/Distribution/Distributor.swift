@@ -256,13 +256,8 @@ public final class Distributor: Sendable {
         let tables = request.scratch.series.rows.count * DistributorSettings.bytesPerSeries
         let needed =
             max(tables, request.scratch.series.messageSize) + request.scratch.series.entrySize
-        let labels = request.scratch.series.sideSize
-        // Cap the charge for the tables and the message at what the in-flight limit leaves room for, so that a request
-        // is accepted if it is the only one in flight.
-        let more =
-            labels + max(0, min(needed, settings.maximumInFlightBytes - body.count - labels) - size)
-        guard more > 0 else { return ReceivedRequest(request, reservation) }
-        return ReceivedRequest(request, reservation, try reserve(more, of: tenant))
+        try grow(reservation, by: request.scratch.series.sideSize + max(0, needed - size))
+        return ReceivedRequest(request, reservation)
     }
 
     /// Reads a request of the failover buffer.
@@ -288,7 +283,8 @@ public final class Distributor: Sendable {
         claim.add(part.size)
         return ReceivedRequest(
             DecodedRequest(WriteScratch(whole.scratch.series.copy(part)), from: pool),
-            claim
+            claim,
+            isPart: true
         )
     }
 
@@ -298,10 +294,18 @@ public final class Distributor: Sendable {
         of tenant: TenantID
     ) throws(PushError) -> MemoryClaim {
         let claim = ledger.claim(of: tenant, for: .writes)
+        try grow(claim, by: count)
+        return claim
+    }
+
+    /// Counts more bytes of a request against the in-flight limit.
+    ///
+    /// All bytes of a request are in one claim, because the ledger lets a claim exceed the limit only if it is the only
+    /// one. A large request with two claims would be refused on every retry.
+    func grow(_ claim: MemoryClaim, by count: Int) throws(PushError) {
         do { try claim.take(count) } catch {
             throw overloaded("bytes of requests in flight", error)
         }
-        return claim
     }
 
     /// The error for a write that is refused for lack of memory.

@@ -30,11 +30,14 @@ final class DecodedRequest: Sendable {
 /// A decoded request in flight, with its share of the in-flight limit.
 struct ReceivedRequest: Sendable {
     let decoded: DecodedRequest
-    private let reservations: [MemoryClaim]
+    let reservation: MemoryClaim
+    /// Whether it is a part of a request that has passed the in-flight limit, which is not checked again for its parts.
+    let isPart: Bool
 
-    init(_ decoded: DecodedRequest, _ reservations: MemoryClaim...) {
+    init(_ decoded: DecodedRequest, _ reservation: MemoryClaim, isPart: Bool = false) {
         self.decoded = decoded
-        self.reservations = reservations
+        self.reservation = reservation
+        self.isPart = isPart
     }
 
     var scratch: WriteScratch { decoded.scratch }

@@ -211,10 +211,11 @@ import Testing
         cluster.ingesters[0].set { $0.isClosed = true }
         async let first = cluster.push(request)
         try await eventually { cluster.ingesters[0].hasWaitingWrites }
+        // The first request holds its body of 96 bytes, and 128 bytes for each of its series.
         await #expect(
             throws: PushError.overloaded(
                 what:
-                    "bytes of requests in flight (this tenant holds 346 bytes for writes in flight); send less at the same time",
+                    "bytes of requests in flight (this tenant holds 736 bytes for writes in flight); send less at the same time",
                 limit: request.bytes.count,
                 retryAfterSeconds: 5
             )
@@ -222,6 +223,14 @@ import Testing
         cluster.ingesters[0].open()
         #expect(try await first.samplesWritten == 5)
         #expect(try await cluster.push(request).samplesWritten == 5)
+    }
+
+    @Test(arguments: [1, 5000, 10_000, 30_000])
+    func `a request that is alone in flight is accepted at any limit`(limit: Int) async throws {
+        let cluster = TestCluster(ingesters: 1, replicationFactor: 1) {
+            $0.maximumInFlightBytes = limit
+        }
+        #expect(try await cluster.push(TestCluster.request(series: 0..<100)).samplesWritten == 100)
     }
 
     @Test func `short series count more than their bytes in flight`() async throws {

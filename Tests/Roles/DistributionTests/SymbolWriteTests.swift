@@ -170,16 +170,17 @@ import Testing
                 [(Self.now, 1, 0)]
             )
         }
-        let error = await #expect(throws: PushError.self) { try await cluster.push(writer) }
-        guard case .overloaded(let what, _, _) = error,
-            what.hasPrefix("bytes of requests in flight")
-        else {
-            Issue.record("\(String(describing: error))")
-            return
-        }
-        // The bytes are released afterwards.
         var small = SymbolWriter()
         small.series([("__name__", "up")], [(Self.now, 1, 0)])
+        // The labels exceed the limit. The request is accepted because it is alone, and leaves no room for another.
+        cluster.ingesters[0].set { $0.isClosed = true }
+        async let large = { [writer] in try await cluster.push(writer) }()
+        try await eventually { cluster.ingesters[0].hasWaitingWrites }
+        let error = await #expect(throws: PushError.self) { try await cluster.push(small) }
+        #expect(error?.description.contains("bytes of requests in flight") == true)
+        cluster.ingesters[0].open()
+        #expect(try await large.samplesWritten == 30)
+        // The bytes are released afterwards.
         #expect(try await cluster.push(small).samplesWritten == 1)
     }
 

@@ -1,6 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 internal import RemoteWrite
+internal import Scheduling
 
 /// Checks of a decoded request: HA deduplication, the tenant's rate, relabelling, and each series' labels.
 extension Distributor {
@@ -38,7 +39,11 @@ extension Distributor {
         if masks.isEmpty { masks = knownMasks(preparation) }
         try preparation.writeLabels(of: scratch, masks: masks, maximumSize: maximumSize)
         let writtenSize = scratch.series.sideSize - receivedSize
-        let reservation = writtenSize > 0 ? try reserve(writtenSize, of: tenant) : nil
+        if request.isPart {
+            request.reservation.add(writtenSize)
+        } else {
+            try grow(request.reservation, by: writtenSize)
+        }
         do throws(WireError) {
             try preparation.run(on: scratch, masks: masks) { fingerprint in
                 known.mask(of: fingerprint, tenant: seed, salt: salt)
@@ -46,7 +51,7 @@ extension Distributor {
         } catch {
             throw .malformed("in the labels of a series: \(error)")
         }
-        return PreparedWrite(preparation, of: request, standing: .stored, reservation)
+        return PreparedWrite(preparation, of: request, standing: .stored)
     }
 
     /// Validates the label bytes that the decoder hashed without parsing them, skipping series that are in

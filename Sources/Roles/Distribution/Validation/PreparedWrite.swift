@@ -1,7 +1,6 @@
 internal import ClusterInterface
 public import MetricsModel
 internal import RemoteWrite
-internal import Scheduling
 
 /// A checked write request, ready to be sent to the ingesters.
 ///
@@ -58,15 +57,8 @@ public final class PreparedWrite: Sendable {
     /// Metadata entries received, refused ones included.
     let metadataCount: Int
     private let request: ReceivedRequest
-    /// Memory for labels that relabelling has written.
-    private let reservation: MemoryClaim?
 
-    init(
-        _ preparation: WritePreparation,
-        of request: ReceivedRequest,
-        standing: HAStanding,
-        _ reservation: MemoryClaim? = nil
-    ) {
+    init(_ preparation: WritePreparation, of request: ReceivedRequest, standing: HAStanding) {
         let columns = preparation.columns
         tenant = preparation.tenant
         isFromClient = preparation.isFromClient
@@ -100,7 +92,6 @@ public final class PreparedWrite: Sendable {
         exemplarCount = request.scratch.series.exemplarCount
         metadataCount = request.scratch.series.metadataCount
         self.request = request
-        self.reservation = reservation
     }
 
     var rowCount: Int { fingerprints.count }
