@@ -160,7 +160,7 @@ public final class Querier: Sendable {
             // Estimate after the query has run, so that the estimate does not warm the caches for the query.
             result.trace?.tree = try await self.estimatedTree(of: query.plan, read)
         }
-        result.warnings += await read.takeWarnings()
+        result.warnings += await read.takeWarnings(after: result.warnings)
         return result
     }
 

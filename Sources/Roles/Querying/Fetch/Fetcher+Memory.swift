@@ -80,9 +80,14 @@ extension Fetcher {
         workers: SerialWorkers()
     )
 
+    private static let fromMemory = "the answer is from the memory of the ingesters"
+
+    /// Whether a warning of this querier or of another says that an answer was given without the store.
+    static func isOutageNote(_ warning: String) -> Bool { warning.contains(fromMemory) }
+
     /// The note on an answer that was given without the store.
     private static func note(_ cause: String, age: Duration) -> String {
-        "\(cause); the answer is from the memory of the ingesters, which reaches back far enough; "
+        "\(cause); \(fromMemory), which reaches back far enough; "
             + "deletions are those of \(age.components.seconds) s ago; "
             + "if ingesters have joined the ring since, their samples may be missing"
     }

@@ -97,18 +97,26 @@ public final class LossCopy: Sendable {
 
     /// The warnings for an answer that has read these time ranges.
     ///
-    /// Call it after the answer was fetched. An ingester that has recorded a loss resumes answering only some time
-    /// later, so the loss is known by then.
+    /// Call it after the answer was fetched. A process that gives up samples records the loss first, and then waits for
+    /// longer than the maximum age of this copy. So a copy that is not outdated has all losses that affect the answer.
     public func warnings(for tenants: [TenantID], in ranges: [TimeRange]) async -> [String] {
+        await warnings(for: tenants, in: ranges, isWithoutStore: false)
+    }
+
+    /// - Parameter isWithoutStore: Whether the answer already warns that the store is unavailable, so that it needs no
+    ///   second warning if the losses cannot be read.
+    func warnings(
+        for tenants: [TenantID],
+        in ranges: [TimeRange],
+        isWithoutStore: Bool
+    ) async -> [String] {
         let known = state.withLock { $0 }
         var failure: [String] = []
         let isOld = known.readAt.map { uptime() - $0 > maximumAge } ?? true
         if isOld || known.revision != revision() || known.lastDeparture != lastDeparture() {
             do { try await refresh() } catch {
-                // Warn only if the store refuses the read, as for a missing permission. An outage needs no warning,
-                // because no loss can be recorded during it.
-                let cause = known.readAt == nil ? (error as? StoreError)?.refusal : nil
-                failure = cause.map { [LossWarning.unreadable.text("\($0)")] } ?? []
+                let cause = (error as? StoreError)?.refusal ?? "\(error)"
+                if !isWithoutStore { failure.append(LossWarning.unreadable.text(cause)) }
             }
         }
         if let doubt = doubt() { failure.append(LossWarning.unchecked.text(doubt)) }

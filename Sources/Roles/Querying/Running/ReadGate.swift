@@ -147,11 +147,16 @@ final class ReadGate: Sendable {
     }
 
     /// Warnings that an answer over these time ranges may lack lost samples, or may show deleted ones.
-    func lossWarnings(for tenants: TenantSet, in ranges: [TimeRange]) async -> [String] {
+    func lossWarnings(
+        for tenants: TenantSet,
+        in ranges: [TimeRange],
+        isWithoutStore: Bool = false
+    ) async -> [String] {
         // This warning applies to any time range, because the bucket also holds the deletion requests for recent days.
         let doubt = settings.bucketAge == nil ? nil : await settings.bucketDoubt()
-        let losses = await settings.losses?.warnings(for: tenants.tenants, in: ranges) ?? []
-        return [doubt].compactMap(\.self) + losses
+        let losses = await settings.losses?
+            .warnings(for: tenants.tenants, in: ranges, isWithoutStore: isWithoutStore)
+        return [doubt].compactMap(\.self) + (losses ?? [])
     }
 
     /// Runs work in the time slices of a tenant, for work that reads no series; see ``Querier/compute(for:_:)``.

@@ -106,7 +106,7 @@ final class TenantRead: Sendable {
         }
     }
 
-    /// Records time ranges that the answer depends on, so that ``takeWarnings()`` reports data losses in them.
+    /// Records time ranges that the answer depends on, so that ``takeWarnings(after:)`` reports losses in them.
     func note(_ more: [TimeRange]) {
         ranges.withLock { ranges in
             for range in more
@@ -117,12 +117,14 @@ final class TenantRead: Sendable {
     }
 
     /// Returns the warnings about data that the result may lack; call it after the fetch.
-    func takeWarnings() async -> [String] {
+    ///
+    /// - Parameter earlier: The warnings that the result already has.
+    func takeWarnings(after earlier: [String] = []) async -> [String] {
         let ranges = ranges.withLock { exchange(&$0, with: []) }
         // A part of another querier's query gets no warnings, because that querier adds the warnings for the whole
         // query.
         guard !ranges.isEmpty, subject.measured != .part else { return [] }
-        return lookbackWarnings(for: ranges) + (await warnings(in: ranges))
+        return lookbackWarnings(for: ranges) + (await warnings(in: ranges, after: earlier))
     }
 
     /// Returns a warning if `max_query_lookback` hides a part of the ranges that a client has asked for.
@@ -140,9 +142,14 @@ final class TenantRead: Sendable {
             ? [Querier.warning(aboutLookback: lookback)] : []
     }
 
-    func warnings(in ranges: [TimeRange]) async -> [String] {
-        let lost = await gate.lossWarnings(for: tenants, in: ranges)
-        return (fetcher.notes?.all ?? []) + (fetcher.partial?.warnings ?? []) + lost
+    func warnings(in ranges: [TimeRange], after earlier: [String] = []) async -> [String] {
+        let notes = fetcher.notes?.all ?? []
+        let lost = await gate.lossWarnings(
+            for: tenants,
+            in: ranges,
+            isWithoutStore: (earlier + notes).contains(where: Fetcher.isOutageNote)
+        )
+        return notes + (fetcher.partial?.warnings ?? []) + lost
     }
 
     // MARK: Limits

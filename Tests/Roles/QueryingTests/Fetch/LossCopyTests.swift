@@ -1,5 +1,6 @@
 import ClusterInterface
 import MetricsModel
+import PromQL
 import Querying
 import Synchronization
 import Testing
@@ -65,12 +66,53 @@ import Testing
     @Test func `a store that refuses to tell its losses is a warning`() async {
         store.failure.withLock { $0 = .refused("permission denied") }
         #expect(await warnings() == ["cannot read whether samples are lost: permission denied"])
-        // Once the losses are known, a failover causes no warning.
         store.failure.withLock { $0 = nil }
         #expect(await warnings() == [])
-        store.failure.withLock { $0 = .refused("closed for writes") }
-        store.now.store(1000, ordering: .relaxed)
+    }
+
+    @Test(arguments: [true, false], [StoreError.refused("denied"), .unavailable("no route")])
+    func `an outdated copy that cannot be read again is a warning`(
+        isOld: Bool,
+        failure: StoreError
+    ) async {
         #expect(await warnings() == [])
+        store.failure.withLock { $0 = failure }
+        #expect(await warnings() == [])
+        if isOld {
+            store.now.store(101, ordering: .relaxed)
+        } else {
+            store.revision.store(1, ordering: .relaxed)
+        }
+        let found = await warnings()
+        #expect(found.map { $0.hasPrefix("cannot read whether samples are lost") } == [true])
+    }
+
+    @Test(arguments: [true, false])
+    func `an answer has one warning if the losses cannot be read`(isOutage: Bool) async throws {
+        let series = MemoryIngester.Series(labels: ["__name__": "m"], samples: [(900_000, 1)])
+        let ingester = MemoryIngester(data: [.anonymous: [series]], wholeSince: 0)
+        let (blocks, deletions) = (MemoryStore(), DeletionCopy())
+        try await deletions.refresh(from: MemoryDeletions([]))
+        var settings = QueryingSettings()
+        settings.losses = copy
+        let querier = Querier(
+            settings: settings,
+            directory: FixedDirectory(ingesters: [ingester]),
+            store: blocks,
+            deletionCopy: deletions,
+            workers: InlineWorkers()
+        )
+        store.failure.withLock { $0 = .unavailable("no route") }
+        if isOutage { blocks.fail(with: .unavailable("no route")) }
+        let result = try await querier.query(QueryRequest("m", at: 900_000))
+        let range = TimeRange(start: 800_000, end: 1_000_000)
+        let names = try await querier.lists.labelNames(
+            ListRequest(of: TenantSet(.anonymous), matching: [], in: range)
+        )
+        let start = isOutage ? "the store does not answer" : "cannot read whether samples are lost"
+        for warnings in [result.warnings, names.warnings] {
+            #expect(warnings.map { $0.hasPrefix(start) } == [true])
+        }
     }
 
     @Test func `a catalog that could not be checked is a warning`() async {
