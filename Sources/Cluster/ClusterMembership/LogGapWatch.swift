@@ -63,7 +63,7 @@ package final class LogGapWatch: CallAdmission {
             logStamp: logStamp(),
             quorum: Quorum(replicationFactor: settings.replicationFactor),
             writeMargin: writeMargin,
-            lossDelay: 2 * settings.pollInterval.milliseconds
+            lossDelay: settings.propagationDelay.milliseconds
         )
         let identity = IngesterIdentity(cluster: "", instance: instance, logID: logID)
         let claim = NameClaim(

@@ -21,7 +21,7 @@ package struct MembershipSettings: Sendable {
 
     package init() {}
 
-    /// The time after which every process has read a change of the ring.
+    /// The time after which every process has read a change of the ring or a newly recorded data loss.
     package var propagationDelay: Duration { pollInterval * 2 }
 
     var shared: SharedSettings {

@@ -91,11 +91,11 @@ package struct RoleBuilder: Sendable {
         following directory: (any IngesterDirectory)? = nil
     ) -> LossWatch {
         let interval = settings.membership.pollInterval
-        // A copy that is 1.5 intervals old is still safe to use, because an ingester that has recorded a loss waits two
-        // intervals before it serves reads again.
+        // The copy must expire within the propagation delay, which is how long ingesters and commands wait between
+        // recording a loss and giving up its samples.
         let copy = LossCopy(
             store: store,
-            maximumAge: (interval * 1.5).milliseconds,
+            maximumAge: (settings.membership.propagationDelay * 0.75).milliseconds,
             revision: { [follower] in follower?.revision ?? 0 },
             lastDeparture: { directory?.readers().knownSince ?? .min },
             doubt: { [follower] in follower?.warning },

@@ -7,19 +7,22 @@ extension BlockMaintenance where Self: LeaseStore {
     /// A merge or an import that produces the same block again would otherwise revive the retired row, and with it the
     /// damaged bytes.
     ///
+    /// - Parameter announceLoss: Records the loss, and returns once queries warn of it. It is not called if the drop is
+    ///   refused.
     /// - Returns: false if another block of the tenant is being dropped.
-    package func drop(_ block: BlockRecord, _ settings: CompactionSettings) async throws -> Bool {
-        let lease = try await acquireLease(
-            "drop",
-            of: block.tenant,
-            holder: settings.holder,
-            lasting: settings.leaseDuration
-        )
-        guard let lease else { return false }
-        // A block can be removed only when the end of its grace period is in the past.
-        try await replace([block], with: [], under: lease, grace: .seconds(-1))
-        while try await removeRetiredBlocks(of: block.tenant, limit: 100).count > 0 {}
-        try await releaseLease(lease)
-        return true
+    package func drop(
+        _ block: BlockRecord,
+        _ settings: CompactionSettings,
+        announceLoss: @escaping @Sendable () async throws -> Void
+    ) async throws -> Bool {
+        let keeper = LeaseKeeper(store: self, duration: settings.leaseDuration)
+        let done: Void? = try await keeper.hold("drop", of: block.tenant, as: settings.holder) {
+            lease in
+            try await announceLoss()
+            // A block can be removed only when the end of its grace period is in the past.
+            try await replace([block], with: [], under: lease, grace: .seconds(-1))
+            while try await removeRetiredBlocks(of: block.tenant, limit: 100).count > 0 {}
+        }
+        return done != nil
     }
 }

@@ -48,24 +48,7 @@ package struct ManagedBucket: Sendable {
         of tenant: TenantID = .anonymous,
         _ work: @escaping @Sendable (Lease) async throws -> Value
     ) async throws -> Value? {
-        let leases = keeper.store
-        guard
-            let lease = try await leases.acquireLease(
-                name,
-                of: tenant,
-                holder: holder,
-                lasting: keeper.duration
-            )
-        else { return nil }
-        do {
-            let value = try await keeper.keep(lease) { try await work(lease) }
-            // If releasing fails, the lease expires by itself.
-            try? await leases.releaseLease(lease)
-            return value
-        } catch {
-            try? await leases.releaseLease(lease)
-            throw error
-        }
+        try await keeper.hold(name, of: tenant, as: holder, during: work)
     }
 
     /// All bytes of a block in the bucket.

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import Assembly
 internal import BlockInspection
 internal import ClusterInterface
-internal import ClusterMembership
 internal import Compaction
 internal import MetricsModel
 internal import ObjectStorage
@@ -45,16 +44,14 @@ extension BlocksCommand {
                 guard report.damaged == 1 else {
                     throw CommandFailure("block \(block.id) is not damaged")
                 }
-                // Queries must never miss samples without a warning, and queriers need time to learn of the loss.
-                try await access.database.recordNew(
-                    DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
-                )
-                let delay = access.settings.roles.membership.pollInterval * 2
-                print(
-                    "the loss is recorded; waiting \(delay.components.seconds) s, until all queriers warn of it"
-                )
-                try await Task.sleep(for: delay)
-                guard try await access.database.drop(block, access.settings.roles.compactor) else {
+                let isDropped = try await access.database
+                    .drop(block, access.settings.roles.compactor) {
+                        try await access.database.recordNew(
+                            DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
+                        )
+                        try await access.awaitLossWarnings()
+                    }
+                guard isDropped else {
                     throw CommandFailure("another block of the tenant is being dropped; try again")
                 }
                 print(

@@ -1,5 +1,8 @@
+internal import Assembly
 internal import ClusterInterface
+internal import ClusterMembership
 internal import HashRing
+internal import Settings
 internal import StorageSchema
 
 /// The record of lost samples, for commands.
@@ -10,6 +13,15 @@ extension StoreAccess {
     /// - Returns: Whether there is a loss with this number.
     func acknowledge(loss number: Int64) async throws -> Bool {
         try await database.acknowledge(loss: number)
+    }
+
+    /// Waits until all queriers have read the losses that are recorded now; call it before removing their samples.
+    func awaitLossWarnings() async throws {
+        let delay = settings.roles.membership.propagationDelay
+        print(
+            "a loss is recorded; waiting \(delay.components.seconds) s, until all queriers warn of it"
+        )
+        try await Task.sleep(for: delay)
     }
 
     /// Records what is lost by the removal of dead ingesters.

@@ -50,7 +50,10 @@ extension StoreAccess {
             settings: settings.roles.compactor,
             deletions: .parsing(storeSamples: nil),
             options: options
-        )
+        ) {
+            line.withLock { $0.clear() }
+            try await awaitLossWarnings()
+        }
         let report: RecoveryReport
         do {
             defer { line.withLock { $0.clear() } }

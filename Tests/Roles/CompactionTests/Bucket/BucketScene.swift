@@ -141,10 +141,13 @@ struct BucketScene {
 
     /// Does what `engram blocks drop` does.
     func drop(_ block: BlockRecord) async throws {
-        try await place.store.recordNew(
-            DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
-        )
-        try #require(try await place.store.drop(block, CompactionSettings()))
+        let isDropped = try await place.store.drop(block, CompactionSettings()) {
+            [store = place.store] in
+            try await store.recordNew(
+                DataLoss(tenant: block.tenant, range: block.range, cause: .blockDropped)
+            )
+        }
+        try #require(isDropped)
     }
 
     /// Makes the store look like a PostgreSQL that was restarted.
@@ -197,8 +200,10 @@ struct BucketScene {
     }
 
     @discardableResult
-    func recover(change: (inout RecoveryOptions) -> Void = { _ in }) async throws -> RecoveryReport
-    {
+    func recover(
+        change: (inout RecoveryOptions) -> Void = { _ in },
+        awaitLossWarnings: @escaping @Sendable () async throws -> Void = {}
+    ) async throws -> RecoveryReport {
         var options = RecoveryOptions()
         change(&options)
         return try await CatalogRecovery(
@@ -207,7 +212,8 @@ struct BucketScene {
             workers: InlineWorkers(),
             settings: CompactionSettings(),
             deletions: Self.deletions,
-            options: options
+            options: options,
+            awaitLossWarnings: awaitLossWarnings
         ).run()
     }
 }

@@ -290,11 +290,36 @@ import Testing
             try await scene.settle()
             try await scene.withSuccessor(backup) { second async throws in
                 if isWritten { try await second.write(0...3, day: 1) }
-                try await second.recover()
+                let before = try await second.blocks
+                let waits = Atomic(0)
+                try await second.recover(awaitLossWarnings: { [second] in
+                    waits.add(1, ordering: .relaxed)
+                    let blocks = try await second.blocks
+                    #expect(blocks == before)
+                })
+                let waitCount = waits.load(ordering: .relaxed)
+                #expect(waitCount == (isWritten ? 1 : 0))
                 let losses = try await second.place.store.unacknowledgedLosses()
                 #expect(losses.map(\.cause) == (isWritten ? [.deletionRepeated] : []))
                 #expect(losses.allSatisfy { $0.range.start >= DayFixture.day + Self.day })
             }
+        }
+    }
+
+    @Test func `a drop announces its loss first, and a refused drop announces none`() async throws {
+        try await BucketScene.with { scene async throws in
+            try await scene.write(0...3)
+            let (store, block) = (scene.place.store, try #require(try await scene.blocks.first))
+            let isDropped = try await store.drop(block, CompactionSettings()) { [scene] in
+                let blocks = try await scene.blocks
+                #expect(blocks.contains(block))
+                let isDroppedTwice = try await store.drop(block, CompactionSettings()) {
+                    Issue.record("the refused drop has announced a loss")
+                }
+                #expect(!isDroppedTwice)
+            }
+            #expect(isDropped)
+            #expect(try await !scene.blocks.contains(block))
         }
     }
 
@@ -325,7 +350,11 @@ import Testing
                     try await writer.write(0...3, day: 1)
                     written.withLock { [writer] in $0 = writer }
                 }
-                try await second.recover()
+                let announced = Mutex<[DataLoss]>([])
+                try await second.recover(awaitLossWarnings: { [store = second.place.store] in
+                    let losses = try await store.unacknowledgedLosses()
+                    announced.withLock { $0 = losses }
+                })
                 second.bucket.beforeEachRequest { _ in }
                 guard let writer = written.withLock({ $0 }) else { return }
                 isLost = try await writer.faults != []
@@ -334,6 +363,8 @@ import Testing
                     losses.contains { $0.cause == .deletionRepeated } == isLost,
                     "request \(number)"
                 )
+                let known = announced.withLock { $0 }
+                #expect(losses.allSatisfy { $0.cause != .deletionRepeated || known.contains($0) })
             }
         }
         return isLost

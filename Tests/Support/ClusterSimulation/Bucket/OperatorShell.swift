@@ -1,6 +1,7 @@
 internal import Assembly
 internal import BlockFormat
 internal import ClusterInterface
+internal import ClusterMembership
 internal import Compaction
 internal import MetricsModel
 internal import ServerAssembly
@@ -69,7 +70,7 @@ struct OperatorShell {
             settings: settings,
             deletions: .parsing(storeSamples: nil),
             options: options
-        )
+        ) { [roles] in try await roles.clock.sleep(roles.settings.membership.propagationDelay) }
         run("recover") {
             if let failure = try await recovery.run().failures.first {
                 throw StoreError.missing(failure)

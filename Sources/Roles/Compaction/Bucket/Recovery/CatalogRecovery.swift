@@ -15,14 +15,17 @@ package struct CatalogRecovery: Sendable {
     let settings: CompactionSettings
     let parse: @Sendable (String) throws -> [LabelMatcher]
     let options: RecoveryOptions
+    let awaitLossWarnings: @Sendable () async throws -> Void
 
+    /// - Parameter awaitLossWarnings: Returns once all queriers have read the losses that were recorded before the call.
     package init(
         _ bucket: ManagedBucket,
         store: any BlockMaintenance & DeletionStore & DataLossStore,
         workers: any WorkerPool,
         settings: CompactionSettings,
         deletions: DeletionSupport,
-        options: RecoveryOptions
+        options: RecoveryOptions,
+        awaitLossWarnings: @escaping @Sendable () async throws -> Void
     ) {
         self.bucket = bucket
         self.store = store
@@ -34,6 +37,7 @@ package struct CatalogRecovery: Sendable {
         self.settings = settings
         parse = deletions.parse
         self.options = options
+        self.awaitLossWarnings = awaitLossWarnings
     }
 
     /// - Throws: ``RecoveryRefusal``, `StoreError`, `ObjectStoreError`, `BlockElsewhere`.

@@ -47,14 +47,22 @@ struct RecoveryRun {
         let lacking = deletions.all.filter { !$0.isKnown }
         report.deletionCount = lacking.count
         let repeated = lacking.filter(\.isRepeated)
-        for tenant in Set(repeated.map(\.deletion.tenant)).sorted() {
+        var notice = RepeatedDeletionNotice(recovery)
+        // Announce the losses of all tenants first, so that the recovery does not wait once for each tenant.
+        try await notice.announce(repeated.map(\.deletion))
+        for (tenant, own) in Dictionary(grouping: repeated.map(\.deletion), by: \.tenant)
+            .sorted(by: { $0.key < $1.key })
+        {
             var done: Set<BlockID> = []
             // Repeat until no new blocks appear, because a compactor may replace a block meanwhile.
             while true {
                 let blocks = try await recovery.store.blocks(of: tenant, overlapping: .all)
                     .filter { done.insert($0.id).inserted }
                 guard !blocks.isEmpty else { break }
-                try await noteRepeating(repeated.map(\.deletion), on: blocks)
+                // Announce again after each listing, because servers keep storing new blocks during the recovery.
+                try await notice.announce(
+                    own.filter { deletion in blocks.contains { $0.range.overlaps(deletion.range) } }
+                )
                 for (index, block) in blocks.enumerated() {
                     onProgress(
                         0,
@@ -75,21 +83,6 @@ struct RecoveryRun {
             var deletion = found.deletion
             if found.isUndone { deletion.phase = .ordered }
             try await bucket.catalog.noteRecovered(deletion)
-        }
-    }
-
-    /// Records a possible data loss for each deletion that is applied again, if it overlaps blocks that were stored
-    /// after it was requested.
-    ///
-    /// Call it after each listing of the blocks, because servers keep storing new blocks during the recovery.
-    private func noteRepeating(_ repeated: [SeriesDeletion], on blocks: [BlockRecord]) async throws
-    {
-        guard !options.isDryRun else { return }
-        for deletion in repeated
-        where blocks.contains(where: {
-            $0.tenant == deletion.tenant && $0.range.overlaps(deletion.range)
-        }) {
-            try await bucket.catalog.noteRepeating(deletion)
         }
     }
 
