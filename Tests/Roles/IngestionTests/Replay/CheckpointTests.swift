@@ -45,6 +45,8 @@ import Testing
         let batch = { @Sendable in WriteBatch(.anonymous, Fixture.labels(1), [($0, 1)]) }
         _ = try await fixture.ingester.write(batch(Fixture.start))
         fixture.workers.interrupt { _ = try await fixture.ingester.write(batch(time)) }
+        // The closure and the fixture refer to each other.
+        defer { fixture.workers.interrupt(nil) }
         #expect(try await fixture.ingester.checkpointIfDue())
 
         let restarted = Fixture.restarted(after: fixture.log.journal.events)
