@@ -91,8 +91,8 @@ package struct RoleBuilder: Sendable {
         following directory: (any IngesterDirectory)? = nil
     ) -> LossWatch {
         let interval = settings.membership.pollInterval
-        // The copy must expire within the propagation delay, which is how long ingesters and commands wait between
-        // recording a loss and giving up its samples.
+        // The copy must expire within the propagation delay. Ingesters, `engram blocks drop` and recoveries wait that
+        // long between recording a loss and giving up its samples.
         let copy = LossCopy(
             store: store,
             maximumAge: (settings.membership.propagationDelay * 0.75).milliseconds,

@@ -31,7 +31,7 @@ final class DecodedRequest: Sendable {
 struct ReceivedRequest: Sendable {
     let decoded: DecodedRequest
     let reservation: MemoryClaim
-    /// Whether it is a part of a request that has passed the in-flight limit, which is not checked again for its parts.
+    /// Whether this is a part of a larger request; only the whole request is checked against the in-flight limit.
     let isPart: Bool
 
     init(_ decoded: DecodedRequest, _ reservation: MemoryClaim, isPart: Bool = false) {

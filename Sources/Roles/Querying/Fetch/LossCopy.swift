@@ -97,8 +97,9 @@ public final class LossCopy: Sendable {
 
     /// The warnings for an answer that has read these time ranges.
     ///
-    /// Call it after the answer was fetched. A process that gives up samples records the loss first, and then waits for
-    /// longer than the maximum age of this copy. So a copy that is not outdated has all losses that affect the answer.
+    /// Call it after the answer was fetched. A process that gives up samples records the loss first, and then waits
+    /// until this copy has expired. Failovers and removals from the ring do not wait, so they make the next query read
+    /// the losses again.
     public func warnings(for tenants: [TenantID], in ranges: [TimeRange]) async -> [String] {
         await warnings(for: tenants, in: ranges, isWithoutStore: false)
     }
