@@ -106,6 +106,24 @@ import Testing
     }
 
     /// Each letter stands for the large and the small tenant: `.` may do everything, `l` no large work, `w` not write.
+    @Test func `several threads can grow the only write beyond its limit`() async throws {
+        let ledger = MemoryLedger()
+        ledger.setLimit(100, for: .writes)
+        let claim = ledger.claim(of: a, for: .writes)
+        try await withThrowingTaskGroup { group in
+            for _ in 0..<4 {
+                group.addTask {
+                    for _ in 0..<10_000 {
+                        try claim.take(1)
+                        claim.add(1)
+                    }
+                }
+            }
+            try await group.waitForAll()
+        }
+        #expect(claim.size == 80_000 && ledger.size(of: .writes) == 80_000)
+    }
+
     @Test(arguments: [(79, ".."), (80, "l."), (90, "wl"), (95, "ww")])
     func `near the limit of the process, the tenant that holds most gives way first`(
         percent: Int,

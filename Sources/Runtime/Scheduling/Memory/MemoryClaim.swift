@@ -10,8 +10,11 @@ package final class MemoryClaim: Sendable {
     let use: MemoryUse
     /// Cancels the claim's owner so that it releases its memory soon; nil if the owner cannot be cancelled.
     let end: (@Sendable (MemoryShortage) -> Void)?
+    /// The size of the claim in bytes.
+    ///
+    /// Only the ledger changes it, under its lock, so that it always agrees with the ledger's totals.
+    let held = Atomic(0)
     private let ledger: MemoryLedger
-    private let held = Atomic(0)
     private let tenantWeight: Atomic<Int>
 
     init(
@@ -38,7 +41,6 @@ package final class MemoryClaim: Sendable {
     package func take(_ bytes: Int) throws(MemoryShortage) {
         guard bytes > 0 else { return }
         try ledger.take(bytes, for: self)
-        held.add(bytes, ordering: .relaxed)
     }
 
     /// Grows the claim to at least `size` bytes.
@@ -47,14 +49,13 @@ package final class MemoryClaim: Sendable {
     /// Adds bytes without checking any limit; a negative number releases bytes.
     package func add(_ bytes: Int) {
         guard bytes != 0 else { return }
-        held.add(bytes, ordering: .relaxed)
         ledger.add(bytes, to: self)
     }
 
     /// Replaces an estimate by a measured size.
     package func set(_ size: Int) {
         tenantWeight.store(ledger.weight(of: tenant), ordering: .relaxed)
-        ledger.add(size - held.exchange(size, ordering: .relaxed), to: self)
+        ledger.set(size, for: self)
     }
 
     /// Returns an account through which parsing, fetching and evaluation charge this claim, up to `limit` bytes.

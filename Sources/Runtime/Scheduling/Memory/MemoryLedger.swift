@@ -117,7 +117,12 @@ package final class MemoryLedger: Sendable {
         book.withLock { Self.add(bytes, to: claim, in: &$0) }
     }
 
+    func set(_ size: Int, for claim: MemoryClaim) {
+        book.withLock { Self.add(size - claim.size, to: claim, in: &$0) }
+    }
+
     private static func add(_ bytes: Int, to claim: MemoryClaim, in book: inout MemoryBook) {
+        claim.held.add(bytes, ordering: .relaxed)
         book.add(bytes, for: claim.requester)
         guard let end = claim.end else { return }
         book.add(
