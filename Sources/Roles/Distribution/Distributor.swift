@@ -271,20 +271,19 @@ public final class Distributor: Sendable {
         return request
     }
 
-    /// Copies a part of a request, and charges the memory to its sender.
+    /// Copies a part of a request, and charges the copy to the claim of the whole request.
     func receive(
         _ part: RequestPart,
         of whole: ReceivedRequest,
-        from sender: TenantID
+        maximumRelabeledSize: Int
     ) -> ReceivedRequest {
-        // Charge without a limit check. The whole request may already use up the limit, and a check would then refuse
-        // this part on every retry.
-        let claim = ledger.claim(of: sender, for: .writes)
-        claim.add(part.size)
+        // The limit is not checked, because a refusal would make the sender repeat the parts that are already stored.
+        // All copies together are about as large as the request, which the limit has admitted.
+        whole.reservation.add(part.size)
         return ReceivedRequest(
             DecodedRequest(WriteScratch(whole.scratch.series.copy(part)), from: pool),
-            claim,
-            isPart: true
+            whole.reservation,
+            maximumRelabeledSize: maximumRelabeledSize
         )
     }
 

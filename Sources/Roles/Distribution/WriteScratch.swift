@@ -31,13 +31,13 @@ final class DecodedRequest: Sendable {
 struct ReceivedRequest: Sendable {
     let decoded: DecodedRequest
     let reservation: MemoryClaim
-    /// Whether this is a part of a larger request; only the whole request is checked against the in-flight limit.
-    let isPart: Bool
+    /// The maximum size in bytes of the labels that relabelling writes; nil for the limit of a whole request.
+    let maximumRelabeledSize: Int?
 
-    init(_ decoded: DecodedRequest, _ reservation: MemoryClaim, isPart: Bool = false) {
+    init(_ decoded: DecodedRequest, _ reservation: MemoryClaim, maximumRelabeledSize: Int? = nil) {
         self.decoded = decoded
         self.reservation = reservation
-        self.isPart = isPart
+        self.maximumRelabeledSize = maximumRelabeledSize
     }
 
     var scratch: WriteScratch { decoded.scratch }

@@ -13,8 +13,19 @@ package final class TenantRouter: Sendable {
         /// The parts with their destination tenants; one part, with the tenant nil, holds the series of all tenants
         /// beyond the limit.
         fileprivate let parts: [(tenant: TenantID?, part: RequestPart)]
+        /// The sum of the sizes of the parts, in bytes.
+        fileprivate let size: Int
         fileprivate let firstBeyondLimit: String
         fileprivate let now: Int64
+
+        /// Returns a part's share of a limit that applies to the whole request.
+        ///
+        /// Half of the limit is divided equally, and the other half in proportion to size. The shares are fixed, so
+        /// that one tenant cannot use up the share of another.
+        fileprivate func share(of limit: Int, for part: RequestPart) -> Int {
+            limit / 2 / parts.count
+                + Int(Double(limit / 2) * Double(part.size) / Double(max(1, size)))
+        }
     }
 
     /// This label and ``noMemory`` appear in the list of refused series in place of a ``DiscardReason``.
@@ -69,6 +80,7 @@ package final class TenantRouter: Sendable {
             request: request,
             sender: sender,
             parts: zip(owners, parts).map { ($0, $1) },
+            size: parts.reduce(0) { $0 + $1.size },
             firstBeyondLimit: beyond?.name ?? "",
             now: now
         )
@@ -143,8 +155,13 @@ package final class TenantRouter: Sendable {
                 sender.haClusterLabel, sender.haReplicaLabel
             )
         }
+        let share = divided.share(of: distributor.settings.requestLimits.maximumBodySize, for: part)
         return try distributor.counted(tenant) { () throws(PushError) in
-            let request = distributor.receive(part, of: divided.request, from: divided.sender)
+            let request = distributor.receive(
+                part,
+                of: divided.request,
+                maximumRelabeledSize: share
+            )
             return try distributor.prepare(request, tenant: tenant, now: divided.now, limits: own)
         }
     }

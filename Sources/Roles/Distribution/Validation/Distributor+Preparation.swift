@@ -33,17 +33,13 @@ extension Distributor {
         if case .byElection = admission { try checkRate(of: scratch, preparation) }
         if masks.isEmpty { preparation.fingerprint(scratch) }
         let receivedSize = scratch.series.sideSize
-        let maximumSize = receivedSize + settings.requestLimits.maximumBodySize
+        let maximumSize =
+            receivedSize + (request.maximumRelabeledSize ?? settings.requestLimits.maximumBodySize)
         try preparation.relabel(scratch, cache: relabeled, maximumSize: maximumSize)
         let (seed, salt) = (preparation.seed, preparation.salt)
         if masks.isEmpty { masks = knownMasks(preparation) }
         try preparation.writeLabels(of: scratch, masks: masks, maximumSize: maximumSize)
-        let writtenSize = scratch.series.sideSize - receivedSize
-        if request.isPart {
-            request.reservation.add(writtenSize)
-        } else {
-            try grow(request.reservation, by: writtenSize)
-        }
+        try grow(request.reservation, by: scratch.series.sideSize - receivedSize)
         do throws(WireError) {
             try preparation.run(on: scratch, masks: masks) { fingerprint in
                 known.mask(of: fingerprint, tenant: seed, salt: salt)

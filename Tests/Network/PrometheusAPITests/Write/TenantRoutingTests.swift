@@ -3,6 +3,7 @@ import Distribution
 import Ingestion
 import MetricsModel
 import PrometheusAPI
+import RemoteWrite
 import TestSupport
 import Testing
 
@@ -16,6 +17,20 @@ import Testing
 
     private static func series(_ namespaces: String...) -> [(Labels, [(Int64, Double)])] {
         namespaces.map { (["__name__": "m", "ns": $0], [(TestNode.now, 1)]) }
+    }
+
+    private static func series(_ count: Int, in namespace: String) -> [(Labels, [(Int64, Double)])]
+    {
+        (0..<count).map { (["__name__": "m", "ns": namespace, "n": "\($0)"], [(TestNode.now, 1)]) }
+    }
+
+    /// Limits with a rule that adds a label of `size` bytes to each series.
+    private static func adding(_ size: Int) throws -> TenantLimits {
+        var rule = RelabelRule()
+        (rule.targetLabel, rule.replacement) = ("added", String(repeating: "x", count: size))
+        var limits = TenantLimits()
+        limits.relabeling = try Relabeling(rules: [rule], droppedLabels: [])
+        return limits
     }
 
     private static func counts(_ node: TestNode) async throws -> [String] {
@@ -101,6 +116,43 @@ import Testing
             }
         }
         #expect(try await Self.counts(node) == ["a 1", "b 1"])
+    }
+
+    @Test func `the relabelled labels of all tenants stay within the limit of one request`()
+        async throws
+    {
+        // The rules of a and b each write 60 kB, which would fit the limit if they were alone.
+        var node = try Self.node([
+            try TenantID("a"): Self.adding(1000), try TenantID("b"): Self.adding(1000),
+            try TenantID("c"): Self.adding(1000),
+        ])
+        node.distribution.requestLimits.maximumBodySize = 100_000
+        try await node.serve(authentication: .header) { client async throws in
+            let series = Self.series(60, in: "a") + Self.series(60, in: "b") + Self.series("c")
+            let answer = try await client.push(series, tenant: "mesh")
+            #expect(answer.status == 400, "\(answer)")
+            #expect(answer.body.hasPrefix("tenant a: dropped 60 "), "\(answer)")
+            #expect(answer.body.contains("limits.metricRelabelConfigs"), "\(answer)")
+            #expect(answer.body.contains("120 samples are refused"), "\(answer)")
+        }
+        #expect(try await Self.counts(node) == ["c 1"])
+    }
+
+    @Test
+    func `a lone request is accepted although its relabelled parts exceed the in-flight limit`()
+        async throws
+    {
+        let names = (0..<50).map { "t\($0)" }
+        let limits = try names.map { (try TenantID($0), try Self.adding(1000)) }
+        var node = try Self.node(Dictionary(uniqueKeysWithValues: limits))
+        node.distribution.maximumLabelTenants = names.count
+        node.distribution.maximumInFlightBytes = 100_000
+        try await node.serve(authentication: .header) { client async throws in
+            let series = names.flatMap { Self.series(4, in: $0) }
+            let answer = try await client.push(series, tenant: "mesh")
+            #expect(answer.status == 204, "\(answer)")
+        }
+        #expect(try await Self.counts(node) == names.map { "\($0) 4" }.sorted())
     }
 
     @Test func `a tenant that fills its share of an ingester does not hold up the others`()
