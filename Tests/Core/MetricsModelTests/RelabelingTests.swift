@@ -138,6 +138,10 @@ import Testing
             ($0.sourceLabels, $0.targetLabel, $0.action) = (["a"], "a", .uppercase)
         }
         #expect(try Self.apply([upper], to: ["a": "straße é"]) == ["a": "STRAßE É"])
+        #expect(try Self.apply([upper], to: ["a": "ᾳ ᾼ ǆ ﬁ"]) == ["a": "ᾼ ᾼ Ǆ ﬁ"])
+        var lower = upper
+        lower.action = .lowercase
+        #expect(try Self.apply([lower], to: ["a": "İZMİR ΟΔΟΣ"]) == ["a": "izmir οδοσ"])
         let composed: Labels = ["e\u{301}": "1", "\u{e9}": "2"]
         #expect(try Self.apply([], dropping: ["\u{e9}"], to: composed) == ["e\u{301}": "1"])
     }

@@ -23,6 +23,7 @@ import Testing
     @Test(arguments: [
         ("{{ $labels.instance }} is {{ $value }}", "db-3.example.org:9100 is 95"),
         ("{{ .Labels.job | toUpper }} {{ $externalLabels.cluster }}", "NODE c1"),
+        (#"{{ toUpper "ß ᾳ" }} {{ toLower "İ" }}"#, "ß ᾼ i"),
         (
             #"{{ printf "%.1f%%" $value }} {{ printf "%05d|%-4s|%q" 7 "a" "b" }}"#,
             #"95.0% 00007|a   |"b""#

@@ -107,8 +107,8 @@ public final class Relabeling: Sendable, Equatable {
         case .keep: return step.expression.matches(value)
         case .dropequal: return !labels[rule.targetLabel].utf8.elementsEqual(value.utf8)
         case .keepequal: return labels[rule.targetLabel].utf8.elementsEqual(value.utf8)
-        case .lowercase: labels.set(rule.targetLabel, mapped(value, \.lowercaseMapping))
-        case .uppercase: labels.set(rule.targetLabel, mapped(value, \.uppercaseMapping))
+        case .lowercase: labels.set(rule.targetLabel, value.simpleLowercased)
+        case .uppercase: labels.set(rule.targetLabel, value.simpleUppercased)
         case .hashmod:
             labels.set(rule.targetLabel, "\(MD5.lastHalf(of: Array(value.utf8)) % rule.modulus)")
         case .replace: replace(step, value, in: &labels)
@@ -125,21 +125,6 @@ public final class Relabeling: Sendable, Equatable {
         }
         guard let captures = step.expression.captures(in: value) else { return }
         labels.set(step.target.expand(captures), step.replacement.expand(captures))
-    }
-
-    /// Converts the case of each Unicode scalar separately, as Go does.
-    ///
-    /// A scalar that would expand to several scalars is left unchanged.
-    private static func mapped(
-        _ text: String,
-        _ mapping: KeyPath<Unicode.Scalar.Properties, String>
-    ) -> String {
-        var result = ""
-        for scalar in text.unicodeScalars {
-            let new = scalar.properties[keyPath: mapping].unicodeScalars
-            result.unicodeScalars.append(new.count == 1 ? new[new.startIndex] : scalar)
-        }
-        return result
     }
 
     private static func salt(of rules: [RelabelRule], _ droppedLabels: [String]) -> UInt64 {

@@ -1,3 +1,5 @@
+internal import MetricsModel
+
 /// Functions that change texts, and those that make links.
 extension TemplateCall {
     func edited() throws(TemplateFault) -> TemplateValue {
@@ -13,30 +15,13 @@ extension TemplateCall {
             let pattern = try TemplatePattern(text(0), of: self, prefix: prefix)
             return .text(try pattern.replacingMatches(in: source, with: replacement))
         case .title: return .text(TitleCase.text(try text(0)))
-        case .toUpper:
-            return .text(Self.mapped(try text(0)) { $0.properties.uppercaseMapping })
-        case .toLower:
-            return .text(Self.mapped(try text(0)) { $0.properties.lowercaseMapping })
+        case .toUpper: return .text(try text(0).simpleUppercased)
+        case .toLower: return .text(try text(0).simpleLowercased)
         case .stripPort:
             let text = try text(0)
             return .text(HostText(text)?.host ?? text)
         case .stripDomain: return .text(HostText.withoutDomain(try text(0)))
         default: return .text(EscapedText.query(try text(0)))
         }
-    }
-
-    /// Maps the case of each character that maps to a single character; others, such as `ß`, are unchanged.
-    private static func mapped(
-        _ text: String,
-        _ mapping: (Unicode.Scalar) -> String
-    ) -> String {
-        var result = String.UnicodeScalarView()
-        for scalar in text.unicodeScalars {
-            let mapped = mapping(scalar).unicodeScalars
-            // `İ` (U+0130) is an exception: it lowercases to `i` plus a combining dot, and only the `i` is used.
-            let hasCounterpart = mapped.count == 1 || scalar == "\u{130}"
-            result.append(hasCounterpart ? mapped.first ?? scalar : scalar)
-        }
-        return String(result)
     }
 }

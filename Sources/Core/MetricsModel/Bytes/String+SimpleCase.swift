@@ -1,0 +1,25 @@
+/// Unicode's simple case mapping, which Prometheus uses: each scalar becomes exactly one scalar.
+///
+/// The standard library has only the full mapping, in which `ß` becomes `SS`.
+extension String {
+    package var simpleUppercased: String {
+        mapScalars { scalar in
+            // Greek letters such as `ᾳ` become two capitals in the full mapping; their simple mapping is the title case.
+            Self.onlyScalar(of: scalar.properties.uppercaseMapping)
+                ?? Self.onlyScalar(of: scalar.properties.titlecaseMapping) ?? scalar
+        }
+    }
+
+    package var simpleLowercased: String {
+        // Only `İ` has a full mapping of several scalars: `i`, followed by a combining dot.
+        mapScalars { $0.properties.lowercaseMapping.unicodeScalars.first ?? $0 }
+    }
+
+    private func mapScalars(_ transform: (Unicode.Scalar) -> Unicode.Scalar) -> String {
+        String(UnicodeScalarView(unicodeScalars.map(transform)))
+    }
+
+    private static func onlyScalar(of text: String) -> Unicode.Scalar? {
+        text.unicodeScalars.count == 1 ? text.unicodeScalars.first : nil
+    }
+}
