@@ -21,6 +21,8 @@ struct EdgeActivity {
     /// The maximum number of attempts per request that retries can explain.
     private static let mostAttempts = 11.0
 
+    /// The times at which the reporters were scraped.
+    var coverage = Coverage()
     /// For each cell, the events of the samples whose timestamps lie in that cell.
     private var exact: [Events]
     /// For each cell, the maximum number of events that a reporter with other scrape times could assign to the cell, if
@@ -63,6 +65,7 @@ struct EdgeActivity {
     ///
     /// If `shares` is nil, all events are added.
     mutating func add(_ other: EdgeActivity, shares: [Double]?) {
+        coverage.add(other.coverage)
         for cell in exact.indices {
             exact[cell].add(other.exact[cell], times: shares?[cell] ?? 1)
             possible[cell].add(
@@ -106,6 +109,27 @@ struct EdgeActivity {
         // Allow for one extra scrape, because one reporter may be a scrape ahead when the samples end.
         let lead = cells.map { earlier.possible[$0].all - earlier.exact[$0].all }.max() ?? 0
         return own > 1.02 * most.sum + lead + 10
+    }
+
+    /// Returns the cells in which some of this reporter's failures are taken for retries, although they may be real.
+    ///
+    /// That happens if the earlier reporters were not scraped during a part of the cell, but this reporter was.
+    ///
+    /// - Parameter delay: The milliseconds by which the samples of one reporter may normally lag behind another's.
+    func cellsWithDoubtfulRetries(
+        beyond earlier: EdgeActivity,
+        shares: [Double],
+        in cells: Slots,
+        delay: Int64
+    ) -> [Int] {
+        exact.indices.dropFirst().filter { cell in
+            let counted = shares[cell] * exact[cell].failures + earlier.possible[cell].failures
+            guard exact[cell].failures - counted > TrafficCounts.roundingError * exact[cell].all
+            else { return false }
+            return earlier.coverage.gaps(within: cells[cell]).contains {
+                coverage.length(within: $0) > delay
+            }
+        }
     }
 
     /// The events that earlier reporters counted while this reporter was not scraped.

@@ -7,6 +7,8 @@ struct SeriesCounting {
 
     private static let missingCallers: ByteString =
         "The samples of some proxies are missing or late, so the reports of other proxies replace them. The counts are approximate, and failures that were retried may count too."
+    private static let doubtfulRetries: ByteString =
+        "For a while, some proxies of callers were not scraped. Failures that only the destination reported then look like retries, so they may be missing from the counts."
     private static let missingBuckets: ByteString =
         "At times a histogram lacks the bucket +Inf or other buckets, so some requests are missing from the durations or sizes."
 
@@ -65,6 +67,7 @@ struct SeriesCounting {
                 )
             )
         }
+        for span in survey.doubtfulRetries.spans { counts.addDoubt(Self.doubtfulRetries, in: span) }
         if reading.hasSkippedValues || survey.reading.hasSkippedValues {
             counts.addDoubt(CounterReading.skippedValues)
         }

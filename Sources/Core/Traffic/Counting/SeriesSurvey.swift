@@ -40,6 +40,8 @@ struct SeriesSurvey {
     /// One flow for each edge (pair of caller and callee) on which a less preferred reporter has more events than were
     /// counted.
     private(set) var undercounted: [Flow] = []
+    /// The times in which selected failures are ignored as retries, although their caller was not scraped.
+    private(set) var doubtfulRetries = Coverage()
     private let selection: TrafficSelection
     private let times: CountingTimes
     private let memory: MemoryAccount
@@ -168,6 +170,7 @@ struct SeriesSurvey {
         for (entry, growth) in members {
             try check()
             try read(entry.instrument)
+            activity.coverage.add(entry.life.coverage(interval: growth.interval))
             // Client errors count as failures here, because responses such as 429 are retried too.
             let (histograms, isFailure) = (
                 reading.histograms, entry.report.flow.outcome != .success
@@ -193,8 +196,9 @@ struct SeriesSurvey {
                 mayBeBypassed: members[0].entry.report.flow.reporter == "waypoint"
             )
         }
-        if let earlier, let shares, activity.hasUncountedExcess(over: earlier, shares: shares) {
-            undercounted.append(members[0].entry.report.flow)
+        if let earlier, let shares {
+            let flows = members.map(\.entry.report.flow)
+            noteUncounted(activity, of: flows, beyond: earlier, shares, reach: reach)
         }
         for edge in followed {
             var known = edges[edge]?.activity ?? EdgeActivity(cells)
@@ -202,6 +206,31 @@ struct SeriesSurvey {
             edges[edge]?.activity = known
         }
         return shares
+    }
+
+    /// Records the events of a less preferred reporter that are not counted although they may be real.
+    private mutating func noteUncounted(
+        _ activity: EdgeActivity,
+        of flows: [Flow],
+        beyond earlier: EdgeActivity,
+        _ shares: [Double],
+        reach: Int64
+    ) {
+        if activity.hasUncountedExcess(over: earlier, shares: shares) {
+            undercounted.append(flows[0])
+        }
+        let cells = activity.cellsWithDoubtfulRetries(
+            beyond: earlier,
+            shares: shares,
+            in: times.cells,
+            delay: CountingTimes.usualDelay(interval: reach)
+        )
+        guard !cells.isEmpty,
+            flows.contains(where: {
+                $0.outcome != .success && selection.matchers.allMatch($0.labels)
+            })
+        else { return }
+        for cell in cells { doubtfulRetries.add(times.cells[cell]) }
     }
 
     private mutating func read(_ instrument: Instrument) throws {
