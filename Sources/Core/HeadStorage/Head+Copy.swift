@@ -125,7 +125,8 @@ extension Head {
         let labelPositions: UnsafeRawBufferPointer
         /// How many of the series' closed chunks are copied.
         var chunkCount = 0
-        /// Samples that are not in a closed chunk and not in the open chunk of plain floats.
+        /// The samples outside closed chunks that are encoded for the copy: out-of-order samples, the series'
+        /// ``OtherSamples``, and the open float chunk if it has a start timestamp.
         var others: [EncodedChunk] = []
         /// The encoded newest sample if it is a histogram; otherwise empty.
         var newestHistogram: [UInt8] = []

@@ -20,7 +20,7 @@ extension QueryAPI {
                     ),
                 ],
                 answer:
-                    "`data` has `bytes`, `tenants` and `metrics`; `other_bytes` are those of the metrics that are not listed",
+                    "`data` has `bytes`, `tenants`, the largest `metrics`, and the size of all other metrics in `other_bytes`",
                 metricUsage
             )
         ]
