@@ -203,7 +203,7 @@ import Testing
             rule {
                 $0.targetLabel = "a"
                 $0.regex = "("
-            }, "regex \"(\" is invalid"
+            }, "regex \"(\" is invalid: error parsing regexp: missing closing )"
         ),
     ])
     func `an invalid rule is refused with the reason`(rule: RelabelRule, part: String) {

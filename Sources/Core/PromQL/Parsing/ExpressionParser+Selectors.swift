@@ -112,7 +112,7 @@ extension ExpressionParser {
         at label: Token
     ) throws(ParseError) -> LabelMatcher {
         let made = try makeMatcher(name, operation, value)
-        let matcher = try made.mapError { error($0.messageText, at: label.sourceRange) }.get()
+        let matcher = try made.mapError { error($0.description, at: label.sourceRange) }.get()
         programSize += matcher.programSize
         guard programSize <= Parser.maximumProgramSize else {
             throw error(Parser.programsTooLarge, at: label.sourceRange)

@@ -37,7 +37,7 @@ struct TemplatePattern {
             if error.code == .patternTooLarge {
                 try call.budget.spend(bytes: TemplateBudget.maximumBytes - call.budget.bytes)
             }
-            throw call.fault(prefix + error.messageText)
+            throw call.fault(prefix + error.description)
         }
         self.call = call
         try call.budget.spend(bytes: expression.instructionCount * Self.costOfInstruction)

@@ -27,7 +27,7 @@ enum TextRule: CustomStringConvertible {
             _ = try RegularExpression(pattern)
             self = .matches(pattern: pattern, try RegularExpression(".*(?:\(pattern)).*"))
         } catch {
-            throw SyntaxFault(reason: "bad regular expression \"\(pattern)\": \(error.code)")
+            throw SyntaxFault(reason: "bad regular expression \"\(pattern)\": \(error)")
         }
     }
 
