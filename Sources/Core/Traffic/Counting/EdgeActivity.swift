@@ -21,7 +21,7 @@ struct EdgeActivity {
     /// The maximum number of attempts per request that retries can explain.
     private static let mostAttempts = 11.0
 
-    /// The times at which the reporters were scraped.
+    /// The times at which the reporters were scraped without interruption.
     var coverage = Coverage()
     /// For each cell, the events of the samples whose timestamps lie in that cell.
     private var exact: [Events]

@@ -170,7 +170,7 @@ struct SeriesSurvey {
         for (entry, growth) in members {
             try check()
             try read(entry.instrument)
-            activity.coverage.add(entry.life.coverage(interval: growth.interval))
+            activity.coverage.add(entry.life.uninterruptedCoverage(interval: growth.interval))
             // Client errors count as failures here, because responses such as 429 are retried too.
             let (histograms, isFailure) = (
                 reading.histograms, entry.report.flow.outcome != .success

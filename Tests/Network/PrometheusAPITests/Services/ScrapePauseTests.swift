@@ -119,6 +119,24 @@ import Testing
         )
     }
 
+    @Test(arguments: [5.0, 10, 14], [1, 100] as [Int64])
+    func `failures have a warning if their caller then restarts without having been scraped`(
+        minutes: Double,
+        hours: Int64
+    ) async throws {
+        let (stop, length) = (-2280.0, 60 * minutes)
+        func failures(at second: Double) -> Double { min(max(0, second - stop), length) }
+        let callee: Labels = ["pod": "cart-1", "reporter": "destination"]
+        let node = MeshNode()
+        try await node.write([
+            Input.series { $0 <= stop ? 1e6 + $0 : $0 <= stop + length ? nil : $0 - stop - length },
+            Input.series(callee) { 1e6 + $0 - failures(at: $0) },
+            Input.series(callee.setting("response_code", to: "503"), failures),
+        ])
+        let warnings = try await node.report(hours: hours).text(of: "warnings")
+        #expect(warnings.contains("look like retries"))
+    }
+
     @Test(arguments: [1, 100] as [Int64])
     func `retries have no warning while the caller is scraped`(hours: Int64) async throws {
         let callee: Labels = ["pod": "cart-1", "reporter": "destination"]
