@@ -173,7 +173,10 @@ let roles = layer("Roles") {
     )
     tests(
         "DistributionTests",
-        ["ClusterInterface", "Distribution", "HashRing", "MetricsModel", "RemoteWrite", metrics]
+        [
+            "ClusterInterface", "Distribution", "HashRing", "MetricsModel", "RemoteWrite",
+            "Scheduling", metrics,
+        ]
     )
     tests(
         "IngestionTests",

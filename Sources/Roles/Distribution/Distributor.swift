@@ -272,18 +272,14 @@ public final class Distributor: Sendable {
     }
 
     /// Copies a part of a request, and charges the copy to the claim of the whole request.
-    func receive(
-        _ part: RequestPart,
-        of whole: ReceivedRequest,
-        maximumRelabeledSize: Int
-    ) -> ReceivedRequest {
+    func receive(_ part: RequestPart, of whole: ReceivedRequest) -> ReceivedRequest {
         // The limit is not checked, because a refusal would make the sender repeat the parts that are already stored.
         // All copies together are about as large as the request, which the limit has admitted.
-        whole.reservation.add(part.size)
+        let claim = whole.reservation.part()
+        claim.add(part.size)
         return ReceivedRequest(
             DecodedRequest(WriteScratch(whole.scratch.series.copy(part)), from: pool),
-            whole.reservation,
-            maximumRelabeledSize: maximumRelabeledSize
+            claim
         )
     }
 

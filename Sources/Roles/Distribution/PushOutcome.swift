@@ -118,6 +118,12 @@ public enum PushError: Error, Equatable, CustomStringConvertible {
         }
     }
 
+    /// The values of ``metricLabel`` for errors that the content of a request causes.
+    static let labelsOfInvalidRequests = [
+        PushError.malformed(""), .tooLarge(""), .tooManyHAClusters(cluster: "", limit: 0),
+        .invalidHALabel(name: "", problem: ""),
+    ].map(\.metricLabel)
+
     /// The `outcome` label of requests.
     var metricLabel: String {
         switch self {

@@ -31,13 +31,10 @@ final class DecodedRequest: Sendable {
 struct ReceivedRequest: Sendable {
     let decoded: DecodedRequest
     let reservation: MemoryClaim
-    /// The maximum size in bytes of the labels that relabelling writes; nil for the limit of a whole request.
-    let maximumRelabeledSize: Int?
 
-    init(_ decoded: DecodedRequest, _ reservation: MemoryClaim, maximumRelabeledSize: Int? = nil) {
+    init(_ decoded: DecodedRequest, _ reservation: MemoryClaim) {
         self.decoded = decoded
         self.reservation = reservation
-        self.maximumRelabeledSize = maximumRelabeledSize
     }
 
     var scratch: WriteScratch { decoded.scratch }

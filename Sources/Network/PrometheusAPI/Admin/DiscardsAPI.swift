@@ -32,11 +32,9 @@ package struct DiscardsAPI: Sendable {
         guard let name = parameters.first("reason") else { return nil }
         guard
             DiscardReason(rawValue: name) != nil
-                || [
-                    RateLimited.blockedLabel, SharedSeries.label, TenantRouter.tooManyTenants,
-                    TenantRouter.noMemory,
-                ]
-                .contains(name)
+                || ([RateLimited.blockedLabel, SharedSeries.label] + TenantRouter.reasons).contains(
+                    name
+                )
         else {
             throw APIError.badParameter("reason", "\"\(name)\" is not a reason for a refusal")
         }

@@ -13,24 +13,14 @@ package final class TenantRouter: Sendable {
         /// The parts with their destination tenants; one part, with the tenant nil, holds the series of all tenants
         /// beyond the limit.
         fileprivate let parts: [(tenant: TenantID?, part: RequestPart)]
-        /// The sum of the sizes of the parts, in bytes.
-        fileprivate let size: Int
         fileprivate let firstBeyondLimit: String
         fileprivate let now: Int64
-
-        /// Returns a part's share of a limit that applies to the whole request.
-        ///
-        /// Half of the limit is divided equally, and the other half in proportion to size. The shares are fixed, so
-        /// that one tenant cannot use up the share of another.
-        fileprivate func share(of limit: Int, for part: RequestPart) -> Int {
-            limit / 2 / parts.count
-                + Int(Double(limit / 2) * Double(part.size) / Double(max(1, size)))
-        }
     }
 
-    /// This label and ``noMemory`` appear in the list of refused series in place of a ``DiscardReason``.
-    package static let tooManyTenants = "too_many_tenants"
-    package static let noMemory = "ingester_memory"
+    /// The reasons for dropping a part, which appear in the list of refused series in place of a ``DiscardReason``.
+    package static let reasons = [tooManyTenants, noMemory] + PushError.labelsOfInvalidRequests
+    private static let tooManyTenants = "too_many_tenants"
+    private static let noMemory = "ingester_memory"
     /// The maximum number of parts of one request that are written at the same time.
     private static let concurrentParts = 64
 
@@ -80,7 +70,6 @@ package final class TenantRouter: Sendable {
             request: request,
             sender: sender,
             parts: zip(owners, parts).map { ($0, $1) },
-            size: parts.reduce(0) { $0 + $1.size },
             firstBeyondLimit: beyond?.name ?? "",
             now: now
         )
@@ -91,14 +80,25 @@ package final class TenantRouter: Sendable {
     /// - Throws: Only errors after which the sender has to repeat the request.
     package func send(_ divided: Divided) async throws(PushError) -> PushOutcome {
         typealias Answer = (index: Int, result: Result<PushOutcome, PushError>)
+        // Relabelling may enlarge each part as much as a whole request. So the parts are prepared one after the other,
+        // and the next one waits while those in flight are larger than a request may be.
+        let claim = divided.request.reservation
+        let maximumSize = claim.size + distributor.settings.requestLimits.maximumBodySize
         let answers = await withTaskGroup(of: Answer.self) { group in
             var answers: [Answer] = []
-            for index in divided.parts.indices {
-                if index >= Self.concurrentParts, let answer = await group.next() {
+            for (index, (tenant, part)) in divided.parts.enumerated() {
+                while index - answers.count >= Self.concurrentParts || claim.size > maximumSize,
+                    let answer = await group.next()
+                {
                     answers.append(answer)
                 }
+                guard let tenant else {
+                    answers.append((index, .success(refuseBeyondLimit(part, of: divided))))
+                    continue
+                }
+                let write = prepare(part, for: tenant, divided)
                 group.addTask {
-                    let result = await self.send(index, of: divided)
+                    let result = await self.send(write, part, of: tenant, at: divided.now)
                     return (index, result)
                 }
             }
@@ -124,21 +124,26 @@ package final class TenantRouter: Sendable {
         }
     }
 
-    private func send(_ index: Int, of divided: Divided) async -> Result<PushOutcome, PushError> {
-        let (tenant, part) = divided.parts[index]
-        guard let tenant else { return .success(refuseBeyondLimit(part, of: divided)) }
+    private func send(
+        _ write: Result<PreparedWrite, PushError>,
+        _ part: RequestPart,
+        of tenant: TenantID,
+        at now: Int64
+    ) async -> Result<PushOutcome, PushError> {
         do throws(PushError) {
-            return .success(try await distributor.send(try prepare(part, for: tenant, divided)))
+            return .success(try await distributor.send(try write.get()))
         } catch {
             switch error {
             // Drop this part instead of asking for a retry, which would hold up the sender's other tenants.
             case .unavailable(_, _, let cause, _) where cause.contains(IngesterError.shareOfMemory):
                 let fault = "ingesters may have stored those of known series: " + cause
-                return .success(refuse(part, of: tenant, as: Self.noMemory, fault, at: divided.now))
+                return .success(refuse(part, of: tenant, as: Self.noMemory, fault, at: now))
             case .overloaded, .unavailable, .electionFailed: return .failure(error)
             case .rateLimited(let refusal):
                 return .success(PushOutcome(refusing: part.sampleCount, refusal.cause))
-            default: return .success(PushOutcome(refusing: part.sampleCount, error.description))
+            case .malformed, .tooLarge, .tooManyHAClusters, .invalidHALabel:
+                let (reason, fault) = (error.metricLabel, error.description)
+                return .success(refuse(part, of: tenant, as: reason, fault, at: now))
             }
         }
     }
@@ -147,7 +152,7 @@ package final class TenantRouter: Sendable {
         _ part: RequestPart,
         for tenant: TenantID,
         _ divided: Divided
-    ) throws(PushError) -> PreparedWrite {
+    ) -> Result<PreparedWrite, PushError> {
         var own = limits.limits(for: tenant)
         if case let sender = limits.limits(for: divided.sender), sender.acceptHASamples {
             own.acceptHASamples = true
@@ -155,14 +160,14 @@ package final class TenantRouter: Sendable {
                 sender.haClusterLabel, sender.haReplicaLabel
             )
         }
-        let share = divided.share(of: distributor.settings.requestLimits.maximumBodySize, for: part)
-        return try distributor.counted(tenant) { () throws(PushError) in
-            let request = distributor.receive(
-                part,
-                of: divided.request,
-                maximumRelabeledSize: share
+        let request = distributor.receive(part, of: divided.request)
+        do throws(PushError) {
+            return .success(
+                try distributor.prepare(request, tenant: tenant, now: divided.now, limits: own)
             )
-            return try distributor.prepare(request, tenant: tenant, now: divided.now, limits: own)
+        } catch {
+            distributor.count(error, of: tenant.name, samples: part.sampleCount)
+            return .failure(error)
         }
     }
 

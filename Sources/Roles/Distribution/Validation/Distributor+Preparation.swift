@@ -33,8 +33,7 @@ extension Distributor {
         if case .byElection = admission { try checkRate(of: scratch, preparation) }
         if masks.isEmpty { preparation.fingerprint(scratch) }
         let receivedSize = scratch.series.sideSize
-        let maximumSize =
-            receivedSize + (request.maximumRelabeledSize ?? settings.requestLimits.maximumBodySize)
+        let maximumSize = receivedSize + settings.requestLimits.maximumBodySize
         try preparation.relabel(scratch, cache: relabeled, maximumSize: maximumSize)
         let (seed, salt) = (preparation.seed, preparation.salt)
         if masks.isEmpty { masks = knownMasks(preparation) }

@@ -14,6 +14,8 @@ package final class MemoryClaim: Sendable {
     ///
     /// Only the ledger changes it, under its lock, so that it always agrees with the ledger's totals.
     let held = Atomic(0)
+    /// The claim that this one is a ``part()`` of, if any.
+    let whole: MemoryClaim?
     private let ledger: MemoryLedger
     private let tenantWeight: Atomic<Int>
 
@@ -21,11 +23,13 @@ package final class MemoryClaim: Sendable {
         of tenant: TenantID,
         for use: MemoryUse,
         in ledger: MemoryLedger,
+        partOf whole: MemoryClaim? = nil,
         end: (@Sendable (MemoryShortage) -> Void)?
     ) {
         self.tenant = tenant
         self.use = use
         self.ledger = ledger
+        self.whole = whole
         self.end = end
         tenantWeight = Atomic(ledger.weight(of: tenant))
     }
@@ -56,6 +60,11 @@ package final class MemoryClaim: Sendable {
     package func set(_ size: Int) {
         tenantWeight.store(ledger.weight(of: tenant), ordering: .relaxed)
         ledger.set(size, for: self)
+    }
+
+    /// Creates an empty claim whose bytes count towards this one until the new claim is deinitialised.
+    package func part() -> MemoryClaim {
+        MemoryClaim(of: tenant, for: use, in: ledger, partOf: whole ?? self, end: nil)
     }
 
     /// Returns an account through which parsing, fetching and evaluation charge this claim, up to `limit` bytes.

@@ -98,12 +98,9 @@ package final class MemoryLedger: Sendable {
 
     func take(_ bytes: Int, for claim: MemoryClaim) throws(MemoryShortage) {
         let (shortage, ending) = book.withLock { book in
-            var shortage = book.shortage(of: bytes, for: claim.requester, held: claim.size)
-            shortage?.mayFitAlone = book.mayFitAlone(
-                claim.requester,
-                held: claim.size,
-                wanting: bytes
-            )
+            let held = (claim.whole ?? claim).size
+            var shortage = book.shortage(of: bytes, for: claim.requester, held: held)
+            shortage?.mayFitAlone = book.mayFitAlone(claim.requester, held: held, wanting: bytes)
             let isAtFault = shortage.map { $0.refusal != .crowded } ?? false
             let ending = isAtFault ? nil : book.chooseEnding(for: claim.requester, wanting: bytes)
             if shortage == nil { Self.add(bytes, to: claim, in: &book) }
@@ -123,6 +120,7 @@ package final class MemoryLedger: Sendable {
 
     private static func add(_ bytes: Int, to claim: MemoryClaim, in book: inout MemoryBook) {
         claim.held.add(bytes, ordering: .relaxed)
+        claim.whole?.held.add(bytes, ordering: .relaxed)
         book.add(bytes, for: claim.requester)
         guard let end = claim.end else { return }
         book.add(

@@ -118,24 +118,25 @@ import Testing
         #expect(try await Self.counts(node) == ["a 1", "b 1"])
     }
 
-    @Test func `the relabelled labels of all tenants stay within the limit of one request`()
+    @Test func `each tenant may relabel as much as in a request of its own, and a drop is listed`()
         async throws
     {
-        // The rules of a and b each write 60 kB, which would fit the limit if they were alone.
+        // The rules write 60 kB for a and for b, and 120 kB for c.
         var node = try Self.node([
             try TenantID("a"): Self.adding(1000), try TenantID("b"): Self.adding(1000),
-            try TenantID("c"): Self.adding(1000),
+            try TenantID("c"): Self.adding(2000),
         ])
         node.distribution.requestLimits.maximumBodySize = 100_000
         try await node.serve(authentication: .header) { client async throws in
-            let series = Self.series(60, in: "a") + Self.series(60, in: "b") + Self.series("c")
+            let series = ["c", "a", "b"].flatMap { Self.series(60, in: $0) }
             let answer = try await client.push(series, tenant: "mesh")
             #expect(answer.status == 400, "\(answer)")
-            #expect(answer.body.hasPrefix("tenant a: dropped 60 "), "\(answer)")
-            #expect(answer.body.contains("limits.metricRelabelConfigs"), "\(answer)")
-            #expect(answer.body.contains("120 samples are refused"), "\(answer)")
+            #expect(answer.body.hasPrefix("tenant c: dropped 60 "), "\(answer)")
+            let refusals = try await client.get("/api/v1/discarded?reason=too_large", tenant: "c")
+            #expect(refusals.body.contains("limits.metricRelabelConfigs"), "\(refusals)")
+            #expect(refusals.body.contains(#""count":60"#), "\(refusals)")
         }
-        #expect(try await Self.counts(node) == ["c 1"])
+        #expect(try await Self.counts(node) == ["a 60", "b 60"])
     }
 
     @Test
