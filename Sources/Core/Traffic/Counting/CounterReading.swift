@@ -75,6 +75,15 @@ struct CounterReading {
         joinReplicas()
     }
 
+    /// Reads the part of an instrument that counts all its events, which for a classic histogram is the highest bucket.
+    mutating func readTotal(of instrument: Instrument, within range: TimeRange) throws {
+        try read(
+            instrument.parts[instrument.parts.count - 1].replicas,
+            of: instrument.source,
+            within: range
+        )
+    }
+
     /// Replaces the values with those of a counter that grows by one at each point.
     mutating func numberSamples() {
         for index in points.indices { points[index].value = Double(index + 1) }

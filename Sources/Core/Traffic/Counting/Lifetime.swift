@@ -103,18 +103,11 @@ struct Lifetime {
     /// The time spans whose events are included in the samples, or will be included in the next scrape.
     ///
     /// - Parameter usual: The scrape interval to assume if the series' own is unknown.
-    func coverage(interval usual: Int64) -> Coverage { coverage(of: runs, interval: usual) }
-
-    /// The ``coverage(interval:)`` without the interruptions, in which a restart may have lost events.
-    func uninterruptedCoverage(interval usual: Int64) -> Coverage {
-        coverage(of: segments.map(\.span), interval: usual)
-    }
-
-    private func coverage(of spans: [ClosedRange<Int64>], interval usual: Int64) -> Coverage {
+    func coverage(interval usual: Int64) -> Coverage {
         var coverage = Coverage()
         let interval = interval ?? usual
-        for span in spans {
-            coverage.add(span.lowerBound - interval...span.upperBound + interval * 3 / 2)
+        for run in runs {
+            coverage.add(run.lowerBound - interval...run.upperBound + interval * 3 / 2)
         }
         return coverage
     }

@@ -7,8 +7,6 @@ struct SeriesCounting {
 
     private static let missingCallers: ByteString =
         "The samples of some proxies are missing or late, so the reports of other proxies replace them. The counts are approximate, and failures that were retried may count too."
-    private static let doubtfulRetries: ByteString =
-        "For a while, some proxies of callers were not scraped. Failures that only the destination reported then look like retries, so they may be missing from the counts."
     private static let missingBuckets: ByteString =
         "At times a histogram lacks the bucket +Inf or other buckets, so some requests are missing from the durations or sizes."
 
@@ -59,7 +57,7 @@ struct SeriesCounting {
         }
         counts.vanishedTargets.formUnion(stalled.silentTargets)
         if [.requests, .durations, .connections].contains(selection.measure),
-            let flow = survey.undercounted.first
+            let flow = survey.comparison.undercounted.first
         {
             counts.addDoubt(
                 ByteString(
@@ -67,7 +65,7 @@ struct SeriesCounting {
                 )
             )
         }
-        for span in survey.doubtfulRetries.spans { counts.addDoubt(Self.doubtfulRetries, in: span) }
+        counts.missedCutoffs.formUnion(survey.comparison.missedCutoffs)
         if reading.hasSkippedValues || survey.reading.hasSkippedValues {
             counts.addDoubt(CounterReading.skippedValues)
         }

@@ -17,6 +17,11 @@ struct SeriesSurvey {
 
         var form: StoredMetric.Form { instrument.isOfDeltas ? .delta : metric.form }
 
+        /// Whether the events may have been retried.
+        ///
+        /// Client errors count as failures here, because responses such as 429 are retried too.
+        var isFailure: Bool { report.flow.outcome != .success }
+
         /// The number of events between two samples or, if `isSum` is true, their total duration in seconds.
         func amount(of step: Growth.Step, _ histograms: [Histogram], isSum: Bool) -> Double {
             func value(_ point: Growth.Point) -> Double {
@@ -27,21 +32,17 @@ struct SeriesSurvey {
         }
     }
 
+    typealias Member = ReporterComparison.Member
+
     /// The state shared by all series of an edge, which is a pair of caller and callee.
     private struct Edge {
         var coverage: [Int: Coverage] = [:]
         var interval: Int64 = 0
-        /// The events counted from the ranks that have been processed so far.
-        var activity: EdgeActivity?
     }
 
     private(set) var entries: [Entry] = []
     private(set) var births = Births()
-    /// One flow for each edge (pair of caller and callee) on which a less preferred reporter has more events than were
-    /// counted.
-    private(set) var undercounted: [Flow] = []
-    /// The times in which selected failures are ignored as retries, although their caller was not scraped.
-    private(set) var doubtfulRetries = Coverage()
+    private(set) var comparison: ReporterComparison
     private let selection: TrafficSelection
     private let times: CountingTimes
     private let memory: MemoryAccount
@@ -52,6 +53,7 @@ struct SeriesSurvey {
         (self.selection, self.times, self.memory, reading) = (
             selection, times, memory, CounterReading(in: memory)
         )
+        comparison = ReporterComparison(selection.measure, times, in: memory)
     }
 
     /// - Parameter number: The index of `metric` in the list that ``MetricKind/metrics(of:)`` returns.
@@ -65,7 +67,7 @@ struct SeriesSurvey {
         let deleted = try times.removals.deletions.times(of: instruments, memory, check: check)
         for (instrument, deleted) in zip(instruments, deleted) {
             try check()
-            try read(instrument)
+            try reading.readTotal(of: instrument, within: times.samples)
             guard let life = try Lifetime(reading, deleted: deleted, in: memory) else { continue }
             add(instrument, life, of: metric, number)
         }
@@ -98,9 +100,9 @@ struct SeriesSurvey {
     }
 
     /// Returns the instruments whose events count at least in part, each with the ``Growth`` that counts them.
-    mutating func decide(check: () throws -> Void) throws -> [(entry: Entry, growth: Growth)] {
+    mutating func decide(check: () throws -> Void) throws -> [Member] {
         births.finish(scrapes: times.scrapes)
-        var decided: [(entry: Entry, growth: Growth)] = []
+        var decided: [Member] = []
         for (rank, entries) in Dictionary(grouping: entries, by: \.rank).sorted(by: {
             $0.key < $1.key
         }) {
@@ -108,14 +110,17 @@ struct SeriesSurvey {
                 $0.key < $1.key
             }) {
                 try check()
-                var members = group.map { (entry: $0, growth: growth(of: $0)) }
-                if let shares = try shares(of: members, on: edge, rank, check: check) {
-                    guard shares.dropFirst().contains(where: { $0 > 0 }) else { continue }
-                    for index in members.indices {
-                        members[index].growth.shares = (times.cells, shares)
-                    }
+                let members = group.map { (entry: $0, growth: growth(of: $0)) }
+                let followed = Set([edge] + group.flatMap(\.report.aliases)).filter {
+                    edges[$0]?.coverage.keys.contains { $0 > rank } == true
                 }
-                decided += members
+                decided += try comparison.add(
+                    members,
+                    on: edge,
+                    followedOn: followed,
+                    reach: followed.union([edge]).compactMap { edges[$0]?.interval }.max() ?? 0,
+                    check: check
+                )
             }
         }
         return decided
@@ -145,99 +150,5 @@ struct SeriesSurvey {
         edges[entry.report.edge]?.coverage.contains {
             $0.key != entry.rank && $0.value.contains(time)
         } == true
-    }
-
-    /// Returns the fraction of the events of `members` that the lower ranks of the same edge have not counted already.
-    ///
-    /// There is one fraction for each interval of ``CountingTimes/cells``. The result is nil if no lower rank has
-    /// reported this edge, in which case all events count. This function also stores the events of `members`, for the
-    /// comparison with higher ranks.
-    private mutating func shares(
-        of members: [(entry: Entry, growth: Growth)],
-        on edge: Labels,
-        _ rank: Int,
-        check: () throws -> Void
-    ) throws -> [Double]? {
-        let earlier = edges[edge]?.activity
-        let followed = Set([edge] + members.flatMap(\.entry.report.aliases)).filter {
-            edges[$0]?.coverage.keys.contains { $0 > rank } == true
-        }
-        guard earlier != nil || !followed.isEmpty else { return nil }
-        try memory.charge(max(1, followed.count) * times.cells.count * EdgeActivity.bytesPerCell)
-        let reach = followed.union([edge]).compactMap { edges[$0]?.interval }.max() ?? 0
-        let (cells, isSum) = (times.cells, selection.measure == .durationSum)
-        var activity = EdgeActivity(cells)
-        for (entry, growth) in members {
-            try check()
-            try read(entry.instrument)
-            activity.coverage.add(entry.life.uninterruptedCoverage(interval: growth.interval))
-            // Client errors count as failures here, because responses such as 429 are retried too.
-            let (histograms, isFailure) = (
-                reading.histograms, entry.report.flow.outcome != .success
-            )
-            _ = growth.forEachSample(of: reading) { step in
-                guard case let amount = entry.amount(of: step, histograms, isSum: isSum), amount > 0
-                else { return }
-                activity.add(
-                    amount,
-                    isFailure: isFailure,
-                    of: step,
-                    in: cells,
-                    reach: max(reach, growth.interval)
-                )
-            }
-        }
-        // Two proxies measure different durations and sizes for the same requests, so these get more tolerance.
-        let tolerance = isSum || selection.measure == .tcpBytes ? 1.5 : 1.05
-        let shares = earlier.map {
-            activity.shares(
-                beyond: $0,
-                tolerance: tolerance,
-                mayBeBypassed: members[0].entry.report.flow.reporter == "waypoint"
-            )
-        }
-        if let earlier, let shares {
-            let flows = members.map(\.entry.report.flow)
-            noteUncounted(activity, of: flows, beyond: earlier, shares, reach: reach)
-        }
-        for edge in followed {
-            var known = edges[edge]?.activity ?? EdgeActivity(cells)
-            known.add(activity, shares: shares)
-            edges[edge]?.activity = known
-        }
-        return shares
-    }
-
-    /// Records the events of a less preferred reporter that are not counted although they may be real.
-    private mutating func noteUncounted(
-        _ activity: EdgeActivity,
-        of flows: [Flow],
-        beyond earlier: EdgeActivity,
-        _ shares: [Double],
-        reach: Int64
-    ) {
-        if activity.hasUncountedExcess(over: earlier, shares: shares) {
-            undercounted.append(flows[0])
-        }
-        let cells = activity.cellsWithDoubtfulRetries(
-            beyond: earlier,
-            shares: shares,
-            in: times.cells,
-            delay: CountingTimes.usualDelay(interval: reach)
-        )
-        guard !cells.isEmpty,
-            flows.contains(where: {
-                $0.outcome != .success && selection.matchers.allMatch($0.labels)
-            })
-        else { return }
-        for cell in cells { doubtfulRetries.add(times.cells[cell]) }
-    }
-
-    private mutating func read(_ instrument: Instrument) throws {
-        try reading.read(
-            instrument.parts[instrument.parts.count - 1].replicas,
-            of: instrument.source,
-            within: times.samples
-        )
     }
 }

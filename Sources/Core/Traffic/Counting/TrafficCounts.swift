@@ -29,9 +29,9 @@ struct TrafficCounts: Sendable {
     ///
     /// This is the case if the buckets of a histogram have changed, for example.
     var needsAllSamples = false
-    /// The times at which the counting of a series had to stop, but for which only a block summary was read.
+    /// The times at which the counting of a series had to start or stop, but for which only a block summary was read.
     ///
-    /// A summary omits the samples around such a time, so the count is too low. ``BirthCheck`` then counts again with
+    /// A summary omits the samples around such a time, so the count is wrong. ``BirthCheck`` then counts again with
     /// those samples.
     var missedCutoffs: Set<Int64> = []
     var newTargets = NewTargets()

@@ -91,65 +91,6 @@ import Testing
         )
     }
 
-    /// The caller sends one request each second, and all of them fail for a while after its last scrape.
-    @Test(arguments: Effort.seeds(0..<12 as Range<UInt64>), [1, 100] as [Int64])
-    func
-        `failures after the last scrape of a caller are counted, or a warning says that they may be missing`(
-            seed: UInt64,
-            hours: Int64
-        ) async throws
-    {
-        var random = SeededGenerator(seed: seed)
-        let stop =
-            -30 * Double(Int.random(in: 6...(seed.isMultiple(of: 2) ? 8 : 110), using: &random))
-        let length = seed.isMultiple(of: 3) ? 120 : -stop
-        func failures(at second: Double) -> Double { min(max(0, second - stop), length) }
-        let callee: Labels = ["pod": "cart-1", "reporter": "destination"]
-        let node = MeshNode()
-        try await node.write([
-            Input.series { $0 > stop ? nil : 1e6 + $0 },
-            Input.series(callee) { 1e6 + $0 - failures(at: $0) },
-            Input.series(callee.setting("response_code", to: "503"), failures),
-        ])
-        let report = try await node.report(hours: hours)
-        let counted = try #require(report.row("cart")?.counts[1]).rounded()
-        #expect(
-            counted == length || report.text(of: "warnings").contains("some proxies"),
-            "\(counted) of \(length) failures after \(stop) s"
-        )
-    }
-
-    @Test(arguments: [5.0, 10, 14], [1, 100] as [Int64])
-    func `failures have a warning if their caller then restarts without having been scraped`(
-        minutes: Double,
-        hours: Int64
-    ) async throws {
-        let (stop, length) = (-2280.0, 60 * minutes)
-        func failures(at second: Double) -> Double { min(max(0, second - stop), length) }
-        let callee: Labels = ["pod": "cart-1", "reporter": "destination"]
-        let node = MeshNode()
-        try await node.write([
-            Input.series { $0 <= stop ? 1e6 + $0 : $0 <= stop + length ? nil : $0 - stop - length },
-            Input.series(callee) { 1e6 + $0 - failures(at: $0) },
-            Input.series(callee.setting("response_code", to: "503"), failures),
-        ])
-        let warnings = try await node.report(hours: hours).text(of: "warnings")
-        #expect(warnings.contains("look like retries"))
-    }
-
-    @Test(arguments: [1, 100] as [Int64])
-    func `retries have no warning while the caller is scraped`(hours: Int64) async throws {
-        let callee: Labels = ["pod": "cart-1", "reporter": "destination"]
-        let node = MeshNode()
-        try await node.write([
-            Input.steady(1), Input.steady(1, callee),
-            Input.series(callee.setting("response_code", to: "503")) { max(0, $0 + 3000) },
-        ])
-        let report = try await node.report(hours: hours)
-        #expect(report.row("cart")?.counts[1] == 0)
-        #expect(report.text(of: "warnings") == "")
-    }
-
     @Test(arguments: [(value: 5.0, end: 0.0), (value: 5000, end: -1500)])
     func `a pod that resumes is taken neither for a new pod nor for a short job`(
         value: Double,

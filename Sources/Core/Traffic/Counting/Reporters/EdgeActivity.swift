@@ -21,8 +21,7 @@ struct EdgeActivity {
     /// The maximum number of attempts per request that retries can explain.
     private static let mostAttempts = 11.0
 
-    /// The times at which the reporters were scraped without interruption.
-    var coverage = Coverage()
+    var times = ReportedTimes()
     /// For each cell, the events of the samples whose timestamps lie in that cell.
     private var exact: [Events]
     /// For each cell, the maximum number of events that a reporter with other scrape times could assign to the cell, if
@@ -65,12 +64,23 @@ struct EdgeActivity {
     ///
     /// If `shares` is nil, all events are added.
     mutating func add(_ other: EdgeActivity, shares: [Double]?) {
-        coverage.add(other.coverage)
+        times.add(other.times)
         for cell in exact.indices {
             exact[cell].add(other.exact[cell], times: shares?[cell] ?? 1)
             possible[cell].add(
                 other.possible[cell],
                 times: shares?[max(0, cell - 1)...].prefix(3).max() ?? 1
+            )
+        }
+    }
+
+    /// Adds a number of failures to each cell.
+    mutating func addFailures(_ counts: [Double]) {
+        for cell in exact.indices {
+            exact[cell].all += counts[cell]
+            possible[cell].all += counts[max(0, cell - 1)...min(cell + 1, counts.count - 1)].reduce(
+                0,
+                +
             )
         }
     }
@@ -111,25 +121,10 @@ struct EdgeActivity {
         return own > 1.02 * most.sum + lead + 10
     }
 
-    /// Returns the cells in which some of this reporter's failures are taken for retries, although they may be real.
-    ///
-    /// That happens if the earlier reporters were not scraped during a part of the cell, but this reporter was.
-    ///
-    /// - Parameter delay: The milliseconds by which the samples of one reporter may normally lag behind another's.
-    func cellsWithDoubtfulRetries(
-        beyond earlier: EdgeActivity,
-        shares: [Double],
-        in cells: Slots,
-        delay: Int64
-    ) -> [Int] {
-        exact.indices.dropFirst().filter { cell in
-            let counted = shares[cell] * exact[cell].failures + earlier.possible[cell].failures
-            guard exact[cell].failures - counted > TrafficCounts.roundingError * exact[cell].all
-            else { return false }
-            return earlier.coverage.gaps(within: cells[cell]).contains {
-                coverage.length(within: $0) > delay
-            }
-        }
+    /// Whether this reporter has more failures in `cell` than are counted if its events have the given `share`.
+    func ignoresFailures(in cell: Int, beyond earlier: EdgeActivity, share: Double) -> Bool {
+        (1 - share) * exact[cell].failures - earlier.exact[cell].failures
+            > TrafficCounts.roundingError * exact[cell].all
     }
 
     /// The events that earlier reporters counted while this reporter was not scraped.

@@ -1,0 +1,89 @@
+internal import MetricsModel
+
+/// The failures that a less preferred reporter saw while no preferred reporter was scraped.
+///
+/// The comparison in ``EdgeActivity`` takes an excess of failures for retries. But no preferred reporter shows that the
+/// failures in these gaps were retried, so they count.
+struct GapFailures {
+    /// The bytes of memory charged for each of the ``parts``.
+    static let bytesPerPart = 96
+
+    /// The cells of the comparison, divided further at the ends of the gaps.
+    let parts: Slots
+    private let cells: Slots
+    private let gaps: [ClosedRange<Int64>]
+    private let gapEnds: Slots
+    /// For each gap, the failures that the preferred reporters report themselves when they are scraped again.
+    private let reported: [Double]
+    /// For each part, the failures that the less preferred reporter saw.
+    private var seen: [Double]
+    /// The ends of gaps around which a block summary omits samples with failures; see ``TrafficCounts/missedCutoffs``.
+    private(set) var missedCutoffs: Set<Int64> = []
+
+    /// Finds the gaps of the `earlier` reporters in which `shares` would ignore failures of the `later` reporter.
+    ///
+    /// The result is nil if there is no such gap.
+    ///
+    /// - Parameter reach: The longest scrape interval of the edge's reporters, in milliseconds.
+    init?(
+        of later: EdgeActivity,
+        beyond earlier: EdgeActivity,
+        shares: [Double],
+        _ times: CountingTimes,
+        reach: Int64
+    ) {
+        let (cells, all) = (times.cells, times.samples.start...times.samples.end)
+        let gaps = earlier.times.coverage.gaps(within: all).filter { gap in
+            later.times.coverage.length(within: gap) > CountingTimes.usualDelay(interval: reach)
+                && cells.indices(in: gap).clamped(to: 1..<cells.count).contains {
+                    later.ignoresFailures(in: $0, beyond: earlier, share: shares[$0])
+                }
+        }
+        guard !gaps.isEmpty else { return nil }
+        (self.cells, self.gaps) = (cells, gaps)
+        gapEnds = Slots(edges: gaps.flatMap { [$0.lowerBound, $0.upperBound] })
+        parts = Slots(edges: Set(cells.edges + gapEnds.edges).sorted())
+        reported = earlier.times.failures(after: gaps, reach: reach)
+        seen = Array(repeating: 0, count: parts.count)
+    }
+
+    /// Adds failures of the less preferred reporter.
+    mutating func add(_ amount: Double, of step: Growth.Step) {
+        let time = step.point.time
+        if case let part = parts.slot(of: time), seen.indices.contains(part) {
+            seen[part] += amount
+        }
+        guard step.point.followsOmitted, step.start < time else { return }
+        missedCutoffs.formUnion(
+            gapEnds.edges[gapEnds.slot(of: step.start + 1) + 1..<gapEnds.slot(of: time) + 1]
+        )
+    }
+
+    /// Corrects the fractions of the failures that count in each cell, so that the failures in the gaps count.
+    ///
+    /// - Returns: The fraction for each of the ``parts``, and for each cell the number of failures that now count in
+    ///   addition.
+    func correct(_ cellShares: [Double]) -> (shares: [Double], addedFailures: [Double]) {
+        // A gap may reach beyond the last cell, so the arrays of cells have one more entry.
+        let cellOf = parts.edges.dropFirst().map(cells.slot(of:))
+        var shares = cellOf.map { $0 < cells.count ? cellShares[$0] : 0 }
+        var (outside, added) = (seen, Array(repeating: 0.0, count: cells.count + 1))
+        for (gap, reported) in zip(gaps, reported) {
+            let inGap = parts.indices(in: gap)
+            let total = inGap.map { seen[$0] }.sum
+            for part in inGap {
+                let share = max(shares[part], total > reported ? 1 - reported / total : 0)
+                added[cellOf[part]] += (share - shares[part]) * seen[part]
+                (shares[part], outside[part]) = (share, 0)
+            }
+        }
+        // The share of a cell spreads the excess of a gap over the whole cell. That excess must not count twice.
+        var totals = added.map { _ in 0.0 }
+        for (cell, failures) in zip(cellOf, outside) { totals[cell] += failures }
+        for (part, cell) in cellOf.enumerated() where outside[part] > 0 {
+            shares[part] = max(0, shares[part] - added[cell] / totals[cell])
+        }
+        let net = cellShares.indices.map { max(0, added[$0] - cellShares[$0] * totals[$0]) }
+        return (shares, net)
+    }
+}

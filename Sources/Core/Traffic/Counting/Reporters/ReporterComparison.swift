@@ -1,0 +1,135 @@
+internal import MetricsModel
+internal import PromQL
+
+/// Compares the reporters of each edge (a caller and a callee), so that each event counts once.
+///
+/// The reporters must be added in the order of their rank; see ``EdgeActivity``.
+struct ReporterComparison {
+    typealias Member = (entry: SeriesSurvey.Entry, growth: Growth)
+
+    /// One flow for each edge on which a less preferred reporter has more events than were counted.
+    private(set) var undercounted: [Flow] = []
+    /// The ends of gaps for which only a block summary was read; see ``TrafficCounts/missedCutoffs``.
+    private(set) var missedCutoffs: Set<Int64> = []
+    /// For each edge, the events that count from the reporters that were added so far.
+    private var counted: [Labels: EdgeActivity] = [:]
+    private var reading: CounterReading
+    private let measure: Measure
+    private let times: CountingTimes
+    private let memory: MemoryAccount
+
+    init(_ measure: Measure, _ times: CountingTimes, in memory: MemoryAccount) {
+        (self.measure, self.times, self.memory) = (measure, times, memory)
+        reading = CounterReading(in: memory)
+    }
+
+    /// Adds the series of one reporter, and limits them to the events that earlier reporters have not counted.
+    ///
+    /// - Parameters:
+    ///   - followed: The edges on which later reporters report the same events.
+    ///   - reach: The longest scrape interval of the reporters of all these edges, in milliseconds.
+    /// - Returns: The series with their ``Growth/shares``, or an empty array if none of their events count.
+    mutating func add(
+        _ members: [Member],
+        on edge: Labels,
+        followedOn followed: Set<Labels>,
+        reach: Int64,
+        check: () throws -> Void
+    ) throws -> [Member] {
+        let (earlier, cells) = (counted[edge], times.cells)
+        guard earlier != nil || !followed.isEmpty else { return members }
+        try memory.charge(max(1, followed.count) * cells.count * EdgeActivity.bytesPerCell)
+        let activity = try activity(of: members, reach: reach, check: check)
+        let shares = earlier.map {
+            self.shares(of: activity, members[0].entry.report.flow, beyond: $0)
+        }
+        for edge in followed {
+            counted[edge, default: EdgeActivity(cells)].add(activity, shares: shares)
+        }
+        guard let earlier, let shares else { return members }
+        var failureShares = (cells: cells, values: shares)
+        if var gaps = GapFailures(
+            of: activity,
+            beyond: earlier,
+            shares: shares,
+            times,
+            reach: reach
+        ) {
+            try addFailures(of: members, to: &gaps, check: check)
+            let corrected = gaps.correct(shares)
+            failureShares = (gaps.parts, corrected.shares)
+            for edge in followed { counted[edge]?.addFailures(corrected.addedFailures) }
+        }
+        guard (shares.dropFirst() + failureShares.values.dropFirst()).contains(where: { $0 > 0 })
+        else { return [] }
+        return members.map { entry, growth in
+            var growth = growth
+            growth.shares = entry.isFailure ? failureShares : (cells, shares)
+            return (entry, growth)
+        }
+    }
+
+    private mutating func activity(
+        of members: [Member],
+        reach: Int64,
+        check: () throws -> Void
+    ) throws -> EdgeActivity {
+        let cells = times.cells
+        var activity = EdgeActivity(cells)
+        for (entry, growth) in members {
+            try check()
+            let (reach, isFailure) = (max(reach, growth.interval), entry.isFailure)
+            try forEachStep(of: (entry, growth)) {
+                activity.add($1, isFailure: isFailure, of: $0, in: cells, reach: reach)
+            }
+            try activity.times.add(growth, of: reading, reach: reach, in: memory) {
+                isFailure ? amount(of: $0, entry) : 0
+            }
+        }
+        return activity
+    }
+
+    /// Returns the fraction of `activity` that counts in each cell, and notes `flow` if an excess remains uncounted.
+    private mutating func shares(
+        of activity: EdgeActivity,
+        _ flow: Flow,
+        beyond earlier: EdgeActivity
+    ) -> [Double] {
+        // Two proxies measure different durations and sizes for the same requests, so these get more tolerance.
+        let shares = activity.shares(
+            beyond: earlier,
+            tolerance: measure == .durationSum || measure == .tcpBytes ? 1.5 : 1.05,
+            mayBeBypassed: flow.reporter == "waypoint"
+        )
+        if activity.hasUncountedExcess(over: earlier, shares: shares) { undercounted.append(flow) }
+        return shares
+    }
+
+    private mutating func addFailures(
+        of members: [Member],
+        to gaps: inout GapFailures,
+        check: () throws -> Void
+    ) throws {
+        try memory.charge(gaps.parts.count * GapFailures.bytesPerPart)
+        for member in members where member.entry.isFailure {
+            try check()
+            try forEachStep(of: member) { gaps.add($1, of: $0) }
+        }
+        missedCutoffs.formUnion(gaps.missedCutoffs)
+    }
+
+    /// Reads a series into `reading`, and calls `body` for each step with events.
+    private mutating func forEachStep(
+        of member: Member,
+        _ body: (Growth.Step, _ amount: Double) -> Void
+    ) throws {
+        try reading.readTotal(of: member.entry.instrument, within: times.samples)
+        _ = member.growth.forEachSample(of: reading) { step in
+            if case let amount = amount(of: step, member.entry), amount > 0 { body(step, amount) }
+        }
+    }
+
+    private func amount(of step: Growth.Step, _ entry: SeriesSurvey.Entry) -> Double {
+        entry.amount(of: step, reading.histograms, isSum: measure == .durationSum)
+    }
+}
