@@ -26,16 +26,7 @@ import Testing
             distributor: cluster.distributor,
             limits: LimitsTable(defaults: limits)
         )
-        let divided = try writer.compressed.withUnsafeBytes {
-            try router.divide(
-                $0,
-                by: RemoteWriteReader(.one),
-                label: "ns",
-                from: .anonymous,
-                allowed: nil,
-                now: TestCluster.now
-            )
-        }
+        let divided = try divide(writer, by: router)
         let ledger = cluster.distributor.ledger
         let received = ledger.size(of: .writes)
         cluster.ingesters[0].set { $0.isClosed = true }
@@ -46,5 +37,52 @@ import Testing
         cluster.ingesters[0].open()
         #expect(try await outcome.samplesWritten == 1200)
         #expect(ledger.peak(of: .writes) < received + 200_000)
+    }
+
+    @Test func `the samples, exemplars and metadata of a dropped part count as discarded`()
+        async throws
+    {
+        let factory = CountingFactory()
+        let cluster = TestCluster(ingesters: 1, replicationFactor: 1, metrics: factory) {
+            $0.maximumLabelTenants = 1
+        }
+        var writer = WireWriter()
+        for tenant in ["a", "b"] {
+            writer.message(1) { series in
+                series.label("__name__", "of_" + tenant)
+                series.label("ns", tenant)
+                for age: Int64 in [2, 1, 0] { series.sample(TestCluster.now - age, 1) }
+                for age: Int64 in [1, 0] {
+                    series.exemplar([("id", "1")], TestCluster.now - age, 1)
+                }
+            }
+            writer.metadata(kind: 1, name: "of_" + tenant)
+        }
+        let router = TenantRouter(distributor: cluster.distributor, limits: LimitsTable())
+        #expect(try await router.send(divide(writer, by: router)).samplesWritten == 3)
+        let counts = ["samples", "exemplars", "metadata"].map {
+            factory.count(
+                "engram_distributor_\($0)_discarded_total",
+                "tenant=anonymous",
+                "reason=too_many_tenants"
+            )
+        }
+        #expect(counts == [3, 2, 1])
+    }
+
+    private func divide(
+        _ writer: WireWriter,
+        by router: TenantRouter
+    ) throws -> TenantRouter.Divided {
+        try writer.compressed.withUnsafeBytes {
+            try router.divide(
+                $0,
+                by: RemoteWriteReader(.one),
+                label: "ns",
+                from: .anonymous,
+                allowed: nil,
+                now: TestCluster.now
+            )
+        }
     }
 }

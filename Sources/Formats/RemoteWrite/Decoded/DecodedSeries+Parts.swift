@@ -11,6 +11,9 @@ package struct RequestPart: Sendable {
     package fileprivate(set) var sampleCount = 0
     /// The approximate size in bytes of a copy of this part.
     package fileprivate(set) var size = 0
+
+    package var exemplarCount: Int { exemplars.count }
+    package var metadataCount: Int { metadata.count }
 }
 
 /// Dividing a request by the value of a label.

@@ -195,8 +195,8 @@ package final class TenantRouter: Sendable {
             reason,
             of: tenant,
             samples: count,
-            exemplars: 0,
-            metadata: 0
+            exemplars: part.exemplarCount,
+            metadata: part.metadataCount
         )
         let entry = DiscardedSeries(
             kind: .sample,
