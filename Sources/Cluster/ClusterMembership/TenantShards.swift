@@ -20,7 +20,7 @@ package final class TenantShards: Sendable {
     private let areUnannounced = Atomic(false)
     /// The time in milliseconds for which writes keep using the old shard size after queries have adopted a new one.
     private let delay: Int64
-    /// How much later than another process a process may learn of a change to the ring or the limits, in milliseconds.
+    /// The maximum time in milliseconds between two processes learning of the same change to the ring or the limits.
     let lag: Int64
     private let replicationFactor: Int
 
@@ -112,7 +112,8 @@ package final class TenantShards: Sendable {
         on ring: HashRing,
         _ lookBack: RingHistory.LookBack
     ) -> [Int]? {
-        // Read the limit before `sizes`: a change records the former size first, so no size is missed.
+        // Read the limit before `sizes`. When the limit changes, its former value is first recorded in `sizes`, so
+        // reading in this order misses no size.
         let present = limits.limits(for: tenant).ingestionTenantShardSize
         guard let since = lookBack.since, clock.uptime <= trustedUntil.load(ordering: .relaxed),
             digests.withLock({ $0.foreign.values.allSatisfy { $0 < since } })

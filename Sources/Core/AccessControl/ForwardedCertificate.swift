@@ -3,8 +3,8 @@
 /// Each proxy on the way may add an element after a comma. Only the last element comes from the proxy that connects to
 /// us.
 ///
-/// The header is parsed as bytes, because the end of a client's element could form one `Character` with the comma after
-/// it.
+/// The header is parsed as bytes. In a `String`, a client could hide the comma after its element by ending the element
+/// with a code point that combines with the comma into one `Character`.
 struct ForwardedCertificate {
     /// Keys in lower case, and their values; a key can repeat.
     private var fields: [(key: String, value: String)] = []

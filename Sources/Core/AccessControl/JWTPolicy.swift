@@ -14,7 +14,7 @@ package struct JWTPolicy: Sendable, Equatable {
     /// The prefix and suffix around the name of a scope in the ``scopeClaims``.
     package var scopePrefix = ""
     package var scopeSuffix = ""
-    /// The name of the claim with selectors; empty if no token has selectors.
+    /// The name of the claim whose selector restricts the series that a caller may read; empty if there is none.
     package var selectorClaim = ""
     /// The scopes of tokens without any of ``scopeClaims``.
     package var defaultScopes: [Scope] = []

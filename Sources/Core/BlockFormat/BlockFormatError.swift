@@ -90,9 +90,9 @@ public enum BlockBuildError: Error, Equatable, Sendable {
     case duplicateSeries(key: [UInt8])
     /// The labels of one series have `size` bytes, more than fit into a page.
     case labelsTooLarge(size: Int, limit: Int)
-    /// There are so many metrics or pages that the directory has `size` bytes.
+    /// The block has so many metrics or pages that its directory, at `size` bytes, exceeds `limit`.
     case directoryTooLarge(size: Int, limit: Int)
-    /// There are so many pages of exemplars that their index has `size` bytes.
+    /// The block has so many pages of exemplars that their index, at `size` bytes, exceeds `limit`.
     case exemplarIndexTooLarge(size: Int, limit: Int)
     /// zstd cannot compress a page; `code` is its `ZSTD_ErrorCode`.
     case compressionFailed(code: Int)

@@ -28,9 +28,9 @@ public enum BlockLayout {
     /// The number of header bytes that the checksum covers in addition to the directory.
     static let checkedHeaderSize = 16
 
-    /// Whether a merged block with this time range gets summaries.
+    /// Whether a merged block with this time range stores summaries of its series (see `docs/design/summaries.md`).
     ///
-    /// A block of two hours or less gets none, because it is soon merged again.
+    /// A block of two hours or less stores none, because it is soon merged again.
     package static func getsSummaries(_ range: TimeRange) -> Bool {
         range.end.subtractingReportingOverflow(range.start).partialValue > 7_200_000
     }

@@ -20,7 +20,7 @@ public struct BlockSeries: Sendable {
     /// The series' labels, which are built on each access, in less than 1 µs.
     public var labels: Labels { table.labels(of: tableRow) }
 
-    /// Calls the body with the name of the metric; it is empty if there is none.
+    /// Calls the body with the metric name, which is empty if the series has no `__name__` label.
     public func withName(_ body: (UnsafeBufferPointer<UInt8>) -> Void) {
         table.metricName.withUnsafeBufferPointer(body)
     }

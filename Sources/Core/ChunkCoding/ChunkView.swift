@@ -23,8 +23,9 @@ public struct ChunkView {
     /// The kind of the samples according to the first byte; nil if it is unknown.
     public var kind: EncodedChunk.Kind? { bytes.first.flatMap(EncodedChunk.Kind.init) }
 
-    /// Appends the samples, of any kind, to the columns for them; see
-    /// ``EncodedChunk/decode(maximumCount:needed:into:)``.
+    /// Appends the chunk's samples, whether floats or histograms, to the corresponding columns.
+    ///
+    /// See ``EncodedChunk/decode(maximumCount:needed:into:)``.
     public func decode(
         maximumCount: Int,
         needed: NeededValues = .all,

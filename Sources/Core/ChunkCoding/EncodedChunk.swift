@@ -2,8 +2,10 @@ public import MetricsModel
 
 /// A compressed run of samples of one series, in the form in which heads keep it and ingesters send it.
 ///
-/// `bytes` contains the whole chunk. The other properties repeat what readers need without decoding; decoding checks
-/// them. A chunk of plain floats has this layout:
+/// `bytes` contains the whole chunk. The time range and the count are also stored as properties, so that readers can
+/// use them without decoding. Decoding verifies that they match the bytes.
+///
+/// A chunk of plain floats has this layout:
 ///
 /// | Field | Encoding |
 /// | --- | --- |
@@ -83,13 +85,13 @@ public struct EncodedChunk: Sendable, Hashable {
         }
     }
 
-    /// Appends the samples, of any kind, to the columns for them.
+    /// Appends the chunk's samples, whether floats or histograms, to the corresponding columns.
     ///
     /// After an error the columns are unchanged.
     ///
     /// - Parameters:
     ///   - maximumCount: The maximum number of samples; a chunk with more is rejected before memory is allocated.
-    ///   - needed: Which values of floats the caller needs.
+    ///   - needed: Which float values the caller needs.
     public func decode(
         maximumCount: Int,
         needed: NeededValues = .all,

@@ -20,7 +20,8 @@ package struct CopyRepair: Sendable {
 
         /// The affected member; nil for disconnections and reconnections.
         ///
-        /// All members share one cooldown for these two kinds, because overload makes writes to every member time out.
+        /// These two kinds name no member so that all members share one cooldown. Overload makes writes to every member
+        /// time out, and would otherwise cause one flush per member.
         package let instance: String?
         package let kind: Kind
 
@@ -44,10 +45,10 @@ package struct CopyRepair: Sendable {
 
     private let instance: String
     private let replicationFactor: Int
-    /// The time from a change of the ring until all writes that were sent without knowing of it have arrived.
+    /// How long after a change of the ring writes that were routed with the old ring may still arrive.
     private let margin: Int64
     private var sightings: [String: Sighting] = [:]
-    /// Whether writes were fully replicated at the last read of the ring; nil until they first are.
+    /// Whether writes were fully replicated at the last read of the ring; nil if they have never been.
     private var hadAllCopies: Bool?
     /// The pending flushes: for each cause, the earliest and the latest time at which a flush is due.
     private var needs: [Cause: ClosedRange<Int64>] = [:]

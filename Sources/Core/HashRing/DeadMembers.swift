@@ -1,8 +1,9 @@
 /// Finds dead members that can be removed from the ring without losing samples.
 ///
 /// Other members have a copy of everything that a dead member acknowledged. While these copies are only in memory and
-/// logs, the dead member stays on the ring and counts as missing, so that queries notice if another copy is lost. It
-/// can be removed once all others have stored the samples that they accepted before its death.
+/// write-ahead logs, the dead member stays on the ring and counts as missing, so that queries notice if another copy is
+/// lost. The dead member can be removed once all other members have flushed the samples that they accepted before it
+/// died.
 public struct DeadMembers: Sendable {
     /// When this process first saw that a member is dead.
     private struct Sighting {
@@ -80,11 +81,12 @@ public struct DeadMembers: Sendable {
         return nil
     }
 
-    /// The period in which acknowledged samples may lose all their copies if a dead member is removed; nil if there
-    /// is none.
+    /// The period in which acknowledged samples may lose all their copies if a dead member is removed; nil if there is
+    /// none.
     ///
-    /// The logs of all other dead members count as lost too, because those members may never return. Each such gap
-    /// extends to the present, because a member may have accepted writes without sending heartbeats.
+    /// The write-ahead logs of all other dead members count as lost too, because those members may never return. The
+    /// lost period of each log extends to the present, because its member may have accepted writes without sending
+    /// heartbeats.
     public func loss(byRemoving member: RingMember, among members: [RingMember]) -> LogGap? {
         guard member.mayHoldSamples else { return nil }
         let holders = members.filter(\.mayHoldSamples)

@@ -9,7 +9,8 @@ package struct FailureMargin: Sendable, Equatable {
 
     /// - Parameters:
     ///   - unreachable: The names of members to which no connection can be made, whatever their heartbeats say.
-    ///   - readsByZone: See ``ZoneHistory/countsByZone``; nil if the earlier rings were not watched.
+    ///   - readsByZone: See ``ZoneHistory/countsByZone``. If it is nil because the caller keeps no history of the ring,
+    ///     the value is derived from `members` alone.
     package init(
         _ members: [ShownMember],
         unreachable: Set<String> = [],

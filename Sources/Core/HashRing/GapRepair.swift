@@ -1,10 +1,9 @@
-/// Decides for one ingester whether its log has a gap, when the gap is closed, and when it helps to close the gaps of
-/// other members.
+/// Detects and closes a gap in one ingester's write-ahead log, and helps other members to close their gaps.
 ///
-/// A member with a gap must not answer queries for the time before the gap's end, because queriers would count it as a
-/// complete replica. The other members have copies of the missing samples, so they all flush, and the gap is closed
-/// once they report those samples as stored. If a write quorum of members has gaps at the same time, samples may be
-/// lost permanently.
+/// A gap is a period for which the log has lost samples. A member with a gap must not answer queries for the time
+/// before the gap's end, because queriers would count it as a complete replica. The other members have copies of the
+/// missing samples, so they all flush, and the gap is closed once they report those samples as stored. If a write
+/// quorum of members has gaps at the same time, samples may be lost permanently.
 ///
 /// All times are milliseconds of a monotonic clock.
 public struct GapRepair: Sendable {
@@ -34,10 +33,11 @@ public struct GapRepair: Sendable {
     private var isDamaged = false
     /// Whether the ring row left by this ingester's previous process has been read.
     public private(set) var knowsPredecessor = false
-    /// The period in which this ingester's earlier processes accepted samples that were not flushed; nil if the ring
-    /// had no such member.
+    /// The period in which this ingester's earlier processes accepted samples that were not flushed.
+    ///
+    /// It is nil if the ring had no earlier row for this ingester, or only a row of a member that held no samples.
     private var unstored: ClosedRange<Int64>?
-    /// The time before which all samples that this ingester's earlier processes accepted are in blocks; nil if they
+    /// The time up to which this ingester's earlier processes flushed every sample that they accepted; nil if they
     /// reported no such time.
     private var storedThrough: Int64?
     private var recordedLoss: (times: ClosedRange<Int64>, at: Int64)?
@@ -65,7 +65,7 @@ public struct GapRepair: Sendable {
         state = isLogComplete ? .complete : .doubtful
     }
 
-    /// Whether the log has all samples that the member accepted and that are in no block.
+    /// Whether the log contains every unflushed sample that the member has accepted.
     public var isLogComplete: Bool { state == .complete }
 
     /// The gap to publish in the member's row of the ring; nil if no gap is known.
@@ -82,10 +82,10 @@ public struct GapRepair: Sendable {
 
     /// The value to publish as ``RingMember/unstoredAge`` in the member's row.
     ///
-    /// It is the smaller of `own` and the age that follows from the previous process's row, because the replay of the
-    /// log does not reveal all earlier flushes.
+    /// Replaying the log does not reveal all earlier flushes, so `own` may be too high. The result is therefore the
+    /// smaller of `own` and the age derived from the ring row that the previous process left.
     ///
-    /// - Parameter own: The age known to the ingester itself, as ``RingMember/unstoredAge``.
+    /// - Parameter own: The ingester's own estimate of ``RingMember/unstoredAge``.
     public func unstoredAge(_ own: Int64?, at now: Int64) -> Int64? {
         [own, storedThrough.map { now - $0 }].compactMap(\.self).min()
     }
@@ -113,7 +113,7 @@ public struct GapRepair: Sendable {
 
     /// Whether the row refers to another log, or to a later state of this log.
     ///
-    /// It is false for a row from an earlier version, which has no log ID.
+    /// It is false for a row written by an earlier version of Engram, because such a row has no log ID.
     package func namesOtherLog(_ row: RingMember) -> Bool {
         !row.logID.isEmpty && (row.logID != logID || row.logStamp > logStamp)
     }
@@ -150,8 +150,8 @@ public struct GapRepair: Sendable {
             let own = members.first(where: { $0.instance == instance && $0.logID == logID }),
             let told = own.gap
         else { return effects }
-        // Cap the end age at the one in this member's row, because the row's age comes from the store's clock, like the
-        // ages of the other members.
+        // Limit `endAge` to the value in this member's ring row. It is compared with the ages of other members below,
+        // and ages in ring rows all come from the same clock, the store's.
         gap.endAge = min(gap.endAge, told.endAge)
         let others = members.filter { $0.instance != instance && $0.mayHoldSamples }
         let gaps = [(own, gap)] + others.compactMap { other in other.gap.map { (other, $0) } }

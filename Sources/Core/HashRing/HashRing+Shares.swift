@@ -4,9 +4,9 @@ extension HashRing {
         (0..<count).lazy.map { UInt32($0 * (RingArc.circle / count)) }
     }
 
-    /// The share of all copies of series that each member gets, from 0 to 1; unhealthy members get none.
+    /// The fraction of all series replicas that each member holds, from 0 to 1; unhealthy members hold none.
     ///
-    /// It differs from ``ownership`` if the zones are not equal: each zone gets the same number of copies.
+    /// It differs from ``ownership`` if the zones are not equal, because each zone gets the same number of replicas.
     public func copies(replicationFactor: Int) -> [Double] {
         var counts = [Int](repeating: 0, count: members.count)
         for token in Self.probes(1 << 16) {
@@ -25,8 +25,8 @@ extension HashRing {
         let domains = members.indices.map {
             failureDomain(of: $0, replicationFactor: quorum.replicationFactor)
         }
-        // All series have replicas in the same number of failure domains, so checking one is enough if every
-        // replica is reachable. That is the case in nearly every readiness check.
+        // If every replica is reachable, checking one series is enough, because all series have replicas in the same
+        // number of failure domains. Nearly every readiness check takes this shortcut.
         let isEachReached = members.indices.allSatisfy { isReachable[$0] || !isHealthy[$0] }
         let probeCount: UInt64 = isEachReached ? 1 : 1 << 10
         let writable = Self.probes(probeCount).count { token in

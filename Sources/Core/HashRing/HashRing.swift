@@ -54,8 +54,8 @@ public struct HashRing: Sendable {
 
     /// Returns a ring that contains only the given members, with different tokens.
     ///
-    /// The original tokens balance the whole ring, but within a small subset the shares would differ by up to 30 %. The
-    /// members keep their failure domains.
+    /// The original tokens are not reused because they balance only the whole ring: within a small subset, the members'
+    /// shares of series would differ by up to 30 %. The members keep their failure domains.
     ///
     /// - Parameter positions: Indexes in the list of members, ascending.
     public func restricted(to positions: [Int]) -> HashRing {

@@ -7,8 +7,8 @@ package enum LeaveObstacle: Sendable, Equatable, CustomStringConvertible {
 
     /// Finds the obstacle that keeps `instance` from leaving; returns nil if it may leave.
     ///
-    /// Members of one zone may leave together. If there are fewer zones than a write needs, each member is its own
-    /// zone.
+    /// Members of one zone may leave together. If there are fewer zones than the write quorum, each member counts as a
+    /// separate zone.
     ///
     /// - Parameter silence: The heartbeat age in milliseconds above which a member may be dead and is not counted.
     package init?(for instance: String, among members: [RingMember], quorum: Quorum, silence: Int64)

@@ -31,9 +31,11 @@ public struct BlockDirectory: Sendable {
     /// The exemplar pages; the last one is an index of the pages before it.
     let exemplarPages: [BlockPage]
     let metadataPages: [BlockPage]
-    /// The pages with the timestamps and with the values of summaries.
+    /// The pages that hold the summaries' timestamps, and the pages that hold their values.
     ///
-    /// Each list is either empty or covers all rows. A block can have value pages only if it has timestamp pages.
+    /// A summary consists of selected samples of a series and statistics of the rest; see `docs/design/summaries.md`.
+    /// Each list of pages is either empty or covers all rows. A block can have value pages only if it has timestamp
+    /// pages.
     let summaryTimePages: [BlockPage]
     let summaryValuePages: [BlockPage]
     /// The end of the last page, as an offset into the body.

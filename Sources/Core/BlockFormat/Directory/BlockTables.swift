@@ -27,7 +27,7 @@ public struct BlockTables: Sendable {
 
 /// Writes the keys of a block's series without the labels that a projection drops.
 ///
-/// Label names are examined once for each table, so a series costs only the labels that remain.
+/// Label names are examined once for each table, so the work for each series depends only on the labels that remain.
 public struct BlockSeriesKeys: Sendable {
     /// For each table, the labels that remain.
     let parts: [[LabelTable.KeyPart]]

@@ -254,7 +254,7 @@ final class LabelTable: Sendable {
     }
 }
 
-/// A matcher of a label other than `__name__`, with the index of its name in the block.
+/// A matcher for a label other than `__name__`, together with the index of that label's name in the block.
 struct LabelTest: Sendable {
     let matcher: LabelMatcher
     /// The index of the matcher's label name in the block; nil if no series of the block has the label.

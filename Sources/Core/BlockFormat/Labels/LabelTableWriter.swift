@@ -33,8 +33,9 @@ enum LabelTableWriter {
 
     /// A table with no more cells than this is never sparse.
     private static let smallTableCells = 1 << 14
-    /// A table with more than ``smallTableCells`` cells is sparse if it has more than this many cells per label of its
-    /// series.
+    /// The maximum ratio of a table's cells to the total number of labels in its rows.
+    ///
+    /// A table that exceeds this ratio is sparse if it also has more than ``smallTableCells`` cells.
     private static let cellsPerLabel = 32
 
     /// Encodes the rows as one table.

@@ -35,9 +35,10 @@ struct PageCompressor: ~Copyable, @unchecked Sendable {
 
     /// Returns the bytes to store for a page.
     ///
-    /// Higher levels are for merged blocks, from which a long query reads many pages. Their pages use only long matches
-    /// and no Huffman coding of literals, unless the result is more than an eighth larger than at ``fastLevel``. Short
-    /// matches and Huffman coding hardly shrink bit-packed numbers, but take most of the decompression time.
+    /// Levels above ``fastLevel`` are used for merged blocks. A long query reads many of their pages, so these pages
+    /// must decompress quickly. They are therefore compressed without short matches and without Huffman coding of
+    /// literals, both of which hardly shrink bit-packed numbers but take most of the decompression time. If the result
+    /// is more than an eighth larger than at ``fastLevel``, the page is compressed again without these restrictions.
     func compress(_ page: [UInt8]) throws(BlockBuildError) -> [UInt8] {
         let fast = try compress(page, [(ZSTD_c_compressionLevel, Int32(Self.fastLevel))])
         guard level != Self.fastLevel else { return fast }

@@ -1,9 +1,9 @@
 internal import MetricsModel
 
-/// Reads the fields of one page, and checks each before it reads or allocates anything.
+/// Reads the fields of one page, and validates each field before using it to read or allocate anything.
 ///
-/// Unlike ``ByteReader``, it keeps the page's bytes, so that readers can keep ranges of them, and its errors
-/// name the page.
+/// Unlike ``ByteReader``, it retains the page's bytes, so that callers can refer to them by range. Its errors also
+/// identify the page.
 struct PageReader {
     let bytes: [UInt8]
     private let section: BlockSection

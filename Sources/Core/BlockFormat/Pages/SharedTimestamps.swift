@@ -27,7 +27,8 @@ struct SharedTimestamps: @unchecked Sendable {
     ///
     /// Columns that only one series uses are not kept, because that would save no decoding.
     private static let maximumSize = 8 << 20
-    /// The maximum range of column numbers that the series may use; beyond it, no columns are shared.
+    /// The maximum span from the lowest to the highest column number of the series; if it is wider, no columns are
+    /// shared.
     private static let maximumSpan = 1 << 16
 
     /// - Parameter series: The selected series; the block must contain the timestamp columns that they refer to.

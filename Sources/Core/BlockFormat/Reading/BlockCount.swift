@@ -1,9 +1,10 @@
 package import MetricsModel
 
-/// Determines which matching series in some label pages are present at the end of a time range.
+/// Determines which of the matching series in a group of label pages are present at the end of a time range.
 ///
-/// It does no IO itself: supply the ``neededPages`` until that property is nil. It builds labels only for groups, and
-/// reads the samples of a series only if no summary shows whether the series is present.
+/// It does no IO itself: supply the ``neededPages`` until that property is nil. It builds labels once for each
+/// aggregation group, not for each series. It reads the samples of a series only if no summary shows whether the series
+/// is present.
 package struct BlockCount: Sendable {
     private enum Phase {
         case labels([NeededPage])

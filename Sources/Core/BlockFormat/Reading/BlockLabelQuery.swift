@@ -1,8 +1,8 @@
 public import MetricsModel
 
-/// Finds the label names, or the values of one label, of all series in a block that match.
+/// Finds the label names, or the values of one label, of all matching series in a block.
 ///
-/// If the directory is not enough for that, it reads label pages, but never samples.
+/// If the block's directory alone cannot provide the result, the query reads label pages. It never reads samples.
 public struct BlockLabelQuery: Sendable {
     /// The kind of result that the query looks for.
     public enum Question: Sendable, Hashable {
@@ -39,7 +39,7 @@ public struct BlockLabelQuery: Sendable {
         self.question = question
         self.directory = directory
         var demands = matchers
-        // Metrics without the label have no values for it.
+        // Add a matcher that requires the label, because metrics without the label contribute no values.
         if case .labelValues(let name) = question, name != Labels.metricName,
             let exists = try? LabelMatcher(name: name, operation: .notEqual, value: "")
         {

@@ -158,7 +158,7 @@ public struct BlockSamples: Sendable {
     ///
     /// After an error the arrays are unchanged.
     ///
-    /// - Parameter isCancelled: Called before each further column of ``BlockLayout/samplesPerColumn`` samples.
+    /// - Parameter isCancelled: Called between two columns, that is, every ``BlockLayout/samplesPerColumn`` samples.
     public func decode(
         _ series: BlockSeries,
         needed: NeededValues = .all,
@@ -219,9 +219,9 @@ public struct BlockSamples: Sendable {
     /// After an error the columns are unchanged.
     ///
     /// - Parameters:
-    ///   - needed: Which values of floats the caller needs.
-    ///   - isCancelled: Called before each further column of floats and each further chunk of histograms.
-    /// - Throws: Also ``BlockFormatError/cancelled``.
+    ///   - needed: Which float values the caller needs.
+    ///   - isCancelled: Called between columns of floats and between chunks of histograms.
+    /// - Throws: ``BlockFormatError/cancelled`` if `isCancelled` returns true, or another error if decoding fails.
     public func decode(
         _ series: BlockSeries,
         needed: NeededValues = .all,

@@ -6,8 +6,7 @@ struct SelectionPlan: Sendable {
     let metrics: [Int]
     /// The matchers of labels other than `__name__`, which must be applied to the label tables.
     let tests: [LabelTest]
-    /// The accepted values of each matcher in ``tests`` that accepts only a fixed list; they are looked up in the
-    /// pages' Bloom filters.
+    /// The values to look up in the pages' Bloom filters, for each matcher in ``tests`` that accepts only a fixed list.
     private let wanted: [WantedValues]
 
     init(_ matchers: [LabelMatcher], directory: BlockDirectory) {

@@ -108,7 +108,7 @@ package struct BlockSummaries: Sendable {
         let count = position.times.omitted.count
         omitted.append(contentsOf: position.times.omitted)
         guard count > 0, let column = Self.column(of: fact, position.kind) else { return }
-        // The fact column is decoded onto the end of `columns.values`, which avoids a temporary array.
+        // Decode the column for `fact` onto the end of `columns.values`, to avoid a temporary array.
         let (end, first) = (columns.values.count, omitted.count - count)
         try decode(column: column, of: position, count: count, into: &columns.values)
         guard fact == .changes || fact == .resets else {

@@ -123,9 +123,9 @@ struct ColumnSummarizer {
                 Replacement(value: $0)
             }
         }
-        // For a counter, each value is compared with the previous value, so a reset fails the test. Otherwise each
-        // value is compared with itself, which only a NaN fails. A NaN fails in both cases, and a run with a failure is
-        // kept.
+        // A run can be omitted only if it has no NaN and, for a counter, no reset. One comparison checks both: a
+        // counter's value is compared with the previous value, any other value with itself, and every comparison with a
+        // NaN is false.
         let distance = fact == .counter ? 1 : 0
         var passed = 0
         for index in run.lowerBound..<run.upperBound + 1 {

@@ -1,4 +1,4 @@
-/// The ascending timestamps of a column, which need no memory if they are evenly spaced.
+/// The ascending timestamps of a column; evenly spaced timestamps are computed instead of stored.
 struct ColumnTimes {
     let count: Int
     private var list: UnsafePointer<Int64>?

@@ -23,7 +23,8 @@ package final class KeptTimes: Sendable {
         self.needs = needs
     }
 
-    /// Whether histograms can be omitted because the reader needs only their count.
+    /// Whether the query function needs only the count of the histograms that are not kept, so that they can be
+    /// omitted.
     package func omitsHistograms(for fact: SummaryFact?) -> Bool {
         fact == nil || fact == .counter || fact == .nothing && !needs.contains(.sums)
     }
@@ -37,7 +38,7 @@ package final class KeptTimes: Sendable {
     /// The maximum number of ranges that ``find(in:into:)`` writes.
     var capacity: Int { ranges.count + 2 }
 
-    /// Writes the index ranges of the samples to keep from a column into `found`.
+    /// Determines which samples of a column to keep, and writes their index ranges into `found`.
     ///
     /// The first sample and the last three are always kept, so that two values remain before a final staleness marker.
     ///

@@ -18,14 +18,16 @@ struct SeriesSummarizer: Sendable {
     /// The maximum number of resets of a counter; a series with more is treated as a gauge, and its resets are only
     /// counted.
     private static let maximumResets = 16
-    /// The longest gap between samples that a summary with hourly slots may hide, in milliseconds: the usual lookback.
+    /// The longest gap between samples, in milliseconds, that a summary with hourly slots may hide.
     ///
-    /// The samples on both sides of a longer gap are kept, so that the summary shows when the series is present.
+    /// It equals the default lookback delta. The samples on both sides of a longer gap are kept, so that the summary
+    /// shows when the series is present.
     private static let longestPause: Int64 = 300_000
-    /// The last two values of a slot are kept for `irate` if they are at most this many milliseconds apart.
+    /// The maximum interval in milliseconds at which the last two samples of a ``SummarySlot`` are both kept for
+    /// `irate`.
     ///
-    /// A summary keeps all samples in the last minute of a slot, and for such series these usually include both values
-    /// anyway. Keeping both values for series with longer intervals would enlarge their summaries by half.
+    /// At such short intervals this costs little, because both samples usually lie in the slot's last minute, which a
+    /// summary keeps anyway. At longer intervals, keeping both samples would enlarge a summary by half.
     private static let longestPair: Int64 = 40_000
 
     /// - Parameter withValues: Whether to encode ``values`` too. If false, only ``times`` is encoded, which tells when
@@ -179,6 +181,8 @@ struct SeriesSummarizer: Sendable {
 }
 
 extension Double {
-    /// Whether the value is neither NaN nor -0, which ensures that the ends of a rising run are its minimum and maximum.
+    /// Whether the value is neither NaN nor -0.
+    ///
+    /// If a run of such values never decreases, its first value is its minimum and its last value is its maximum.
     var isRisingValue: Bool { !isNaN && bitPattern != (-0.0 as Double).bitPattern }
 }

@@ -21,7 +21,9 @@ enum SummaryLayout {
     /// The kind of a row's summary, which is stored as the first byte of its values.
     enum Kind: UInt8 {
         case absent = 0
-        /// Values never decrease from one kept sample through the omitted samples to the next; none is NaN or -0.
+        /// Values never decrease across a run of omitted samples, including the kept samples at its ends.
+        ///
+        /// No value is NaN or -0.
         case rising = 1
         /// The values are arbitrary, so the resets, minima and maxima of the omitted samples are stored.
         case any = 2

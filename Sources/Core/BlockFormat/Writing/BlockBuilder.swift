@@ -130,7 +130,7 @@ struct PendingSeries: Sendable {
     let firstStartColumn: Int?
     let histogramChunks: Range<Int>
     let exemplars: [Exemplar]
-    /// How many series were added to its ``BlockBuilder`` before it.
+    /// The number of series that were added to the ``BlockBuilder`` before this series.
     var number = 0
 }
 

@@ -65,9 +65,9 @@ public struct SortedBlockBuilder: ~Copyable, Sendable {
     ///
     /// Series must be in order of metric, then of labels.
     ///
-    /// - Precondition: The same as for ``BlockBuilder/add(labels:fingerprint:samples:)``; also, the version of the
-    ///   merged blocks can hold the samples.
-    /// - Throws: ``BlockBuildError/duplicateSeries(key:)``, also if the order is wrong.
+    /// - Precondition: The same as for ``BlockBuilder/add(labels:fingerprint:samples:)``. In addition, the block's
+    ///   format version must be able to hold the samples.
+    /// - Throws: ``BlockBuildError/duplicateSeries(key:)`` if the series is a duplicate or is out of order.
     public mutating func add(
         labels: Labels,
         fingerprint: Fingerprint,

@@ -28,7 +28,7 @@ struct BucketLayout {
     /// The number of positive and negative buckets in each histogram.
     var bucketCount: Int { positive.count &+ negative.count }
 
-    /// The number of elements that each histogram counts towards ``EncodedChunk/maximumElementCount``.
+    /// The number of buckets and custom bounds per histogram, which count towards ``EncodedChunk/maximumElementCount``.
     var elementCount: Int { bucketCount &+ customBounds.count }
 
     // MARK: Writing

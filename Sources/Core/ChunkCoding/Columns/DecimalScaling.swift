@@ -12,12 +12,12 @@ enum DecimalScaling {
     /// call.
     private static let rounder = 0x1.8p52
 
-    /// Converts each value to an integer that gives the value back when it is divided by ten to the power of the
-    /// returned exponent.
+    /// Multiplies all values by a common power of ten to convert them to integers.
     ///
-    /// Values for which this is not exact are added to `exceptions`, and get a neighbour's integer as a placeholder.
+    /// If dividing by that power does not restore a value exactly, the value is added to `exceptions`, and a
+    /// neighbour's integer is stored as its placeholder.
     ///
-    /// - Returns: The exponent; nil if too many values have no short decimal form.
+    /// - Returns: The exponent of that power; nil if too many values have no short decimal form.
     static func scale(
         _ values: UnsafeBufferPointer<Double>,
         into integers: UnsafeMutablePointer<Int64>,

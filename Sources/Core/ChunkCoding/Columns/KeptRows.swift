@@ -32,7 +32,9 @@ struct KeptRows {
         }
     }
 
-    /// Removes the elements of rows that are not kept; `list` must end with one element for each row.
+    /// Removes the elements of the rows that are not kept from `list`.
+    ///
+    /// The last elements of `list` must correspond to the rows, one per row. Any elements before them are unchanged.
     func filter(_ list: inout [Int64]) {
         let first = list.count - isKept.count
         let kept = isKept.indices.filter { isKept[$0] }.map { list[first + $0] }

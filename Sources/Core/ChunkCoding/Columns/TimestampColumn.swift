@@ -104,8 +104,8 @@ public enum TimestampColumn {
     ///
     /// After an error `out` is unchanged.
     ///
-    /// - Parameter found: Receives the index range in the column of each window that contains timestamps. It needs room
-    ///   for `min(windows.count, count)` ranges.
+    /// - Parameter found: Receives, for each window that contains timestamps, the range of their indexes in the column.
+    ///   It needs room for `min(windows.count, count)` ranges.
     /// - Returns: The number of ranges written to `found`.
     public static func decode(
         _ bytes: Span<UInt8>,

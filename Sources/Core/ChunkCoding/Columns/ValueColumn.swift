@@ -187,11 +187,11 @@ public enum ValueColumn {
 
     /// Tries to append the values at `indexes` without unpacking the whole column, and returns whether it succeeded.
     ///
-    /// If it succeeds, only the column's last value can be NaN, such as the staleness marker of a series that has
-    /// ended.
+    /// Success implies that the column contains no NaN, except possibly as its last value. That value may be, for
+    /// example, the staleness marker of a series that has ended.
     ///
-    /// - Parameter ifRising: If true, it succeeds only if the encoding proves that the values never decrease, except
-    ///   perhaps at the last one.
+    /// - Parameter ifRising: If true, the call succeeds only if the encoding proves that the values never decrease. The
+    ///   column's last value may still be lower.
     package static func decodeQuickly(
         _ bytes: Span<UInt8>,
         count: Int,
@@ -236,7 +236,9 @@ public enum ValueColumn {
         }
     }
 
-    /// Extends `out` by one element per index for `fill` to write, and undoes that unless `fill` returns true.
+    /// Extends `out` by one element per index, and calls `fill` to write these elements.
+    ///
+    /// The elements are removed again unless `fill` returns true.
     @inline(__always)
     private static func append(
         _ indexes: UnsafeBufferPointer<Range<Int>>,

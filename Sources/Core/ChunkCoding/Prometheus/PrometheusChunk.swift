@@ -31,7 +31,8 @@ package struct PrometheusChunk: Sendable, Equatable {
 
     /// Encodes the samples of a series as chunks, in order of time.
     ///
-    /// - Parameter keepingStarts: Whether samples with start timestamps get the encodings that hold them.
+    /// - Parameter keepingStarts: Whether to preserve start timestamps by using the chunk encodings that support them.
+    ///   If false, start timestamps are dropped.
     package static func chunks(
         of samples: SampleColumns,
         keepingStarts: Bool = false

@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// Writes the start timestamps of a Prometheus chunk, each after its sample.
 ///
-/// After the first sample, the field is omitted until the start timestamp first changes, so a constant one is stored
-/// once.
+/// After the first sample, the field is omitted until the start timestamp first changes. A start timestamp that never
+/// changes is therefore stored only once.
 struct StartFields {
     private let starts: [Int64]
     private let timestamps: [Int64]
