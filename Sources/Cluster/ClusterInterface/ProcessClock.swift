@@ -1,6 +1,6 @@
 /// The clocks of one process, and the random numbers that add jitter to its periodic work.
 public protocol ProcessClock: Sendable {
-    /// Milliseconds of a clock that does not go back.
+    /// The time of a monotonic clock, in milliseconds.
     var uptime: Int64 { get }
 
     /// Milliseconds since the Unix epoch.

@@ -1,13 +1,13 @@
 package import MetricsModel
 
-/// An ``ExpressionEvaluator`` that can tell a series that has ended from one whose samples are missing.
+/// An ``ExpressionEvaluator`` that can tell whether a series has ended or merely lacks samples.
 ///
 /// PromQL cannot do that, because it hides staleness markers.
 package protocol StalenessReader: Sendable {
     /// The kind of the last sample that the matching series have within the lookback periods of `times`.
     ///
-    /// If the series differ, the result is the greatest case: a value ranks above a staleness marker, and a marker
-    /// above no sample.
+    /// If the series end in different ways, the highest-ranking kind is returned: a value ranks above a staleness
+    /// marker, and a marker above no sample.
     func ending(
         matching matchers: [LabelMatcher],
         of tenant: TenantID,

@@ -29,8 +29,9 @@ public protocol ExpressionEvaluator: Sendable {
         at time: Int64
     ) async throws -> ExpressionResult
 
-    /// Evaluates an expression, with the elements in the order that Prometheus gives: for example, what is on the
-    /// left of `or` comes first.
+    /// Evaluates an expression, and returns the elements in the same order as Prometheus.
+    ///
+    /// For example, the elements from the left operand of `or` come first.
     func orderedElements(
         of expression: String,
         of tenant: TenantID,
@@ -120,7 +121,7 @@ public struct ExpressionResult: Sendable {
 /// `TenantWriter` implements this protocol in every process. It replicates the samples to the ingesters of the ring,
 /// which run in the same process or are reached over the network.
 public protocol SampleWriter: Sendable {
-    /// Writes samples, staleness markers among them; returns once a quorum of ingesters has stored them.
+    /// Writes samples, which may include staleness markers; returns once a quorum of ingesters has stored them.
     ///
     /// - Throws: If it is not certain that a quorum has them. Writing the same samples again is safe: each is stored once.
     func write(_ series: [SampledSeries], of tenant: TenantID) async throws -> SampleWriteAnswer

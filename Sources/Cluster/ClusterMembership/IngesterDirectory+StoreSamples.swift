@@ -3,7 +3,7 @@ internal import HashRing
 package import MetricsModel
 
 extension IngesterDirectory {
-    /// Makes every ingester that may have samples of a tenant flush them.
+    /// Flushes a tenant's samples on every ingester that may hold some.
     ///
     /// - Parameter ring: The store from which the current ring is read, because this directory may have an outdated
     ///   copy.

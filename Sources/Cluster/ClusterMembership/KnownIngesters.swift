@@ -4,7 +4,8 @@ package import HashRing
 /// The ingesters that this process has seen on the ring, including those that have left.
 ///
 /// An instance gets a higher epoch with each registration. So if the database has a lower epoch than this process has
-/// seen, the database was rolled back. It may then lack the blocks of an ingester that its ring does not list.
+/// seen, the database was rolled back. The database may then have lost both an ingester's row in the ring and that
+/// ingester's blocks.
 package struct KnownIngesters: Sendable, Equatable {
     /// The registrations that an instance has made with its most recent write-ahead log.
     private struct Entry: Sendable, Equatable {

@@ -3,7 +3,9 @@ package import HashRing
 package import MetricsModel
 internal import Synchronization
 
-/// Prevents an ingester from serving reads for a time range that its log has lost, as decided by `GapRepair`.
+/// Prevents an ingester from serving reads for a time range whose samples are missing from its write-ahead log.
+///
+/// `GapRepair` determines this time range, which is called the *gap*.
 package final class LogGapWatch: CallAdmission {
     /// An event for the caller to persist, log or count.
     package enum Event: Sendable {
@@ -100,7 +102,7 @@ package final class LogGapWatch: CallAdmission {
         // it was opened as missing.
         let unchecked = repair.knowsPredecessor ? nil : now - openedAt
         guard let age = repair.lastMissingAge(at: now) ?? unchecked else { return }
-        // Samples may be this far ahead of the clock.
+        // A sample's timestamp may be up to this far in the future when the sample arrives.
         let ahead = limits.limits(for: request.tenant).creationGracePeriodMilliseconds
         let (complete, overflows) = (clock.wallClock - age).addingReportingOverflow(ahead)
         guard overflows || request.range.start < complete else { return }
@@ -122,7 +124,7 @@ package final class LogGapWatch: CallAdmission {
         feed.yield((ring.members, ring.countsByZone))
     }
 
-    /// Returns whether writes may be accepted before the ingester has registered, and prepares for them if so.
+    /// Returns whether the ingester may accept writes before it has registered, and if so prepares it to accept them.
     ///
     /// Writes may be accepted if the last known ring already sends writes to this address and lists the same log ID.
     func resume(at address: String) -> Bool {

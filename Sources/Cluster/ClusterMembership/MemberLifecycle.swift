@@ -54,7 +54,8 @@ package final class MemberLifecycle: Sendable {
 
     /// The wait between two attempts to flush everything.
     private static let flushPause = Duration.seconds(1)
-    /// How many times a leaving ingester waits ``flushPause`` for its log gap to close, at most.
+    /// The maximum number of pauses, each of length ``flushPause``, while a leaving ingester waits for its log gap to
+    /// close.
     private static let gapPauses = 60
 
     /// - Parameters:
@@ -161,7 +162,7 @@ package final class MemberLifecycle: Sendable {
         }
     }
 
-    /// Tracks whether the store responds, and aborts a shutdown that has waited too long for it.
+    /// Tracks whether the store responds, and makes a stopping ingester exit if the store has been down for too long.
     private func followStore(
         _ event: RingMembership.Event,
         _ runState: inout RunState

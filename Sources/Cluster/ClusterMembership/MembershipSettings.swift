@@ -10,7 +10,7 @@ package struct MembershipSettings: Sendable {
     /// The time without a heartbeat after which a member counts as dead.
     ///
     /// The default of twelve heartbeat intervals outlasts a failover of the database. The timeout need not be short,
-    /// because broken connections reveal sooner that an ingester has stopped.
+    /// because other processes notice a stopped ingester earlier, when their connections to it break.
     package var heartbeatTimeout = Duration.seconds(60)
     /// Time between two reads of the ring.
     package var pollInterval = Duration.seconds(5)

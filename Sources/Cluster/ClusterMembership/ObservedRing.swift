@@ -40,7 +40,7 @@ package struct ObservedRing: Sendable {
     /// For older departures, only the time of the latest one is kept.
     private static let departuresRemembered = 200
 
-    /// - Parameter lag: How much later than another process a process may learn of a change to the ring or the limits,
+    /// - Parameter lag: The maximum time between two processes learning of the same change to the ring or the limits,
     ///   in milliseconds.
     package init(settings: MembershipSettings, lag: Int64) {
         heartbeatTimeout = settings.heartbeatTimeout.milliseconds
@@ -54,8 +54,8 @@ package struct ObservedRing: Sendable {
     /// Records the members that left while this process did not watch the ring.
     ///
     /// - Parameters:
-    ///   - departed: The departed members, whose heartbeat ages tell when they left. If it is nil, they are unknown,
-    ///     and any number of members may have left just now.
+    ///   - departed: The departed members, whose heartbeat ages tell when they left. Pass nil if the departed members
+    ///     are unknown; the ring then assumes that any number of members may have left just now.
     ///   - wallClock: Milliseconds since the Unix epoch.
     mutating func take(departed: [RingMember]?, wallClock: Int64) {
         guard let departed else { return departures.add([], others: wallClock, at: wallClock) }
@@ -78,7 +78,7 @@ package struct ObservedRing: Sendable {
     /// Updates the ring with the members that were read from the store.
     ///
     /// - Parameters:
-    ///   - uptime: Milliseconds of a clock that does not go back.
+    ///   - uptime: The time of a monotonic clock, in milliseconds.
     ///   - wallClock: Milliseconds since the Unix epoch.
     ///   - client: Returns the client of a member; called only if members have changed.
     mutating func take(

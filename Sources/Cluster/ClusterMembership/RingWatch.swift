@@ -56,7 +56,7 @@ package final class RingWatch: IngesterDirectory {
     private let work: Mutex<Work>
     private let known: Mutex<Known>
 
-    /// The wait between two checks whether the limits are known.
+    /// The polling interval while the watch waits for the tenants' limits to be loaded.
     private static let limitsPause = Duration.milliseconds(100)
 
     /// - Parameters:
@@ -112,10 +112,10 @@ package final class RingWatch: IngesterDirectory {
     /// The mismatch of settings that forbids this process to use the ring; nil if its settings agree with the ring's.
     package var conflict: SharedSettings.Conflict? { work.withLock { $0.conflict } }
 
-    /// Makes the watch also compare its intervals with those of the first ingesters that it sees.
+    /// Makes the watch also check this process's poll and heartbeat timing against the first ingesters that it sees.
     ///
-    /// Later ingesters are not compared, so that a rollout with new intervals does not stop the processes that still
-    /// serve.
+    /// Ingesters that appear later are not checked, so that rolling out new intervals does not stop the processes that
+    /// still run with the old intervals.
     package func checkTiming() { work.withLock { $0.checksTiming = true } }
 
     /// Makes the watch save each change of the ring to `copies`, and start from the saved ring if the store is
@@ -140,7 +140,9 @@ package final class RingWatch: IngesterDirectory {
         known.withLock { $0.readers }?.readers(of: tenant, by: shards) ?? .unread
     }
 
-    /// Returns the tenants whose queries may skip an ingester, because their shards have not included it recently.
+    /// Returns the tenants whose shards have not included the ingester `instance` recently.
+    ///
+    /// Queries of these tenants may skip that ingester.
     ///
     /// - Returns: nil if the shard sizes or the ring's recent past are unknown, or the ring does not list the ingester.
     package func strayTenants(

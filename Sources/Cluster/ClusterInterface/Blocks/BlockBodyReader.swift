@@ -2,9 +2,9 @@ internal import MetricsModel
 
 /// Reads the bytes of blocks from where they are: in the database, or in the bucket.
 ///
-/// A block may have moved to the bucket, or back to the database, since its ``BlockRecord`` was read. The catalog is
-/// asked again only if the bytes are not where the record says, so a read of blocks in the database takes no further
-/// round trip.
+/// A block may have moved to the bucket, or back to the database, since its ``BlockRecord`` was read. The reader
+/// queries the catalog again only if the bytes are not where the record says, so reading blocks that are still in the
+/// database needs no extra round trip.
 package struct BlockBodyReader: Sendable {
     private let catalog: any ObjectCatalog
     private let bucket: (any ObjectStore)?

@@ -2,9 +2,9 @@ public import MetricsModel
 
 /// The operations that compaction needs from a store in addition to ``BlockStore``.
 ///
-/// Queries no longer find a *retired* block. Its bytes stay readable until the block is removed, so queries that were
-/// planned before the retirement can still finish. All times are those of the store's clock; every call throws
-/// ``StoreError``.
+/// Compaction *retires* a block to hide it from new queries. The block's bytes stay readable until it is removed, so
+/// queries that were planned before the retirement can still finish. All times are those of the store's clock; every
+/// call throws ``StoreError``.
 public protocol BlockMaintenance: BlockStore {
     /// The same as ``BlockCatalog/tenantsWithBlocks(after:limit:)``.
     ///
@@ -46,7 +46,7 @@ public protocol BlockMaintenance: BlockStore {
 
     /// Retires the live blocks of the lease's tenant whose samples are all older than a time.
     ///
-    /// - Parameter time: The latest end of a block's range, exclusive, in milliseconds.
+    /// - Parameter time: The cutoff in milliseconds; a block is retired if its range ends at or before this time.
     /// - Returns: The number of retired blocks.
     func retireBlocks(endingBy time: Int64, under lease: Lease, grace: Duration) async throws -> Int
 
@@ -57,7 +57,7 @@ public protocol BlockMaintenance: BlockStore {
 
     /// Does the regular work that the store needs, such as creating partitions and dropping empty ones.
     ///
-    /// It takes short steps, and can be called as often as one likes.
+    /// The work is done in short steps, and it is safe to call this method at any frequency.
     func maintain() async throws
 }
 

@@ -8,9 +8,9 @@ public protocol BlockStore: Sendable {
     ///
     /// A retired block with the same id becomes live again, even if a merge has copied its samples to another block.
     ///
-    /// If ``NewBlock/deletionsSeen`` is nil, the call throws in two cases: a retired block with the same id has not
-    /// seen a deletion in its time range (see ``BlockRecord/deletionsSeen``), or a live block with the same id has not
-    /// seen such a deletion that is flushed or processed.
+    /// If ``NewBlock/deletionsSeen`` is nil, the call throws when a block with the same id exists and has not *seen* a
+    /// deletion request that overlaps its time range (see ``BlockRecord/deletionsSeen``). If the existing block is
+    /// retired, every request counts. If it is live, only flushed and processed requests count.
     ///
     /// If ``NewBlock/deletionsSeen`` is set, an existing block's ``BlockRecord/deletionsSeen`` is raised to at least
     /// that number. Processed deletions with higher numbers are reopened, so that they are applied to the block.
@@ -31,7 +31,7 @@ public protocol BlockStore: Sendable {
 
     /// Bytes of several blocks of one tenant, in the order of the request, in few round trips.
     ///
-    /// The result has for each block what ``read(_:ranges:)`` returns.
+    /// The result has one entry per block, in the form that ``read(_:ranges:)`` returns.
     func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]]
 }
 
@@ -66,7 +66,10 @@ public struct BlockRecord: Sendable, Equatable {
     public var id: BlockID
     /// The time range from the first sample's time to one past the last sample's.
     public var range: TimeRange
-    /// 0 for a flushed block, 1 for one that was merged within its window, 2 for one of a whole day.
+    /// The compaction level of the block.
+    ///
+    /// A flushed block has level 0. A block that was merged from only some of a day's blocks has level 1, and a block
+    /// of a whole day has level 2.
     public var level: Int
     public var seriesCount: Int
     public var sampleCount: Int
@@ -79,7 +82,7 @@ public struct BlockRecord: Sendable, Equatable {
     /// A block has seen a deletion if it holds no samples that the deletion must remove, so only deletions with higher
     /// numbers apply to it.
     ///
-    /// The store sets it when a block is published.
+    /// The store sets this number when a block is published.
     public var deletionsSeen: Int64
     /// The key of the bucket object that held the block's bytes when the row was read; nil if the database held them.
     package var objectKey: String?

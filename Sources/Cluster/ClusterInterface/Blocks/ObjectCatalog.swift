@@ -5,7 +5,7 @@ package import MetricsModel
 /// A *sweep* is the periodic cleanup of the bucket. An object is *released* when the catalog stops referring to it,
 /// which allows a later sweep to delete it; see `docs/design/bucket.md`.
 ///
-/// Ages are by the database's clock, and every call throws ``StoreError``. The steps of a sweep throw
+/// Ages are measured by the database's clock, and every call throws ``StoreError``. The steps of a sweep throw
 /// ``StoreError/leaseLost(_:)`` unless that sweep is the newest.
 package protocol ObjectCatalog: Sendable {
     func state() async throws -> BucketState
@@ -94,7 +94,7 @@ package protocol ObjectCatalog: Sendable {
 
     func noteDescribed(_ deletion: SeriesDeletion) async throws
 
-    /// The retention policies of all tenants that have removed series.
+    /// The retention policies that have removed series, across all tenants.
     ///
     /// - Parameter onlyUndescribed: Whether to omit the policies that have already been written to the bucket with
     ///   their latest ``AppliedRetention/time``.
@@ -122,9 +122,9 @@ package protocol ObjectCatalog: Sendable {
     /// Records a sweep as the newest one.
     ///
     /// - Parameter found: The sweep name that the bucket's ``ObjectKeys/sweepMark`` holds; empty if there is none.
-    /// - Returns: true if this database does not know the sweep `found`, because the database was restored. The catalog
-    ///   rows that the restore lost may have referenced any object until now, so the release time of all released
-    ///   objects is then reset to now.
+    /// - Returns: true if this database has no record of the sweep `found`, which means that the database was restored.
+    ///   In that case the release time of every released object is reset to now, because the object may still have been
+    ///   in use by a catalog row that was lost in the restore.
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool
 
     /// Looks up objects in the catalog by key.
@@ -177,9 +177,10 @@ package protocol ObjectCatalog: Sendable {
     /// Records a deletion request that a recovery found in the bucket and that does not have to be applied to live
     /// blocks.
     ///
-    /// The descriptions of the live blocks in its range are marked as outdated, so that they are written again. A
-    /// request in the phase `ordered` is recorded as undone, which means that a restore has brought its series back; it
-    /// stays in that phase.
+    /// The descriptions of the live blocks in its range are marked as outdated, so that they are written again.
+    ///
+    /// If the request is pending (phase `ordered`), it is recorded as *undone*: a restore has brought its series back.
+    /// An undone request stays pending.
     func noteRecovered(_ deletion: SeriesDeletion) async throws
 
     /// Adds a live block for an existing object, and reopens the processed deletions that were not applied to it.
@@ -194,7 +195,9 @@ package protocol ObjectCatalog: Sendable {
     /// Releases the object of a block that is not in the catalog, and makes the staged `children` live instead.
     func release(_ block: BlockRecord, for children: [BlockRecord]) async throws
 
-    /// Records the end of a recovery and the unknown objects that remain; if there are none, queries stop warning.
+    /// Records the end of a recovery, and the objects that are still unknown to the catalog.
+    ///
+    /// If no unknown objects remain, queries stop warning about them.
     func finishRecovery(leaving unknown: UnknownObjects) async throws
 }
 

@@ -152,7 +152,9 @@ package struct ObjectKeys: Sendable, Equatable {
 }
 
 extension TimeRange {
-    /// The range of block start times that map to a day number; the division by the day length rounds towards zero.
+    /// Creates the range of block start times that belong to a day number.
+    ///
+    /// A block's day number is its start time divided by the length of a day, rounded towards zero.
     package init(truncatedDay day: Int64) {
         let length: Int64 = 86_400_000
         let day = min(max(day, .min / length + 1), .max / length - 1)

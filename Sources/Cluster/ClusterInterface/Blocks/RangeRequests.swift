@@ -1,4 +1,6 @@
-/// Plans few requests for the wanted byte ranges of an object, by joining nearby ranges and splitting large ranges.
+/// Plans the requests that read the wanted byte ranges of an object.
+///
+/// Nearby ranges are joined to save requests, and large ranges are split.
 package enum RangeRequests {
     /// One range request, and the wanted ranges that it covers.
     package struct Request: Sendable, Equatable {

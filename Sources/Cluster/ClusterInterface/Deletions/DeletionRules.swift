@@ -52,7 +52,7 @@ public struct DeletionRules: Sendable {
         }
     }
 
-    /// The same deletions, with the samples before the cutoffs hidden too.
+    /// Returns a copy of these rules that also hides the samples older than the retention cutoffs.
     package func hiding(_ cutoffs: RetentionCutoffs?) -> DeletionRules {
         var rules = self
         rules.cutoffs = cutoffs

@@ -21,8 +21,9 @@ public protocol DeletionStore: Sendable {
 
     /// The deletions that a query of a time range needs before it has listed its blocks, sorted by number.
     ///
-    /// The result has all of ``deletionsInForce(of:overlapping:)``. It also has the newest processed deletion that
-    /// overlaps the range, or else a processed deletion that is even newer.
+    /// The result contains all of ``deletionsInForce(of:overlapping:)``. If any processed deletion overlaps the range,
+    /// the result also contains a processed deletion that is at least as new. That deletion itself need not overlap the
+    /// range.
     func latestDeletions(
         of tenant: TenantID,
         overlapping range: TimeRange
@@ -57,8 +58,9 @@ public protocol DeletionStore: Sendable {
     @discardableResult
     func advance(_ deletion: SeriesDeletion, to phase: SeriesDeletion.Phase) async throws -> Bool
 
-    /// The tenant's live blocks that overlap a range and to which the deletion with the number `deletion` has not been
-    /// applied, oldest first.
+    /// The tenant's live blocks in a time range that still need a deletion applied to them, oldest first.
+    ///
+    /// `deletion` is the number of the deletion. A block is in the range if it overlaps the range.
     ///
     /// - Parameter limit: Largest number of rows in the result.
     func blocks(
@@ -71,8 +73,8 @@ public protocol DeletionStore: Sendable {
     /// Replaces a block by blocks without the deleted samples.
     ///
     /// - Parameters:
-    ///   - children: The staged replacement blocks; empty if no samples are left, and the parent itself if no sample
-    ///     was deleted from it.
+    ///   - children: The staged replacement blocks. Pass an empty list if no samples are left, or the parent itself if
+    ///     no sample was deleted from it.
     ///   - seen: The number of the newest deletion that was applied.
     ///   - removed: The number of samples that each deletion removed, keyed by the deletion's number.
     /// - Throws: ``StoreError/leaseLost(_:)``, ``StoreError/notLive(_:)``, ``StoreError/missing(_:)``; then nothing has

@@ -2,7 +2,7 @@
 ///
 /// A term begins with each restart, failover or restore of the database; see ``StoreHistory``. Queries then wait
 /// briefly until the ingesters have checked that the catalog lists their blocks. If commits are known to be lost,
-/// queries do not use the catalog until every ingester has either stored its blocks again or is no longer waited for.
+/// queries do not use the catalog until each ingester has stored its blocks again or the wait for it has been given up.
 struct CatalogWait {
     enum Verdict: Equatable {
         case usable
@@ -27,7 +27,8 @@ struct CatalogWait {
     /// The term in which the database refused the status query, for example because a grant is missing.
     private(set) var refusal: (term: String?, cause: String)?
 
-    /// - Parameter unchecked: The ingesters that have not checked the catalog yet and are still waited for.
+    /// - Parameter unchecked: The ingesters that have not checked the catalog yet, except those that this process has
+    ///   given up waiting for.
     mutating func note(_ status: StoreStatus, waitingFor unchecked: [StoreStatus.Unchecked]) {
         checkedTerm = status.mark.term
         refusal = nil
@@ -44,7 +45,7 @@ struct CatalogWait {
         if term != checkedTerm { refusal = (term, cause) }
     }
 
-    /// - Parameter uptime: Milliseconds of a clock that does not go back.
+    /// - Parameter uptime: The time of a monotonic clock, in milliseconds.
     mutating func verdict(in term: String, at uptime: Int64) -> Verdict {
         if seen?.term != term { seen = (term, uptime) }
         if isSettled(in: term) { return .usable }

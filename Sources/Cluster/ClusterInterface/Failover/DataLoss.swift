@@ -3,7 +3,9 @@ public import MetricsModel
 
 /// Acknowledged samples that may be permanently lost.
 public struct DataLoss: Sendable, Hashable {
-    /// Why samples are gone; raw values are stored, and are labels of metrics.
+    /// The reason why samples were lost.
+    ///
+    /// The raw values are stored in the database, and are used as label values of metrics.
     public struct Cause: RawRepresentable, Sendable, Hashable {
         public let rawValue: String
 
@@ -21,8 +23,9 @@ public struct DataLoss: Sendable, Hashable {
         public static let blockDropped = Cause(rawValue: "block_dropped")
         /// The catalog has fewer rows than were written, for example after an incomplete copy of the database.
         package static let catalogIncomplete = Cause(rawValue: "catalog_incomplete")
-        /// The bucket has blocks that the catalog lacks; the loss is deleted once a recovery has added them to the
-        /// catalog.
+        /// The bucket has blocks that the catalog lacks.
+        ///
+        /// The record of this loss is deleted once a recovery has added the blocks to the catalog.
         package static let objectsUnknown = Cause(rawValue: "objects_unknown")
         /// A deletion ran again after a database rollback, so it also removed samples written since its first run.
         package static let deletionRepeated = Cause(rawValue: "deletion_repeated")
@@ -114,9 +117,11 @@ public struct DataLoss: Sendable, Hashable {
 public protocol DataLossStore: Sendable {
     /// Records a loss; the call may be repeated.
     ///
-    /// Nothing happens if the range is empty, or if a recorded loss of the same tenant and cause already includes it.
-    /// In this comparison, acknowledged losses with a lower number than `loss` are ignored. If an unacknowledged loss
-    /// of the same tenant and cause overlaps or touches the range, that loss is widened instead of adding a new one.
+    /// Nothing happens if the range is empty, or if a recorded loss of the same tenant and cause already includes it. A
+    /// recorded loss does not count here if it is acknowledged and has a lower number than `loss`.
+    ///
+    /// If an unacknowledged loss of the same tenant and cause overlaps or touches the range, the call widens that loss
+    /// instead of adding a new one.
     func record(_ loss: DataLoss) async throws
 
     /// The losses that no operator has acknowledged, sorted by number.

@@ -53,7 +53,9 @@ public struct FlushArchiveContents: Sendable {
 
 /// An ingester's records about its flushes, which the archive stores in addition to the copies of blocks.
 public struct FlushNotes: Sendable, Equatable {
-    /// Records that a database that has reached `mark` contains the archived blocks numbered up to `through`.
+    /// Links archived blocks to a point in the database's history.
+    ///
+    /// If a database has reached `mark`, it contains the archived blocks with numbers up to `through`.
     public struct Receipt: Sendable, Equatable {
         public var through: UInt64
         public var mark: StoreMark
@@ -64,7 +66,9 @@ public struct FlushNotes: Sendable, Equatable {
         }
     }
 
-    /// The tenants and time ranges of flushed blocks whose copies were removed, kept so that a loss can be reported.
+    /// A summary of flushed blocks whose copies have been removed from the archive.
+    ///
+    /// It records their tenants and time ranges, so that a data loss can be reported if the database loses the blocks.
     public struct Trace: Sendable, Equatable {
         /// The ``StoreMark/progress`` of the earliest ``Receipt`` for these blocks.
         public var firstProgress: Int64
@@ -80,7 +84,7 @@ public struct FlushNotes: Sendable, Equatable {
         }
     }
 
-    /// The newest database mark from a term for which the ingester has completed its check of the catalog.
+    /// The newest ``StoreMark`` that the ingester has recorded after checking that the catalog lists its blocks.
     ///
     /// It is nil before the first contact with a database.
     public var known: StoreMark?

@@ -11,7 +11,8 @@ package struct LostRegistration: Sendable, Equatable {
     package var joinedAt: Int64
     /// When this process first saw the instance's last registration.
     ///
-    /// A database term whose ``StoreMark/progress`` is later than this time began after the registration was lost.
+    /// If the ``StoreMark/progress`` of a term (see ``StoreHistory``) is later than this time, then that term began
+    /// after the registration was lost.
     package var seenAt: Int64
 
     /// The maximum difference between `joinedAt` or `seenAt` and the database's clock, in milliseconds.
@@ -38,7 +39,7 @@ package protocol RegistrationHistory: Sendable {
     /// The ingesters that queries wait for because commits were lost, sorted; the call changes nothing.
     func awaitedIngesters() async throws -> [String]
 
-    /// Records that the database has lost these registrations, and therefore commits.
+    /// Records that the database has lost these registrations, which proves that it has lost commits.
     ///
     /// The stored epoch of each instance is raised to at least ``LostRegistration/epoch``. Ingesters with
     /// ``LostRegistration/isAwaited`` are listed as unchecked, so that queries wait for them.

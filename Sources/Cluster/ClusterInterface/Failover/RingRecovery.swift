@@ -1,4 +1,6 @@
-/// The steps that an ingester takes after a database rollback has reverted the ring, before queries stop waiting for it.
+/// The steps that an ingester takes after a database rollback has reverted the ring.
+///
+/// Queries wait for the ingester until it has completed these steps.
 ///
 /// Every call throws ``StoreError``.
 package protocol RingRecovery: Sendable {

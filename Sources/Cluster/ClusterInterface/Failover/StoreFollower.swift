@@ -2,17 +2,21 @@ internal import HashRing
 import MetricsModel
 import Synchronization
 
-/// Tracks the database's terms for one process: detects lost commits, and stops waiting for unresponsive ingesters.
+/// Watches the database on behalf of one process, to detect lost commits.
+///
+/// Each restart, failover or restore of the database begins a new *term*; see ``StoreHistory``. Queries then wait for
+/// the ingesters to check the catalog. The follower ends this wait for ingesters that do not respond.
 public final class StoreFollower: Sendable {
     /// The result of a check of the database.
     public struct Report: Sendable {
         public var status: StoreStatus
         /// Whether the last check found a new term; data that the process read earlier may then be outdated.
         public var isNewTerm = false
-        /// A mark that this process had seen but the database has not reached, which proves that commits were lost; nil
-        /// if there is none.
+        /// A mark that this process saw earlier but that the database has not reached; nil if there is none.
+        ///
+        /// Such a mark proves that commits were lost.
         public var lostMark: StoreMark?
-        /// The ingesters that are no longer waited for; their time ranges are recorded as lost.
+        /// The ingesters that this check gave up waiting for; a data loss is recorded for each one's time range.
         public var givenUp: [StoreStatus.Unchecked] = []
         /// The ingesters of ``givenUp`` that were dead, and were removed from the ring.
         package var removed: [String] = []
@@ -40,7 +44,7 @@ public final class StoreFollower: Sendable {
 
     /// - Parameters:
     ///   - timeout: How long to wait for an ingester after commits were lost, in milliseconds.
-    ///   - uptime: Milliseconds of a clock that does not go back.
+    ///   - uptime: Returns the time of a monotonic clock, in milliseconds.
     public convenience init(
         history: any StoreHistory,
         losses: any DataLossStore,
@@ -161,7 +165,7 @@ public final class StoreFollower: Sendable {
     ///
     /// - Parameter sleep: Waits for a time, or throws if the task is cancelled.
     /// - Returns: The term; nil if the database has never answered.
-    /// - Throws: ``StoreError`` if they may still be incomplete after some seconds.
+    /// - Throws: ``StoreError`` if the catalog or the ring may still be incomplete after a few seconds.
     @discardableResult
     package func awaitCheck(sleep: (Duration) async throws -> Void) async throws -> String? {
         while let term = history.currentTerm {
@@ -212,9 +216,10 @@ public final class StoreFollower: Sendable {
 
     /// Records the loss of what an ingester may have flushed, and removes the ingester from the ring if it is dead.
     ///
-    /// A rolled-back ring may list ingesters that have since left permanently. Two such ingesters would make every
-    /// query fail, and neither could be removed as long as the other is listed. The recorded loss covers all samples
-    /// that a dead ingester may have held according to its row in the ring.
+    /// A rolled-back ring may list ingesters that have since left permanently. They must be removed here, because two
+    /// such ingesters would make every query fail, and neither could be removed in the usual way while the other is
+    /// listed. The recorded loss covers all samples that a dead ingester may have held according to its row in the
+    /// ring.
     private func giveUp(_ ingester: StoreStatus.Unchecked, _ report: inout Report) async throws {
         var ingester = ingester
         let status = report.status

@@ -1,5 +1,7 @@
 extension StoreHistory {
-    /// Waits until the ingesters have checked whether a failover has lost commits, at most as long as a query would.
+    /// Waits until the ingesters have checked whether a failover has lost commits.
+    ///
+    /// The wait has the same time limit as that of a query.
     ///
     /// It is meant for command-line commands, which know no earlier state of the database and so cannot notice a loss
     /// themselves.

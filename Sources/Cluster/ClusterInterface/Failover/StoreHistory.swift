@@ -26,7 +26,9 @@ public protocol StoreHistory: Sendable {
     /// numbers from the lost commits are not used again. Each call restarts the wait for the ingesters.
     func noteWentBack() async throws
 
-    /// Ends the wait of queries for an ingester's check of the catalog, unless `term` is no longer the current term.
+    /// Records that an ingester has checked the catalog, so that queries stop waiting for it.
+    ///
+    /// Nothing happens if `term` is no longer the current term.
     ///
     /// - Parameter isComplete: Whether the database is known to have all blocks that the ingester has flushed. If
     ///   false, the ingester stays in ``StoreStatus/unchecked`` with `cannotTell` set.
@@ -40,8 +42,8 @@ public protocol StoreHistory: Sendable {
 
     /// Commits a lost deletion request again, with a new number and its original request time.
     ///
-    /// It also records a possible ``DataLoss``, because the request deletes samples that were written after its first
-    /// run too.
+    /// It also records a possible ``DataLoss``, because the second run also deletes samples that were written after the
+    /// first run.
     ///
     /// - Returns: false if the database already has the request, or if an operator has restored the database since the
     ///   request was made.
@@ -71,7 +73,7 @@ public struct StoreMark: Sendable, Equatable {
 
 /// The state of a database's current term.
 ///
-/// Times are by the database's clock, in milliseconds since the Unix epoch.
+/// Times are read from the database's clock, in milliseconds since the Unix epoch.
 public struct StoreStatus: Sendable, Equatable {
     /// Selects when ``StoreHistory/status(advancing:)`` advances the progress of the term.
     public enum Advance: Sendable {
@@ -124,7 +126,7 @@ public struct StoreStatus: Sendable, Equatable {
     public var now: Int64
     /// When a process first noted that this term lacks commits of an earlier one; nil if none has.
     public var wentBackAt: Int64?
-    /// A deletion number such that no deletion with this or a lower number is pending, for any tenant.
+    /// A deletion number below the numbers of all pending deletions of all tenants.
     public var deletionsSeen: Int64
     /// The unchecked ingesters, ordered by instance.
     public var unchecked: [Unchecked]

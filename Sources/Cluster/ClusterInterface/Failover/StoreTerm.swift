@@ -1,7 +1,7 @@
-/// The current term of a store, for components that read only what has changed since a version of the store's data.
+/// The current term of a store, for components that read the store's data incrementally.
 ///
-/// After a change of term the store may have been rolled back, so such components must read everything again; see
-/// ``StoreHistory``.
+/// Each restart, failover or restore of the database begins a new *term*; see ``StoreHistory``. The store may then have
+/// been rolled back, so a component that normally reads only the changes must read everything again.
 package struct StoreTerm: Sendable {
     private let history: (any StoreHistory)?
 

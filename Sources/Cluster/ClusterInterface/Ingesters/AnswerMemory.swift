@@ -1,8 +1,8 @@
 /// Accounts for the memory of a response while it is built or received.
 ///
 /// Only the caller knows how long it keeps a response, and only the callee knows how large the response gets. So the
-/// caller sets a task-local ``Account``. In every method, heads and remote clients charge each piece of the response to
-/// that account.
+/// caller sets a task-local ``Account``. The callee (a head or a remote client) charges each piece of the response to
+/// that account, whichever method was called.
 package enum AnswerMemory {
     /// Charges a number of bytes to the caller, or throws an error that ends the call.
     package typealias Account = @Sendable (_ bytes: Int) throws -> Void

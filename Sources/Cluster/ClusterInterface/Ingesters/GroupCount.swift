@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// How many series have the same values of some labels.
+/// The number of series in one group, that is, with the same values for the grouping labels.
 public struct GroupCount: Sendable, Equatable {
     /// The grouping labels that the series have.
     public var labels: Labels

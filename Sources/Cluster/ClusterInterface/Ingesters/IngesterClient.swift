@@ -8,7 +8,7 @@ public protocol IngesterClient: Sendable {
     /// Stores a batch; returns once it is durable.
     func write(_ batch: WriteBatch) async throws -> WriteAnswer
 
-    /// Series with samples in the range, sorted by labels, their samples as encoded chunks.
+    /// Returns the series with samples in the range, sorted by labels; the samples are in encoded chunks.
     ///
     /// Chunks may extend beyond the range, may overlap, and may contain a sample twice.
     func select(_ request: SelectRequest) async throws -> [SelectedSeries]
@@ -56,7 +56,8 @@ public protocol IngesterClient: Sendable {
 
     /// Flushes all samples of a tenant that are in memory now.
     ///
-    /// Returns once their blocks are committed, and the ingester would not flush them again after a crash.
+    /// The call returns once the blocks are committed and a crash can no longer make the ingester flush the same
+    /// samples again.
     func storeSamples(of tenant: TenantID) async throws
 
     /// Returns the series with samples in the range, so that the caller can count them.
@@ -70,14 +71,14 @@ public protocol IngesterClient: Sendable {
     /// - Returns: nil if the ingester cannot compute the counts; the caller then has to use ``select(_:)``.
     func groupCounts(_ request: SelectRequest, by labels: [String]) async throws -> [GroupCount]?
 
-    /// The timestamp from which all samples that this ingester accepted for a tenant are still in its memory.
+    /// Returns the timestamp from which onwards this ingester still has all of a tenant's samples in memory.
     ///
-    /// The result is in milliseconds since the Unix epoch. No sample from this time on is only in a block. The time
-    /// never decreases while the ingester runs.
+    /// The result is in milliseconds since the Unix epoch. Every sample that the ingester accepted with this or a later
+    /// timestamp can be read without reading a block. The result never decreases while the ingester runs.
     ///
-    /// - Parameter departure: The last time at which an ingester may have left the ring, in milliseconds. Samples
-    ///   received before it may have gone to such an ingester, which has flushed them. So the result is later than
-    ///   every timestamp that these samples can have.
+    /// - Parameter departure: The last time at which an ingester may have left the ring, in milliseconds. Samples that
+    ///   arrived before that time may have been written to the departed ingester, and are then in its flushed blocks.
+    ///   So the result is later than every timestamp that these samples can have.
     func wholeSince(_ tenant: TenantID, departure: Int64) async throws -> Int64
 
     /// Like ``wholeSince(_:departure:)``, for a querier that cannot read the ring.
@@ -98,7 +99,7 @@ public protocol IngesterClient: Sendable {
 
     /// The timestamp of the newest sample that a client has sent for a tenant, capped at the time of its arrival.
     ///
-    /// - Returns: Milliseconds since the Unix epoch; nil if none has come since the ingester started.
+    /// - Returns: Milliseconds since the Unix epoch; nil if no sample has arrived since the ingester started.
     func newestSent(by tenant: TenantID) async throws -> Int64?
 
     /// Returns the stamp of the ingester's write-ahead log, a number that increases as the log grows.
@@ -107,7 +108,9 @@ public protocol IngesterClient: Sendable {
     /// on an old copy of its disk.
     func logStamp(lastSeen: Int64) async throws -> Int64
 
-    /// Tells this ingester that writes have not reached `instance`, so some of its own samples may lack a replica.
+    /// Tells this ingester that another ingester, `instance`, has missed writes.
+    ///
+    /// Some of this ingester's samples may therefore lack a replica.
     func noteMissedWrites(of instance: String) async throws
 
     /// Stores one line of sender information per series, and returns the lines that were stored before for the same
@@ -124,9 +127,9 @@ public protocol IngesterClient: Sendable {
 
     /// The changes to a tenant's samples in memory, ordered so that the latest change comes last.
     ///
-    /// The first entry stands for the start of the ingester, which counts as a change to the samples of all times. The
-    /// latest change is always included, even if it lies outside `range`. Each change is recorded before its samples
-    /// can be read.
+    /// The first entry represents the ingester's startup, which counts as a change to every time range. The latest
+    /// change is always included, even if it lies outside `range`. Each change is recorded before its samples can be
+    /// read.
     ///
     /// - Parameter range: The time range of interest; changes to samples outside of it may be omitted.
     /// - Returns: An empty array if the ingester does not record changes.
@@ -191,12 +194,12 @@ extension IngesterClient {
         []
     }
 
-    /// By default the call is refused: an empty list would say that there are no tenants.
+    /// By default the call is refused: an empty list would wrongly mean that there are no tenants.
     public func statistics(of tenant: TenantID?) async throws -> [TenantStatistics] {
         throw IngesterError.invalidRequest("it has no statistics")
     }
 
-    /// By default the call is refused: nil would say that the tenant sends nothing.
+    /// By default the call is refused: nil would wrongly mean that the tenant sends nothing.
     public func newestSent(by tenant: TenantID) async throws -> Int64? {
         throw IngesterError.invalidRequest("it does not know the newest sample of a tenant")
     }
@@ -217,7 +220,7 @@ extension IngesterClient {
         throw IngesterError.invalidRequest("it keeps no heartbeats")
     }
 
-    /// By default the call is refused: a deletion would miss the samples that are in memory.
+    /// By default the call is refused, because doing nothing would let a deletion miss the samples that are in memory.
     public func storeSamples(of tenant: TenantID) async throws {
         throw IngesterError.invalidRequest("it cannot flush the samples of a tenant")
     }

@@ -10,15 +10,15 @@ public protocol IngesterDirectory: Sendable {
 
     /// Reads the ring again if it was last read so long ago that other ingesters may have joined.
     ///
-    /// Call it before asking ingesters and store, or an answer may lack samples of ingesters that have joined.
+    /// Call it before querying the ingesters and the store. Otherwise the result may lack the samples of new ingesters.
     ///
     /// - Throws: ``StoreError``.
     func refresh() async throws
 
     /// Reads the ring again, even if it was read just now.
     ///
-    /// Call it if an ingester does not answer: one that joined a moment ago may be the only other replica of its
-    /// samples.
+    /// Call it if an ingester does not respond, because the only other copy of its samples may be on an ingester that
+    /// has just joined.
     ///
     /// - Throws: ``StoreError``.
     func refreshNow() async throws
@@ -92,7 +92,7 @@ public struct ReadSet: Sendable {
 
     /// The state before the ring was read for the first time: no ingester is known.
     ///
-    /// No answer is complete then, and nobody can tell whether all ingesters have flushed.
+    /// In this state no query result is complete, and the process cannot tell whether all ingesters have flushed.
     public static let unread = ReadSet(
         members: [],
         missing: [Missing(instance: "all, since the ring was not read yet", domain: 0)],

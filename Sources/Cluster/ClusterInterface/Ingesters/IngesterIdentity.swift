@@ -20,7 +20,7 @@ public struct IngesterIdentity: Sendable, Hashable {
         self.init(cluster: member.cluster, instance: member.instance, logID: member.logID)
     }
 
-    /// Why the ingester with this identity must refuse a call addressed to `called`; nil if it may answer.
+    /// Returns the reason why this ingester must refuse a call that is addressed to `called`; nil if it may answer.
     ///
     /// An ingester that has not registered yet does not know its cluster. It still answers reads that carry its log ID,
     /// so that it can restart while the database is unavailable.

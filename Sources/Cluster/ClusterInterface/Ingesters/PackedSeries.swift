@@ -3,8 +3,9 @@ public import MetricsModel
 
 /// Series of one tenant in one array of bytes, in the order of their fingerprints.
 ///
-/// Ingesters send series to queriers in this form, and queries keep them in it: thousands of series take three allocations.
-/// A series with many chunks may be several items in a row.
+/// Ingesters send series to queriers in this form, and queries keep this form because it needs only three allocations
+/// for thousands of series. The array consists of *items*. A series is usually one item, but a series with many chunks
+/// may be split into consecutive items.
 ///
 /// ``SeriesPage`` describes the bytes.
 public struct PackedSeries: Sendable, Equatable {
@@ -33,7 +34,7 @@ public struct PackedSeries: Sendable, Equatable {
 
     /// The size in bytes at which a piece of a response is passed on.
     public static let pieceSize = 512 << 10
-    /// The size of the smallest item, bytes.
+    /// The minimum size of an item, in bytes.
     public static let leastItemSize = SeriesPage.leastItemSize
     /// The size in bytes of a chunk header: first and last timestamp, sample count and byte count.
     public static let chunkHeaderSize = SeriesPage.chunkHeaderSize
@@ -75,7 +76,7 @@ public struct PackedSeries: Sendable, Equatable {
 
     public var isEmpty: Bool { ends.isEmpty }
 
-    /// Approximate size in memory, bytes.
+    /// The approximate size in memory, in bytes.
     public var size: Int { bytes.count + ends.count * 20 }
 
     /// The position of an item in ``bytes``.

@@ -10,7 +10,7 @@ extension ReplicaError {
     public var isTooLarge: Bool { false }
 }
 
-/// The kinds of failed writes to one ingester; raw values are labels of metrics.
+/// The kinds of failed writes to one ingester; the raw values are used as label values of metrics.
 public enum ReplicaFailure: String, Sendable, CaseIterable {
     /// There is no connection, or it broke.
     case unreachable
@@ -28,8 +28,9 @@ public enum ReplicaFailure: String, Sendable, CaseIterable {
 }
 
 extension IngesterError: ReplicaError {
-    /// The phrase in an error message by which an ingester of any version reports that the writing tenant has used up
-    /// its share of memory, while the ingester as a whole has not.
+    /// The phrase in an error message that shows that the writing tenant has used up its share of memory.
+    ///
+    /// The ingester as a whole is not out of memory in this case. Ingesters of all versions use the same phrase.
     package static let shareOfMemory = "its share of ingester.maxMemory"
 
     public var failure: ReplicaFailure {

@@ -67,7 +67,7 @@ public enum ReplicaPiece: Sendable, Equatable {
     /// The number of candidate series examined so far, and their total.
     case progress(Int, of: Int)
 
-    /// Approximate size in memory, bytes.
+    /// The approximate size in memory, in bytes.
     public var size: Int {
         switch self {
         case .series(let digests, let series): 24 * digests.checksums.count + series.size

@@ -35,7 +35,8 @@ public protocol SampleLog: Sendable {
 
     /// Starts a new segment.
     ///
-    /// - Returns: A ticket to wait for until the segment before is on stable storage, in every sync mode.
+    /// - Returns: A ticket. In every sync mode, waiting for this ticket returns only when the previous segment is on
+    ///   stable storage.
     @discardableResult
     func rotate() -> LogTicket
 
@@ -66,7 +67,7 @@ public protocol SampleLog: Sendable {
 
     /// Begins to write a checkpoint: the state that results from all records before a position.
     ///
-    /// Replaying it is quicker than replaying these records. The log keeps them nevertheless.
+    /// Replaying the checkpoint is quicker than replaying those records, but the log still keeps the records.
     ///
     /// - Returns: nil if this log keeps no checkpoints.
     func beginCheckpoint(from start: LogPosition) throws -> (any CheckpointWriter)?
@@ -89,8 +90,10 @@ extension SampleLog {
 
     public func beginCheckpoint(from start: LogPosition) throws -> (any CheckpointWriter)? { nil }
 
-    /// Does nothing by default, because a replay gets the same information from the log's records unless they are
-    /// damaged.
+    /// Does nothing by default.
+    ///
+    /// A saved trim matters only if the log's records are damaged, because a replay otherwise learns from the records
+    /// which samples were flushed.
     public func trim(_ tenant: TenantID, to trim: TenantTrim) throws {}
 
     public var earlierTrims: [TenantID: TenantTrim] { [:] }

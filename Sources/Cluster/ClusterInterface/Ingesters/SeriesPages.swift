@@ -1,7 +1,7 @@
 internal import ChunkCoding
 public import MetricsModel
 
-/// The series that an ingester, or several together, have for a query.
+/// The series that one or more ingesters return for a query.
 public struct SeriesPages: Sendable {
     /// The pages; the items of each are sorted by fingerprint, and were either validated or packed in this process.
     public private(set) var pages: [PackedSeries] = []

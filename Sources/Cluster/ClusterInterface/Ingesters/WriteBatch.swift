@@ -2,12 +2,13 @@ public import MetricsModel
 
 /// Samples of one tenant for one ingester, in columns.
 ///
-/// Row i is one series: `fingerprints[i]`, its key `keys[keyEnds[i - 1]..<keyEnds[i]]` and its samples
-/// `sampleEnds[i - 1]..<sampleEnds[i]` of `timestamps` and `values`, by ascending time. The key is empty if this sender has
-/// sent it to this ingester before.
+/// Row `i` is one series, with the fingerprint `fingerprints[i]` and the key `keys[keyEnds[i - 1]..<keyEnds[i]]`. Its
+/// samples are at the indices `sampleEnds[i - 1]..<sampleEnds[i]` of `timestamps` and `values`, oldest first. The key
+/// is empty if this sender has sent it to this ingester before.
 ///
-/// `histogramEnds` and `exemplarEnds` assign histograms and exemplars to rows in the same way. Metadata belongs to no row.
-/// Refusals number everything in one sequence: floats, then histograms, exemplars and metadata.
+/// `histogramEnds` and `exemplarEnds` assign histograms and exemplars to rows in the same way. Metadata belongs to no
+/// row. A ``Refusal`` identifies an entry by its number. For this, all entries of the batch are numbered in one
+/// sequence: first the floats, then the histograms, exemplars and metadata.
 public struct WriteBatch: Sendable, Equatable {
     public var tenant: TenantID
     public var fingerprints: [Fingerprint] = []
@@ -16,7 +17,7 @@ public struct WriteBatch: Sendable, Equatable {
     public var sampleEnds: [UInt32] = []
     public var timestamps: [Int64] = []
     public var values: [Double] = []
-    /// The start timestamp of each float, ms; 0 is unknown.
+    /// The start timestamp of each float sample in milliseconds, or 0 if it is unknown.
     ///
     /// Empty if no float has one.
     public var startTimestamps: [Int64] = []

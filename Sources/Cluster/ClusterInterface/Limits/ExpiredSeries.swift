@@ -1,7 +1,7 @@
 package import BlockFormat
 package import MetricsModel
 
-/// The series that a retention policy no longer keeps at some time.
+/// The series whose samples up to a given time have expired under a retention policy.
 package struct ExpiredSeries: Sendable {
     private let rules: ArraySlice<RetentionRule>
     /// For each rule, whether its series are expired; the extra last entry is for series that match no rule.
@@ -21,9 +21,9 @@ package struct ExpiredSeries: Sendable {
         isExpired[rules.firstIndex { $0.matchers.allMatch(labels) } ?? rules.count]
     }
 
-    /// A hash that identifies the set of expired series, independent of the periods; 0 if the set is empty.
+    /// A hash that identifies the set of expired series, independent of the retention periods; 0 if the set is empty.
     ///
-    /// The catalog stores it, so changing the hash makes compaction read all old blocks again.
+    /// The catalog stores the hash, so changing how it is computed makes compaction read all old blocks again.
     package var digest: Int64 {
         guard !isEmpty else { return 0 }
         let lines = zip(isExpired, rules.map(\.selector) + [""]).map { "\($0) \($1)\n" }

@@ -2,8 +2,8 @@ public import MetricsModel
 
 /// The declaration of one limit of ``TenantLimits``: its names, the values that it takes, and who uses it.
 ///
-/// The configuration, overrides files, the overrides API, messages about refused samples and the documents
-/// read it from here.
+/// This declaration is the single source for the configuration, overrides files, the overrides API, messages about
+/// refused samples, and the documentation.
 public struct LimitDefinition: Sendable {
     /// A role that needs the value of a limit, to apply it or to name it in messages.
     public enum Role: String, Sendable, CaseIterable {

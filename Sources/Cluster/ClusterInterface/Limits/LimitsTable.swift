@@ -1,7 +1,7 @@
 public import MetricsModel
 internal import Synchronization
 
-/// The limits of all tenants that are in force now; roles read them once for each request.
+/// The current limits of all tenants; each role reads them once per request.
 ///
 /// A change replaces all limits at once. A running request keeps the limits that it has read, so no request sees a
 /// mixture.
@@ -35,7 +35,7 @@ public final class LimitsTable: Sendable {
         snapshot.withLock { $0.overrides[tenant] ?? $0.defaults }
     }
 
-    /// The limits of tenants without limits of their own.
+    /// The limits for tenants that have no overrides of their own.
     public var defaults: TenantLimits { snapshot.withLock { $0.defaults } }
 
     package var overrides: [TenantID: TenantLimits] { snapshot.withLock { $0.overrides } }

@@ -61,7 +61,8 @@ package struct RetentionHistory: Sendable {
             .map { Entry(text: $0.text, replacedAt: $0.replacedAt ?? now) }
             .filter { $0.replacedAt ?? now > now - policy.changeDelay }
         if earlier.count >= Self.maximumCount {
-            // Collapse a long history into one keep-forever entry, which retains at least as much as all of its policies.
+            // Collapse a long history into one keep-forever entry. This is safe, because the entry retains at least as
+            // much as the policies that it replaces.
             earlier = [Entry(text: forever, replacedAt: earlier.compactMap(\.replacedAt).max())]
         }
         let isUnlimited = earlier.isEmpty && current.text == forever

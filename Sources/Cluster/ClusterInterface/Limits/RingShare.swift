@@ -1,8 +1,8 @@
 internal import HashRing
 
-/// The share of a tenant's series that one ingester has, as far as it knows the ring.
+/// The share of a tenant's series that one ingester holds, according to that ingester's view of the ring.
 ///
-/// It assumes that series are spread evenly, and that each has as many copies as the replication factor says.
+/// The calculation assumes that series are spread evenly, and that each series has `replicationFactor` copies.
 public struct RingShare: Sendable, Equatable {
     /// The number of ingesters that accept writes, including this one.
     public var ingesterCount: Int

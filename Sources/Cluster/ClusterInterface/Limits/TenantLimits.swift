@@ -1,6 +1,6 @@
 public import MetricsModel
 
-/// The limits of one tenant, for all paths that its data takes.
+/// All limits of one tenant, such as those on writes, queries, rules and retention.
 ///
 /// To add a limit, write a property with its default here, and an entry in one of the lists that make up
 /// ``definitions``. Then apply it where it belongs.
@@ -73,7 +73,7 @@ public struct TenantLimits: Sendable, Equatable {
     public var ingestionRate = 0
     /// The number of samples accepted in one burst; 0 means twice ``ingestionRate``.
     public var ingestionBurstSize = 0
-    /// Whether all distributors share the rate; otherwise each accepts the whole of it.
+    /// Whether ``ingestionRate`` is divided among all distributors; otherwise each distributor accepts the full rate.
     public var sharesIngestionRate = true
     /// Whether all writes are refused.
     public var blockWrites = false
@@ -97,7 +97,7 @@ public struct TenantLimits: Sendable, Equatable {
     public var acceptHASamples = false
     /// The label that names the cluster of an HA replica.
     public var haClusterLabel = "cluster"
-    /// The label that names the HA replica; it is removed.
+    /// The label that names the HA replica; this label is removed before the series are stored.
     public var haReplicaLabel = "__replica__"
     /// The maximum number of HA clusters; 0 is no limit.
     public var haMaxClusters = 0

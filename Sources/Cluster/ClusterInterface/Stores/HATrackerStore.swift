@@ -2,7 +2,7 @@ public import MetricsModel
 
 /// The elected HA replicas, on which all distributors agree: one row for each cluster of a tenant.
 ///
-/// Ages are by the store's clock, so the distributors' clocks may differ. Every call throws
+/// Ages are measured by the store's clock, so the distributors' clocks need not agree. Every call throws
 /// ``StoreError``.
 public protocol HATrackerStore: Sendable {
     /// The rows of all tenants, sorted by tenant and cluster.
@@ -76,7 +76,7 @@ public struct HAElectionChange: Sendable, Equatable {
     /// The version of the row that the change is based on; nil if there was no row.
     public var expectedVersion: Int64?
 
-    /// Largest size of a cluster's or replica's name, bytes; PostgreSQL indexes cannot hold much longer keys.
+    /// The maximum size of a cluster's or replica's name, in bytes; PostgreSQL indexes cannot hold much longer keys.
     public static let maximumNameSize = 1024
 
     public init(

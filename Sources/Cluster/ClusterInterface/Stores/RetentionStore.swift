@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Store operations for the retention, the past removals and the storage usage of tenants.
+/// The store's records of each tenant's retention policies, of the data removed so far, and of storage usage.
 ///
 /// Every call throws ``StoreError``.
 package protocol RetentionStore: Sendable {
@@ -35,7 +35,8 @@ package protocol RetentionStore: Sendable {
     /// The tenant's live blocks whose last sample is in a range, oldest first.
     ///
     /// - Parameters:
-    ///   - digests: The marks of the blocks to omit; see ``mark(_:of:with:)``. The list must not be empty.
+    ///   - digests: Blocks that are marked with one of these digests are omitted; see ``mark(_:of:with:)``. The list
+    ///     must not be empty.
     ///   - limit: Largest number of rows in the result.
     func blocks(
         of tenant: TenantID,
@@ -44,9 +45,9 @@ package protocol RetentionStore: Sendable {
         limit: Int
     ) async throws -> [BlockRecord]
 
-    /// Marks blocks as containing none of the expired series that a digest identifies; see ``ExpiredSeries/digest``.
+    /// Marks blocks with the digest of a set of expired series, to record that they contain none of these series.
     ///
-    /// It needs no lease: blocks never change, so the mark stays true.
+    /// See ``ExpiredSeries/digest``. The call needs no lease, because blocks never change and so the mark stays true.
     func mark(_ blocks: [BlockID], of tenant: TenantID, with digest: Int64) async throws
 
     /// The digests that ``mark(_:of:with:)`` has stored for the tenant's live blocks that overlap a range.

@@ -1,6 +1,6 @@
 public import HashRing
 
-/// The members of the ring: one row for each instance, with heartbeats by the store's clock.
+/// The members of the ring: one row for each instance, whose heartbeats are timed by the store's clock.
 ///
 /// Every call throws ``StoreError``.
 public protocol RingStore: Sendable {
@@ -23,8 +23,8 @@ public protocol RingStore: Sendable {
 
     /// Removes the member's row if it still has the same epoch.
     ///
-    /// The store also records up to which number no deletion is pending, so that the instance can learn which deletions
-    /// it has missed if it returns.
+    /// The store also records the number of the last deletion request before the oldest pending one, or of the newest
+    /// request if none is pending. If the instance returns, this number tells it which deletions it has missed.
     func unregister(_ member: RingMember) async throws
 
     /// The rows of all members, sorted by instance name.

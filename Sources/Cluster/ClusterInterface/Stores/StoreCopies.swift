@@ -10,8 +10,10 @@ package protocol StoreCopies: Sendable {
 /// The parts of the store of which a process keeps copies.
 package enum StoreCopyName: String, CaseIterable, Sendable {
     case ring, limits, tokens, elections, deletions, rules
-    /// The ``IngesterClient/logStamp(lastSeen:)`` of each ingester, saved locally while the store is unavailable and
-    /// heartbeats cannot write the stamps to the ring.
+    /// The log stamp of each ingester; see ``IngesterClient/logStamp(lastSeen:)``.
+    ///
+    /// The stamps are saved locally while the store is unavailable, because heartbeats then cannot write them to the
+    /// ring.
     case stamps
     /// The ingester registrations that the process has seen, kept to detect whether the store loses any of them.
     case registrations

@@ -7,7 +7,7 @@ extension StoreError {
         .unavailable(refusalPrefix + cause)
     }
 
-    /// Why a store that answers cannot be used now; nil for all other errors.
+    /// The cause of an error that was created with ``refused(_:)``; nil for all other errors.
     public var refusal: String? {
         guard case .unavailable(let cause) = self, cause.hasPrefix(Self.refusalPrefix) else {
             return nil
