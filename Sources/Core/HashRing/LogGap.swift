@@ -1,7 +1,7 @@
-/// The period in which an ingester accepted samples that its log no longer has, because its disk is new, damaged or an
-/// older copy.
+/// The period for which an ingester's log has lost accepted samples.
 ///
-/// Times are ages in milliseconds, as all times in the ring.
+/// A gap arises if the ingester's disk is new, damaged or an older copy. Like all times in the ring, its times are ages
+/// in milliseconds.
 public struct LogGap: Sendable, Equatable {
     /// The age of the gap's start; everything that the ingester accepted earlier is in blocks.
     public var startAge: Int64

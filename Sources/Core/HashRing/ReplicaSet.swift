@@ -43,7 +43,7 @@ extension ReplicaSet: RandomAccessCollection {
     public var endIndex: Int { count }
 }
 
-/// How many answers a write or a read needs.
+/// The number of replicas that have to respond to a write or a read.
 public struct Quorum: Sendable, Equatable {
     public let replicationFactor: Int
 

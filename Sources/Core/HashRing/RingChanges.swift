@@ -1,8 +1,8 @@
 /// An incremental update for a process that has read the ring before; its size does not grow with the ring.
 ///
 /// Heartbeats update every row constantly, so rows are selected by content, not by modification time. A member is
-/// *steady* if it is active, has a recent heartbeat and no gap, has reported what it has stored, and has not
-/// recently joined or returned. Only members that are not steady are read.
+/// *steady* if it is active, has a recent heartbeat and no gap, has reported the age of its oldest unflushed write, and
+/// has not recently joined or returned. Only members that are not steady are read.
 public struct RingChanges: Sendable, Equatable {
     /// Selects the members to read; times are milliseconds.
     public struct Request: Sendable, Equatable {
@@ -32,8 +32,8 @@ public struct RingChanges: Sendable, Equatable {
         public var count = 0
         /// The sum of the epochs of the members that are not read, which changes if any of them restarts.
         public var epochSum: Int64 = 0
-        /// The greatest heartbeat age among the members that are not read, in milliseconds; ``unstoredAge`` is the
-        /// greatest unstored age among them.
+        /// The greatest heartbeat age among the members that are not read, in milliseconds; ``unstoredAge`` is their
+        /// greatest ``RingMember/unstoredAge``.
         public var heartbeatAge: Int64 = 0
         public var unstoredAge: Int64 = 0
 
@@ -66,8 +66,9 @@ public struct RingChanges: Sendable, Equatable {
 
     /// Applies the update and returns all members, sorted by instance; nil if the ring has to be read as a whole.
     ///
-    /// For members that were not read, the heartbeat and unstored ages are upper bounds. The greatest age of each kind
-    /// is exact, and the greatest ages are what decides when a dead member is removed or a gap is closed.
+    /// For members that were not read, ``RingMember/heartbeatAge`` and ``RingMember/unstoredAge`` are upper bounds.
+    /// That is sufficient, because only the maximum of each age decides when a dead member is removed or a gap is
+    /// closed, and both maxima are exact.
     ///
     /// - Parameter elapsed: An upper bound on the time since `known` was read, in milliseconds.
     public func apply(to known: [RingMember], _ request: Request, elapsed: Int64) -> [RingMember]? {

@@ -1,8 +1,8 @@
 /// A process's record of the ring's past: which members may hold a tenant's samples that are in no block yet.
 ///
-/// Each member reports the age of its oldest unflushed sample. Those samples can only belong to tenants whose shards
-/// have included the member since then. This process knows these shards if it has watched the ring for long enough. All
-/// times are milliseconds of a monotonic clock.
+/// Each member reports the age of its oldest unflushed sample. The member's unflushed samples can only belong to
+/// tenants whose shards have included it since it accepted that sample. This process knows those past shards if it has
+/// watched the ring for long enough. All times are milliseconds of a monotonic clock.
 public struct RingHistory: Sendable {
     private struct Sighting {
         /// The time since which the member has been eligible for shards without a break; nil if it is not eligible.
@@ -49,7 +49,7 @@ public struct RingHistory: Sendable {
 
     /// How far back a query has to look for former members of shards.
     public struct LookBack: Sendable, Equatable {
-        /// For each member, whether it may hold samples of any tenant, because it has unstored samples from before
+        /// For each member, whether it may hold samples of any tenant, because it has unflushed samples from before
         /// this process watched the ring.
         public var isUnknown: [Bool]
         /// For each member, whether it was eligible for shards the whole time since ``since``.
@@ -87,7 +87,8 @@ public struct RingHistory: Sendable {
     package enum Margin: Int64 {
         /// The margin at which the member refuses stray writes that it has not announced to queriers.
         ///
-        /// It is the shorter margin, so continuous writes are announced before it is reached, and are never refused.
+        /// This margin is shorter than ``long``, so it is reached later. A continuous stream of stray writes has been
+        /// announced by then, and is therefore never refused.
         case short = 1
         /// The margin at which the member announces stray writes to queriers.
         case long = 2

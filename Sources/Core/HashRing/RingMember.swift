@@ -41,11 +41,11 @@ public struct RingMember: Sendable, Equatable {
     public var heartbeatAge: Int64
     /// The age in milliseconds, when the row was read, of the oldest write that may be unflushed; nil if unknown.
     public var unstoredAge: Int64?
-    /// The deletion number up to which no deletion was pending when the member left the ring; the member has missed all
-    /// deletions with higher numbers.
+    /// The sequence number up to which all deletion requests had been flushed when the member left the ring.
     ///
-    /// The value is nil if the member has missed no deletion. The store reports it at registration, and the member
-    /// repeats it in heartbeats until it has flushed the samples that it held when it returned.
+    /// The member has missed all deletions with higher numbers; the value is nil if it has missed none. The store
+    /// reports the value at registration. The member then repeats it in heartbeats until it has flushed the samples
+    /// that it held when it returned.
     public var deletionsSeen: Int64?
     /// The random name of the cluster, which the store fills in.
     public var cluster = ""
@@ -65,7 +65,8 @@ public struct RingMember: Sendable, Equatable {
     package var placedAge: Int64?
     /// The milliseconds since the member's zone joined the ring, or got a member from another zone; nil if not known.
     package var zoneAge: Int64?
-    /// An upper bound to use while ``unstoredAge`` is nil, derived from an earlier heartbeat or from the registration.
+    /// An upper bound on ``unstoredAge`` for use while that property is nil, derived from an earlier heartbeat or from
+    /// the registration.
     package var formerUnstoredAge: Int64?
     /// The member's shared settings; nil if an earlier version registered it.
     package var settings: SharedSettings?

@@ -1,9 +1,9 @@
 /// The life of one ingester on the ring: it registers, replays its log, serves, flushes and leaves.
 ///
 /// The caller feeds it events and carries out its effects. Replay and registration run side by side. So an ingester
-/// answers reads after its replay even while the store is unavailable. It accepts writes once it is registered, or, if
-/// the store is unavailable, when the last known ring still has the row of its previous run.
-/// Invariant: there are no effects after ``Phase/stopped``.
+/// answers reads after its replay even while the store is unavailable. It accepts writes once it is registered. If the
+/// store is unavailable, it also accepts writes without registering, provided that the last known ring still has the
+/// row of its previous run. Invariant: there are no effects after ``Phase/stopped``.
 public struct RingMembership: Sendable {
     /// The intervals at which the ingester calls the store, and the waits when it joins or leaves.
     public struct Timing: Sendable, Equatable {
@@ -48,7 +48,7 @@ public struct RingMembership: Sendable {
         case storeFailed
         /// Another process has registered under this name.
         case fenced
-        /// The store lacks this registration: the row was removed as dead, or the store went back to an earlier row.
+        /// The store no longer has this registration, because the row was removed as dead or the store was rolled back.
         case forgotten
         /// Time has passed.
         ///
@@ -207,8 +207,9 @@ public struct RingMembership: Sendable {
 
     /// Registers again with the same tokens.
     ///
-    /// A leaving ingester registers too, because it must replace the row of an earlier process before it can remove it.
-    /// The registration waits for all pending calls, so that their answers are not mistaken for its own.
+    /// A leaving ingester registers too, because the row may belong to an earlier process, and an ingester can remove
+    /// only its own row. The registration waits for all pending calls, so that their answers are not mistaken for its
+    /// own.
     private mutating func forgotten() -> [Effect] {
         guard pendingCallCount == 0 else { return [] }
         nextCall = nil

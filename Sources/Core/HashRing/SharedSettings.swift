@@ -1,7 +1,7 @@
 /// The settings of an ingester on which other processes depend, as stored in its row.
 ///
-/// A row exists as long as its ingester may have unflushed samples, and the replication factor of these samples matters
-/// only that long. An empty ring therefore allows any settings.
+/// An empty ring allows any settings. The old replication factor matters only while samples are unflushed, and an
+/// ingester keeps its row as long as it may have unflushed samples.
 package struct SharedSettings: Sendable, Equatable, Codable {
     /// The error for a setting of this process that conflicts with the settings of the ring's members.
     package struct Conflict: Error, Equatable, CustomStringConvertible {

@@ -1,9 +1,9 @@
 /// Picks the ingesters that hold one tenant's series (shuffle sharding), so that two tenants share few ingesters.
 ///
-/// In each zone the members are sorted by a hash of the tenant's name and their own (rendezvous hashing; Thaler and
-/// Ravishankar, 1998), and the same number is taken from each zone. So every process picks the same members, and a
-/// larger shard contains every smaller one. If a member joins or leaves, at most one member of its zone changes in a
-/// shard.
+/// In each zone the members are sorted by a hash of the tenant name and the instance name (rendezvous hashing; Thaler
+/// and Ravishankar, 1998). The same number of members is then picked from each zone. So every process picks the same
+/// members, and a larger shard contains every smaller one. If a member joins or leaves, at most one member of its zone
+/// changes in a shard.
 public struct ShuffleShard: Sendable, Hashable {
     /// Number of members wanted; 0 means all.
     ///
@@ -30,8 +30,9 @@ public struct ShuffleShard: Sendable, Hashable {
 
     /// The members that may have received series of the tenant in the past; nil if all members may have.
     ///
-    /// - Parameter settled: For each member, whether it was eligible for shards the whole time. If it was not, the next
-    ///   member in the tenant's order is picked too, because that member received the series instead.
+    /// - Parameter settled: For each member, whether it was eligible for shards the whole time. For each picked member
+    ///   that was not, the next member in the tenant's order is picked too, because it may have received the series as
+    ///   a replacement.
     /// - Returns: Indexes in the ring's list of members, ascending.
     public func readers(
         of ring: HashRing,
@@ -42,7 +43,7 @@ public struct ShuffleShard: Sendable, Hashable {
         return pick(of: ring, replicationFactor, counting: counted)
     }
 
-    /// The number of members in a shard, if each of `zoneCount` zones has enough.
+    /// The number of members in a shard, if each of `zoneCount` zones has enough members.
     public static func count(size: Int, replicationFactor: Int, zoneCount: Int) -> Int {
         let quota = quota(size: size, replicationFactor: replicationFactor, zoneCount: zoneCount)
         return quota * zoneCount
@@ -69,7 +70,8 @@ public struct ShuffleShard: Sendable, Hashable {
         (max(size, replicationFactor) - 1) / zoneCount + 1
     }
 
-    /// Picks members of each zone in the tenant's order, until the zone's quota of `counted` members is reached.
+    /// Picks members of each zone in the tenant's order until the zone's quota is reached; only members marked in
+    /// `counted` count towards the quota.
     private func pick(
         of ring: HashRing,
         _ replicationFactor: Int,
@@ -128,9 +130,9 @@ public struct ShuffleShard: Sendable, Hashable {
 }
 
 extension RingMember {
-    /// Whether shards may contain the member, which means that it is expected to accept writes for a while.
+    /// Whether shards may contain the member, which is the case if the member is expected to accept writes for a while.
     ///
-    /// A restarted member is pending at first, and keeps its place.
+    /// A restarted member stays in its shards, although it is pending at first.
     var holdsPlaceInShards: Bool {
         !tokens.isEmpty && state != .leaving && state != .readOnly
     }

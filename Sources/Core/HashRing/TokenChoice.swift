@@ -1,7 +1,7 @@
 /// Chooses the tokens of a new member so that all members of a zone own nearly equal shares.
 ///
-/// With random tokens the shares differ by some 10 %, with these by a few per cent. Existing tokens do not move, so
-/// series move only to the new member.
+/// Random tokens would make the shares differ by about 10 %; the chosen tokens reduce that to a few per cent. Existing
+/// tokens do not move, so series move only to the new member.
 ///
 /// If there are as many zones as copies, each zone holds every series once, and its members divide the series among
 /// themselves.

@@ -1,23 +1,24 @@
-/// Decides whether missing answers are counted by zone or by member.
+/// Decides whether a read counts missing responses by zone or by member when it checks its quorum.
 ///
-/// Acknowledgements are counted by zone if the ring has at least as many zones as the replication factor, and otherwise
-/// by member. If they are counted by member, one zone may hold all copies of a sample. The same can happen when a
-/// member moves to another zone. So after a change of the zones, missing answers are counted by member until all
-/// samples from before the change are in blocks.
+/// Acknowledgements of writes are counted by zone if the ring has at least as many zones as the replication factor, and
+/// otherwise by member. If they are counted by member, one zone may hold all copies of a sample. The same can happen
+/// when a member moves to another zone. So after a change of the zones, missing responses are counted by member until
+/// all samples from before the change are in blocks.
 ///
 /// The first seconds of a cluster, in which its members join one by one, are ignored.
 public struct ZoneHistory: Sendable {
     /// The time of the last change of the ring's zones, in milliseconds; nil if the ring has too few zones.
     private var since: Int64?
     private var isFirst = true
-    /// Whether missing answers are counted by zone now.
+    /// Whether missing responses are counted by zone now.
     public private(set) var countsByZone = false
 
     /// How long other processes may still use an older snapshot of the ring, in milliseconds.
     static let margin: Int64 = 60_000
     /// For how many milliseconds a cluster counts as just started.
     static let beginning: Int64 = 30_000
-    /// How many milliseconds two reads of the ring may disagree about the time of the same change.
+    /// The maximum difference, in milliseconds, between the times that two reads of the ring may report for the same
+    /// change.
     private static let tolerance: Int64 = 10_000
 
     public init() {}
@@ -39,7 +40,8 @@ public struct ZoneHistory: Sendable {
         }
         let holders = members.filter(\.mayHoldSamples)
         let changeAge = holders.lazy.compactMap(\.zoneAge).min()
-        // Earlier versions and saved copies give no ages, so assume that such a ring always had its zones.
+        // Rows written by earlier versions, and saved copies of the ring, have no `zoneAge`. Assume that the zones of
+        // such a ring have never changed.
         if isFirst, changeAge == nil { (self.since, countsByZone) = (.min / 2, true) }
         var since = since ?? now - (isFirst ? changeAge ?? 0 : 0)
         if let changeAge, now - changeAge > since + Self.tolerance {

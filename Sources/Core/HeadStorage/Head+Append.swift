@@ -34,7 +34,7 @@ extension Head {
         return .stored
     }
 
-    /// Appends one sample to each series, stopping at the first unknown series or sample that is not in order.
+    /// Appends one sample to each series, and stops as soon as a series is unknown or a sample is not in order.
     ///
     /// - Parameter start: The index in `timestamps`, `values` and `series` at which to begin.
     /// - Returns: The index of the first sample that was not appended.
@@ -95,7 +95,8 @@ extension Head {
 
     /// A hash that all series of a scrape target share; arbitrary if the series has no `instance` label.
     ///
-    /// It depends only on the labels, so that all replicas cut identical chunks and queriers can compare their digests.
+    /// The hash staggers the times at which chunks are cut. It depends only on the labels, so that all replicas cut
+    /// identical chunks and queriers can compare the chunks' digests.
     private func place(ofInstance number: UInt32) -> UInt32 {
         let record = records[number]
         if let name = labelIndex.name("instance"),

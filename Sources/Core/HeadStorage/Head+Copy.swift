@@ -125,8 +125,10 @@ extension Head {
         let labelPositions: UnsafeRawBufferPointer
         /// How many of the series' closed chunks are copied.
         var chunkCount = 0
-        /// The samples outside closed chunks that are encoded for the copy: out-of-order samples, the series'
-        /// ``OtherSamples``, and the open float chunk if it has a start timestamp.
+        /// The samples that are in no closed chunk, encoded as chunks for the copy.
+        ///
+        /// These are the out-of-order samples, the series' ``OtherSamples``, and the open float chunk if it has a start
+        /// timestamp.
         var others: [EncodedChunk] = []
         /// The encoded newest sample if it is a histogram; otherwise empty.
         var newestHistogram: [UInt8] = []

@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// Finds the sample that a series already has at a timestamp.
 extension Head {
-    /// The number of chunks that a lookup must decode, or visit, before it builds a ``SampleLookup`` table for the
-    /// series' window.
+    /// The thresholds at which a lookup builds a ``SampleLookup`` table for the series' window: the number of chunks
+    /// that it has decoded, and the number that it has visited.
     private static let costlyLookup = (decodedCount: 3, passedCount: 256)
 
     /// The size in bytes of the lookup tables for out-of-order samples.

@@ -18,7 +18,7 @@ extension Head {
         records[series.number].pointee.newest
     }
 
-    /// Removes a series, unless it is unknown or has samples in memory.
+    /// Removes a series if it exists and has no samples in memory.
     package mutating func removeIfEmpty(_ fingerprint: Fingerprint) {
         if let number = find(fingerprint), isEmpty(number) { remove(number) }
     }

@@ -78,7 +78,9 @@ extension Head {
 }
 
 extension SampleColumns {
-    /// The timestamps at which these samples, which must be sorted, have the same value as `others`.
+    /// The timestamps at which these samples and `others` have the same value.
+    ///
+    /// These samples must be sorted.
     fileprivate func timestamps(sharedWith others: SampleColumns) -> Set<Int64> {
         let floats = zip(others.timestamps, others.values)
             .filter { value(at: $0)?.isFloat($1) == true }

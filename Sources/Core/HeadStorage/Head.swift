@@ -4,10 +4,11 @@ internal import Synchronization
 
 /// Holds the recent samples of one tenant in memory, and supports appending, selecting and cutting them for a flush.
 ///
-/// A series is a number that points into flat tables: a record with its open chunk, and chains of cells with
-/// its closed chunks, including those of pending cuts. Three kinds of samples are kept apart: out-of-order
-/// samples, floats whose start timestamps keep changing, and histograms. A series never has two samples with the same
-/// timestamp. The same calls in the same order always produce the same head.
+/// Each series is identified by a number, which is an index into flat tables. They hold a record with the series' open
+/// chunk, and chains of cells with its closed chunks, including those of pending cuts. Three kinds of samples are
+/// stored separately from the open chunk: out-of-order samples, floats whose start timestamps keep changing, and
+/// histograms. A series never has two samples with the same timestamp. The same calls in the same order always produce
+/// the same head.
 public struct Head: ~Copyable, Sendable {
     public let settings: HeadSettings
     var records = PagedTable<SeriesRecord>(pageShift: 9)
@@ -318,7 +319,7 @@ public struct Head: ~Copyable, Sendable {
         isSeries(number, fingerprint) && records[number].pointee.flags.contains(.live)
     }
 
-    /// Removes a series that has no samples from memory.
+    /// Removes an empty series from memory.
     mutating func remove(_ number: UInt32) {
         let record = records[number]
         if !seriesCounts.isEmpty {

@@ -13,12 +13,12 @@ public struct HeadSettings: Sendable, Equatable {
     /// Merging four chunks of 120 samples saves a sixth of their bytes, three headers and half of the time to
     /// read them, and costs 8 ns a sample.
     public var chunksPerMerge = 4
-    /// The number of different sample limits for a series' first chunk in a window, so that chunks close at different
-    /// times.
+    /// The number of different lengths that a series' first chunk in a window can have.
     ///
     /// The first chunk is shortened by `0..<firstChunkSpread` samples, depending on the `instance` label, but is never
-    /// empty. Most series begin at the same time, and would otherwise all close their chunks at once. The series of one
-    /// scrape target deliberately get the same limit, because chunks with the same timestamps are faster to read.
+    /// empty. Most series begin a window at the same time, so without this spread they would all close their chunks at
+    /// once. The series of one scrape target deliberately get the same limit, because chunks with the same timestamps
+    /// are faster to read.
     public var firstChunkSpread = 90
 
     public init() {}

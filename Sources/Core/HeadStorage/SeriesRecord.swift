@@ -183,7 +183,7 @@ extension UnsafeMutablePointer<SeriesRecord> {
     ) -> Result {
         let count = Int(pointee.sampleCount)
         let size = pointee.streamSize
-        // The buffer is allocated before the closures, because they cannot capture borrowed values.
+        // The stream is copied to a buffer before the closures below, because they cannot capture the borrowed `arena`.
         let bytes = UnsafeMutableRawPointer.allocate(byteCount: size + 8, alignment: 8)
         defer { bytes.deallocate() }
         copyStream(to: bytes, from: arena)

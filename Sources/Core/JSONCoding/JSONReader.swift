@@ -13,7 +13,9 @@ package struct JSONReader {
     private let isLenient: Bool
     private var offset = 0
 
-    /// The maximum nesting depth; JWTs of well-known issuers have at most 4 levels, and limits documents have 10.
+    /// The maximum nesting depth.
+    ///
+    /// JWTs from well-known issuers have at most 4 levels, and documents with tenant limits have 10.
     static let maximumDepth = 16
 
     /// Reads one value, which must span the whole input.

@@ -3,8 +3,9 @@ internal import MetricsModel
 
 /// Cuts, the head's part of a flush: samples before a time are frozen, stored in blocks, and then dropped from memory.
 ///
-/// A cut takes effect immediately, but visits the series incrementally, in slices. A series that is about to change is
-/// visited first. This keeps the head locked only briefly, with the same result as visiting all series at the start.
+/// A cut takes effect immediately, but visits the series incrementally, in slices. If a series is about to change
+/// before the cut has reached it, it is visited right then. This keeps the head locked only briefly, with the same
+/// result as visiting all series at the start.
 extension Head {
     /// Begins a cut of all samples before a time.
     ///

@@ -24,8 +24,8 @@ extension Head {
 
     /// Begins to remove idle series without samples from memory, without a cut.
     ///
-    /// - Parameter idle: The time in milliseconds before which a series' newest sample must lie for the series to be
-    ///   removed; see ``startFinishing(_:removingSeriesIdleSince:)``.
+    /// - Parameter idle: A series is removed if its newest sample was before this time (ms); see
+    ///   ``startFinishing(_:removingSeriesIdleSince:)``.
     public mutating func startRemovingSeries(idleSince idle: Int64) {
         while continueFinishing(limit: .max) {}
         let nothing = HeadCut(id: 0, mark: 0, before: .min, oldestSegment: nil)

@@ -1,11 +1,11 @@
 internal import CHashing
 internal import MetricsModel
 
-/// Finds the number of a series by its fingerprint: a hash table with open addressing and linear probing, eight
-/// slots in a cache line.
+/// A hash table that maps fingerprints to series numbers.
 ///
-/// A slot holds only 32 of the 128 bits. The caller compares the whole fingerprint with the series' record,
-/// which it reads anyway, and asks for the next number in the rare case that it differs.
+/// It uses open addressing with linear probing, and eight slots fit in a cache line. A slot holds only 32 of the
+/// fingerprint's 128 bits, so the caller compares the whole fingerprint with the one in the series' record, which it
+/// reads anyway. In the rare case of a mismatch, the caller asks for the next candidate.
 ///
 /// Sendable although it holds a pointer: only the index owns the slots, and it cannot be copied.
 struct FingerprintIndex: ~Copyable, @unchecked Sendable {

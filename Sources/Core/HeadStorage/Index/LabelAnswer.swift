@@ -13,7 +13,8 @@ public struct LabelAnswer: Sendable {
 }
 
 extension Head {
-    /// Returns the result of a finished search without matchers for caching; nil if other time ranges cannot reuse it.
+    /// Converts a finished search without matchers into a cacheable result; nil if the result cannot be reused for
+    /// other time ranges.
     ///
     /// - Parameter strings: The names or values that the search found.
     public func lasting(_ search: LabelSearch, _ strings: [String]) -> LabelAnswer? {

@@ -1,8 +1,8 @@
 internal import MetricsModel
 
 extension LabelIndex {
-    /// Finds the candidates for `matchers`: the ascending serials of the series that may match, and the tests that each
-    /// of these series still has to pass.
+    /// Returns the ascending serials of the series that may match `matchers` (the candidates), and the tests that each
+    /// candidate still has to pass.
     ///
     /// The most selective matcher determines the candidates. If it has a fixed list of values, their postings are read;
     /// otherwise each value of its label is tested once. The postings of other matchers are intersected with the
@@ -67,7 +67,7 @@ extension LabelIndex {
 
     /// Finds candidates by testing all values of one label.
     ///
-    /// Of the labels that the tests require to be present, it chooses the label with the fewest values.
+    /// It considers only labels that a matching series must have, and chooses the one with the fewest values.
     private func scan(_ tests: [PairTest]) -> (serials: [UInt32], tests: [PairTest]) {
         var best: (index: Int, name: UInt32, valueCount: Int)?
         for (index, test) in tests.enumerated() where !test.absentPasses {

@@ -19,8 +19,9 @@ public struct LabelSearch: Sendable {
     var next: Int?
     /// Indexes in ``isFound`` of the names or values that probing left undecided.
     var undecided: [Int] = []
-    /// The time range that spans one sample of each name or value found; nil if the time of any of these samples is
-    /// unknown.
+    /// The smallest range that contains all sample times recorded with ``note(sampleTime:)``.
+    ///
+    /// One sample is recorded for each name or value that is found. The range is nil if any of their times is unknown.
     var knownSampleTimes: ClosedRange<Int64>?
     var hasUnknownSampleTime = false
 
@@ -39,7 +40,8 @@ public struct LabelSearch: Sendable {
 
     /// The approximate number of series that are probed for one name or value before all series are searched.
     static let probeCount = 32
-    /// The minimum number of a label's values whose series are probed, if the label has that many values.
+    /// When a label name is probed, its series are picked from at least this many of its values, or from all values if
+    /// it has fewer.
     static let probedPairs = 8
     /// If a name or value has at most this many series, all of them are tried: searching all series would take
     /// longer.

@@ -3,7 +3,7 @@ struct LabelShapes {
     /// For each shape, the numbers of its label names, in the order in which they appear in a series key.
     private var shapes: [[UInt32]] = []
     private var numbers: [[UInt32]: UInt32] = [:]
-    /// The last shape that was looked up; the next series mostly has the same.
+    /// The last shape that was looked up, cached because the next series usually has the same shape.
     private var latest: UInt32 = 0
 
     /// Approximate number of bytes allocated.

@@ -3,8 +3,8 @@ internal import MetricsModel
 
 /// Interns label names and values, identifying each string by a number.
 ///
-/// Each string is stored once. The strings are in pages, because one growing array would double the memory of a
-/// tenant with long labels in a single write.
+/// Each string is stored once. The strings are in pages, because a single array would double in size when it grows. For
+/// a tenant with long labels, one write could then double the memory usage.
 ///
 /// It is `Sendable` because it cannot be copied, and only its mutating methods write to its pages.
 struct SymbolTable: ~Copyable, @unchecked Sendable {

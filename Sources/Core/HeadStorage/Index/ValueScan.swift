@@ -31,7 +31,10 @@ package struct ValueScan: Sendable {
 }
 
 extension Head {
-    /// Begins a scan that copies a label's values, including at least its values in all series that pass `matchers`.
+    /// Begins a scan that copies a label's values.
+    ///
+    /// The scan covers every value that the label has in series that match `matchers`, and may include other values
+    /// too.
     package func scanValues(of label: String, among matchers: [LabelMatcher]) -> ValueScan {
         guard let name = labelIndex.name(label) else {
             return ValueScan(generation: labelGeneration, name: 0, serials: nil, rest: 0..<0)

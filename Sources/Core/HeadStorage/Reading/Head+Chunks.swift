@@ -43,8 +43,7 @@ extension Head {
         chunks.insert(chunk, into: &record.pointee.chunks)
     }
 
-    /// Removes the series' newest closed chunks and merges them with `next`, if together they are `chunksPerMerge`
-    /// chunks.
+    /// Removes the series' newest `chunksPerMerge - 1` closed chunks and merges them with `next`.
     ///
     /// - Returns: The merged chunk; nil, with nothing changed, if there are too few chunks to merge.
     private mutating func merged(_ next: EncodedChunk, of number: UInt32) -> EncodedChunk? {

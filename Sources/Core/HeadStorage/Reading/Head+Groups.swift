@@ -1,15 +1,16 @@
 public import MetricsModel
 
-/// Counts series by some of their labels.
+/// Counts series, grouped by the values of some of their labels.
 ///
-/// Counting an instant vector needs only the newest value of each series, which is far cheaper than reading whole
-/// chunks and label sets.
+/// Counting an instant vector needs only the newest value of each series, and reading that value is far cheaper than
+/// reading whole chunks and label sets.
 extension Head {
     /// The numbers that the label index has assigned to these label names; nil for names that no series has.
     public func nameNumbers(_ names: [String]) -> [UInt32?] { names.map { labelIndex.name($0) } }
 
-    /// Continues a search, and counts by group the matching series whose newest sample in the search's range is not a
-    /// staleness marker.
+    /// Continues a search, and counts the matching series in each group.
+    ///
+    /// A series is not counted if its newest sample in the search's range is a staleness marker.
     ///
     /// - Parameters:
     ///   - limit: How many candidates to look at.

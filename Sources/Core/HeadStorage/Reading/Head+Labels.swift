@@ -125,7 +125,8 @@ extension Head {
         return nil
     }
 
-    /// Like ``probe(_:from:limit:)``, but for label names: one series with samples confirms all its label names.
+    /// Like ``probe(_:from:limit:)``, but for label names: when a series has samples, all its label names are marked as
+    /// found.
     private func probeNames(_ search: inout LabelSearch, from start: Int, limit: Int) -> Int? {
         let names = labelIndex.pairs.names
         search.isFound += repeatElement(false, count: max(0, names.count - search.isFound.count))

@@ -1,7 +1,7 @@
 public import ChunkCoding
 public import MetricsModel
 
-/// Reads series into a few large arrays, the ``SeriesPage`` values.
+/// Reads series into ``SeriesPage`` values, each of which is a large array that holds many series.
 ///
 /// With small arrays for each series, a query of thousands of series would spend a third of its time on allocating and
 /// freeing them.
@@ -42,7 +42,7 @@ extension Head {
         return pack(candidates, in: search.range, content, &room)
     }
 
-    /// Packs into pages those series with these fingerprints that may have samples in a range.
+    /// Looks up series by fingerprint, and packs those that may have samples in a range into pages.
     public func pack(
         _ fingerprints: ArraySlice<Fingerprint>,
         in range: TimeRange,

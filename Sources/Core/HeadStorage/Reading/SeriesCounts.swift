@@ -1,9 +1,9 @@
 public import MetricsModel
 
-/// Counts the series of a head with certain labels, for limits on new series.
+/// Counts a head's series per metric and per label set, to enforce the limits on new series.
 ///
-/// A count is made when it is first needed, and kept up to date when series are added or removed. A head
-/// without such limits counts nothing, and appending samples is not affected.
+/// Each count is computed when it is first needed, and kept up to date when series are added or removed. A head without
+/// such limits counts nothing, and appending samples is not affected.
 struct SeriesCounts {
     /// The number of series of each metric, keyed by the number that the label index has for its `__name__` label pair.
     private var metrics: [UInt32: Int] = [:]
@@ -20,8 +20,8 @@ struct SeriesCounts {
 
     mutating func startMetric(_ pair: UInt32, at count: Int) { metrics[pair] = count }
 
-    /// Forgets the counts by metric, because a rebuild of the label index gives new numbers to the label pairs that are
-    /// their keys.
+    /// Clears the counts per metric, because they are keyed by label pair number and a rebuild of the label index
+    /// renumbers the pairs.
     mutating func forgetMetrics() { metrics = [:] }
 
     func areCounted(_ wanted: [Labels]) -> Bool { sets == wanted }
@@ -151,7 +151,7 @@ extension LabelIndex {
         return counts
     }
 
-    /// Calls the body with each live series that has all given labels; there is at least one label.
+    /// Calls the body with each live series that has all the given labels; `labels` must not be empty.
     private func visitSeries(with labels: Labels, _ body: (UInt32) -> Void) {
         var wanted: [UInt32] = []
         for label in labels.pairs {

@@ -5,9 +5,9 @@ internal import Glibc
 ///
 /// The bytes of chunks and postings are stored in chains of cells.
 ///
-/// A cell has 60 bytes of payload and the number of the next cell. Chains need no header and no rounding by an
-/// allocator, and any free cell fits any chain. Cells lie in pages. New cells come from the lowest page with a
-/// free cell, so that later pages become empty and can be freed.
+/// A cell has 60 bytes of payload and the number of the next cell. Chains avoid the header and size rounding of a
+/// general-purpose allocator, and any free cell can be used in any chain. Cells lie in pages. New cells come from the
+/// lowest page with a free cell, so that later pages become empty and can be freed.
 ///
 /// Sendable although it holds pointers: only the arena owns its pages, and it cannot be copied, so exclusive
 /// access to the arena is exclusive access to the pages.
@@ -196,7 +196,8 @@ struct CellArena: ~Copyable, @unchecked Sendable {
             let count = min(Self.payloadSize - offset, target.count - position)
             let source = address(cell)
             if offset == 0, target.count - position >= Self.cellSize {
-                // This also copies the link, which the next cell overwrites; a fixed-size copy avoids a call to `memcpy`.
+                // A fixed-size copy avoids a call to `memcpy`. It also copies the cell's link, but the next cell's
+                // bytes overwrite that in the target.
                 let bytes = source.load(as: SIMD64<UInt8>.self)
                 (base + position).storeBytes(of: bytes, as: SIMD64<UInt8>.self)
             } else {

@@ -22,10 +22,10 @@ struct ClosedChunks: ~Copyable {
         var count: UInt32
         /// The ``HeadCut/mark`` of the cut that the chunk belongs to; 0 if none.
         var cut: UInt32
-        /// The longest span in ms of this chunk or any older one, where a span is the time from a chunk's first to its
-        /// last sample.
+        /// The longest time span, in ms, among this chunk and all older chunks of the series.
         ///
-        /// It saturates at `UInt32.max`, which is treated as unbounded.
+        /// A chunk's span is the time from its first to its last sample. The value saturates at `UInt32.max`, which is
+        /// treated as unbounded.
         var longestSpan: UInt32
 
         /// Whether this chunk or an older one may have a sample at this time or later.

@@ -29,7 +29,8 @@ public struct ExemplarRing: Sendable {
 
     /// The maximum number of exemplars that the ring keeps.
     public private(set) var limit: Int
-    /// The maximum of ``size``; beyond it, the oldest exemplars are replaced too.
+    /// The limit on ``size``; when it is exceeded, the oldest exemplars are dropped even if there are fewer than
+    /// ``limit``.
     package var maximumSize = Int.max
     /// The approximate number of bytes of the exemplars and of the labels of their series.
     package private(set) var size = 0
@@ -50,7 +51,7 @@ public struct ExemplarRing: Sendable {
 
     public var count: Int { Int(end - first) }
 
-    /// Changes the limit; the oldest exemplars above it are removed.
+    /// Changes the limit, and removes the oldest exemplars until the ring is within it.
     public mutating func setLimit(_ limit: Int) {
         guard limit != self.limit else { return }
         self.limit = limit
@@ -84,7 +85,8 @@ public struct ExemplarRing: Sendable {
         }
         if count >= limit { removeOldest() }
         if count == entries.count { resize(to: min(limit, max(16, 2 * entries.count))) }
-        // This must come after the oldest exemplar was removed: it may have been the last one of this series.
+        // Look up the series only after removing the oldest exemplar, because that removal also drops this series if it
+        // has no other exemplar.
         let number = number(of: fingerprint, labels)
         entries[slot(end)] = Entry(
             exemplar: exemplar,
@@ -101,9 +103,9 @@ public struct ExemplarRing: Sendable {
         return .stored
     }
 
-    /// How many exemplars of a series are searched for a duplicate.
+    /// The number of a series' newest exemplars that are searched for a duplicate.
     ///
-    /// An older duplicate is reported as out of order.
+    /// A duplicate of an exemplar older than these is reported as out of order.
     private static let maximumLookBack = 256
 
     /// Why an exemplar cannot be added to its series; nil if it can.

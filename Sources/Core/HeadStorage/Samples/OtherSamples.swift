@@ -19,8 +19,8 @@ struct OtherSamples {
 
     /// The maximum number of samples that are collected before they are closed into a chunk.
     ///
-    /// Histograms are not compressed before their chunk is closed, so chunks are kept short; more samples would
-    /// hardly improve the compression.
+    /// The limit is low because histograms stay uncompressed in memory until their chunk is closed. Longer chunks would
+    /// hardly compress better.
     static let samplesPerChunk = 40
 
     var isEmpty: Bool { columns.isEmpty }

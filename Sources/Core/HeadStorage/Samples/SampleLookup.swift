@@ -4,8 +4,8 @@ internal import MetricsModel
 
 /// A cache with which a head quickly checks whether it already has an out-of-order or repeated sample.
 ///
-/// Without it, each such sample decodes all chunks around its timestamp, and samples in random order take quadratic
-/// time. It never changes a result, and is emptied whenever samples leave memory.
+/// Without the cache, checking each such sample decodes all chunks around its timestamp, and samples in random order
+/// take quadratic time. The cache affects only speed, and is emptied whenever samples leave memory.
 struct SampleLookup {
     /// Identifies the lookup table for one series and one window.
     struct Key: Hashable {

@@ -1,7 +1,7 @@
-/// Reads fields from untrusted bytes and checks each against the end before reading it.
+/// Reads fields from untrusted bytes, with a bounds check before each read.
 ///
-/// It must not outlive the closure that provides the bytes. Each format uses it with its own errors, as in
-/// `ByteReader<ChunkError>`, and adds its own fields in an extension.
+/// The reader must not outlive the closure that provides the bytes. Each format supplies its own error type, as in
+/// `ByteReader<ChunkError>`, and adds methods for its own fields in an extension.
 @usableFromInline
 package struct ByteReader<Failure: ByteReadingError> {
     @usableFromInline let bytes: UnsafeRawBufferPointer

@@ -1,8 +1,8 @@
 /// A user-supplied string that is compared, hashed and ordered by its UTF-8 bytes.
 ///
-/// `String` treats "é" and "e" with a combining accent as equal. In Prometheus' data model they are different names, so
-/// every key of a dictionary, a set or a cache that holds a user-supplied string has this type. `ArchitectureTests`
-/// checks it.
+/// `String` treats a precomposed "é" as equal to an "e" followed by a combining accent, but in Prometheus' data model
+/// the two are different names. So dictionaries, sets and caches must use this type for keys that hold user-supplied
+/// strings. `ArchitectureTests` enforces this rule.
 public struct ByteString: Sendable, Hashable, Comparable {
     public let string: String
 

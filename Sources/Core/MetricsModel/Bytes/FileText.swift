@@ -1,5 +1,6 @@
-/// Reads the text of files as editors and shells save them: UTF-8 with or without a byte-order mark, and UTF-16, which
-/// Windows' Notepad and PowerShell write.
+/// Decodes text files in the encodings that editors and shells use.
+///
+/// These are UTF-8, with or without a byte-order mark, and UTF-16, which Notepad and PowerShell write on Windows.
 public enum FileText {
     private enum Encoding {
         case utf8

@@ -18,7 +18,7 @@ extension StoredBytesError: ByteReadingError {
 }
 
 extension ByteReader<StoredBytesError> {
-    /// Reads a size of at most `limit`, and returns that many bytes without copying them.
+    /// Reads a length prefix, which must not exceed `limit`, and returns that many bytes without copying them.
     mutating func sized(
         _ field: String,
         limit: Int

@@ -1,8 +1,8 @@
 extension String {
     /// The text as a JSON string, with quotes around it.
     ///
-    /// - Parameter isUnsafe: Which characters to escape besides quotes, backslashes and control characters
-    ///   below U+0020, which JSON requires.
+    /// - Parameter isUnsafe: Selects additional characters to escape. Quotes, backslashes and control characters below
+    ///   U+0020 are always escaped, as JSON requires.
     package func jsonQuoted(
         escaping isUnsafe: (Unicode.Scalar) -> Bool = { _ in false }
     ) -> String {

@@ -2,7 +2,9 @@
 package struct FirstLabels: Sendable {
     private let limit: Int
     private var candidates: [Labels] = []
-    /// The largest label set that was kept when the candidates were last trimmed; nil until a trim has left `limit`
+    /// The cutoff for new label sets: only those that sort before it are added.
+    ///
+    /// It is the largest set that was kept when the candidates were last trimmed, or nil until a trim has kept `limit`
     /// sets.
     private var last: Labels?
 
@@ -12,7 +14,7 @@ package struct FirstLabels: Sendable {
     /// The approximate size in bytes of the label sets that are currently stored.
     package private(set) var size = 0
 
-    /// Adds a label set; it may have been added before.
+    /// Adds a label set; adding the same set again is harmless.
     package mutating func add(_ labels: Labels) {
         guard last.map({ labels < $0 }) ?? true else { return }
         candidates.append(labels)

@@ -17,7 +17,7 @@ public struct LabelMatcher: Sendable, Hashable {
     private let expression: RegularExpression?
     private var shortcut: Shortcut?
 
-    /// A way for a matcher that ``isCostly`` to avoid running its regular expression.
+    /// Lets a costly matcher (see ``isCostly``) skip its regular expression.
     private indirect enum Shortcut {
         /// The hashes of the values that pass.
         case known(Set<Fingerprint>)
@@ -91,7 +91,7 @@ public struct LabelMatcher: Sendable, Hashable {
     /// quickly.
     ///
     /// From then on no value passes, and the caller must discard the values that it has selected; see
-    /// ``wasInterrupted``. Only a matcher that ``isCostly`` is changed; any other matcher is returned as it is.
+    /// ``wasInterrupted``. Only a costly matcher (see ``isCostly``) is changed; any other matcher is returned as it is.
     ///
     /// - Parameter isOver: Returns whether the query has to end. Once it has returned true, it must keep returning
     ///   true.

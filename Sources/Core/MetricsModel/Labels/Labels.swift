@@ -1,8 +1,8 @@
 /// The labels of one series, sorted by name and stored as the series key.
 ///
-/// The key has the bytes of a `TimeSeries` in remote write: for each label `0A len 0A n name 12 v value`, with
-/// lengths as varints. Prometheus sends labels in this form, and it is all that is needed to hash, compare and
-/// store a series. A label set takes one allocation; reading it takes none.
+/// The key has the bytes of a `TimeSeries` in remote write: for each label `0A len 0A n name 12 v value`, with lengths
+/// as varints. Prometheus sends labels in this form, and a series can be hashed, compared and stored without converting
+/// them. Creating a label set needs one allocation; reading it needs none.
 public struct Labels: Sendable, Hashable {
     /// The canonical series key.
     public let key: [UInt8]

@@ -37,7 +37,7 @@ enum GroupNames {
     private static func sizeOfClass(_ pattern: ArraySlice<UInt8>) -> Int {
         var rest = pattern.dropFirst()
         if rest.first == UInt8(ascii: "^") { rest = rest.dropFirst() }
-        // A bracket right at the beginning is a member of the class.
+        // A `]` at the very start of a character class is a literal, and does not close the class.
         if rest.first == UInt8(ascii: "]") { rest = rest.dropFirst() }
         while let byte = rest.first, byte != UInt8(ascii: "]") {
             let isName = rest.starts(with: "[:".utf8)

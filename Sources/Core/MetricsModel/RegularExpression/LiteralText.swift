@@ -38,7 +38,7 @@ struct LiteralText: Hashable, Sendable {
             && bytes.contains { $0 == UInt8(ascii: "k") || $0 == UInt8(ascii: "s") }
     }
 
-    /// This text followed by `other`; nil if case matters in only one of them.
+    /// This text followed by `other`; nil if both have letters, and one is case-sensitive while the other is not.
     func joined(with other: LiteralText) -> LiteralText? {
         guard casing == other.casing || casing == .none || other.casing == .none else { return nil }
         return LiteralText(

@@ -1,8 +1,8 @@
 /// An estimate of what compiling a regular expression costs, made from its text alone.
 ///
-/// RE2 limits the size of the compiled program, but not the memory and time that it takes to get there: it keeps a copy
-/// of each Unicode class, expands counted repetitions, and needs quadratic time for a chain of optional elements. The
-/// estimate of an invalid pattern has no meaning.
+/// RE2 limits the size of the compiled program, but not the memory and time that compiling takes. While compiling, RE2
+/// keeps a copy of each Unicode class, expands counted repetitions, and needs quadratic time for a chain of optional
+/// elements. The estimate is meaningless for an invalid pattern.
 package struct PatternCost {
     /// The maximum size of the syntax tree in bytes.
     ///
@@ -62,8 +62,8 @@ package struct PatternCost {
 
     /// The bytes that RE2 may use for the program and for the states that it caches while it matches.
     ///
-    /// Even a short pattern can fill a cache of any size. With a smaller cache, RE2 falls back to a slower matching
-    /// method earlier.
+    /// The cache needs a limit because even a short pattern can fill a cache of any size. The smaller the cache, the
+    /// sooner RE2 falls back to a slower matching method.
     var memoryLimit: Int {
         let wanted = 384 << 10 + Self.clamped(3072 * whole.instructionCount)
         return min(wanted, Int(RegularExpression.maximumProgramSize))

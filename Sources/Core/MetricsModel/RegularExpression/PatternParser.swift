@@ -3,11 +3,11 @@
 /// They contain only literals, escaped punctuation, groups, alternatives, `.*`, `.+`, the flags `i` and `s`,
 /// and anchors that have no effect.
 ///
-/// The syntax is RE2's (github.com/google/re2/wiki/Syntax), with the rules that the whole text must match and
-/// that `.` matches newlines. The pattern must be valid for RE2. If it contains anything else, the parser
-/// returns nil.
+/// The syntax is RE2's (github.com/google/re2/wiki/Syntax), with the rules that the whole text must match and that `.`
+/// matches newlines. The pattern must be valid for RE2. The parser returns nil if the pattern uses syntax that is not
+/// listed above.
 struct PatternParser {
-    /// The maximum number of bytes that may be copied to combine literals, gaps and groups with what comes before them.
+    /// The maximum number of bytes that may be copied while the pattern is expanded into a flat list of alternatives.
     static let maximumExpansion = 1 << 16
     /// The maximum nesting depth of groups.
     static let maximumDepth = 64

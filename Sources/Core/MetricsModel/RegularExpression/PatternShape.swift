@@ -1,4 +1,4 @@
-/// One alternative of a pattern: literals with gaps between them that match any bytes.
+/// One alternative of a pattern: a sequence of literals separated by gaps (`.*` or `.+`), which match any bytes.
 struct PatternShape: Sendable {
     /// The literals around the gaps; there is one more literal than there are gaps.
     ///

@@ -1,6 +1,6 @@
 /// Matches a regular expression of literals and gaps without RE2.
 ///
-/// Matching reads bytes without copying them, allocates nothing and counts no references. Unchecked Sendable,
+/// Matching reads bytes without copying them, allocates nothing and needs no reference counting. Unchecked Sendable,
 /// because everything is immutable after `init`, including the memory behind the pointers.
 final class PatternShortcut: @unchecked Sendable {
     /// The maximum number of alternatives with gaps.

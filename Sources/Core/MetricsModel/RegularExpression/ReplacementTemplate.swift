@@ -61,7 +61,7 @@ public struct ReplacementTemplate: Sendable {
         return name
     }
 
-    /// The group's number; nil if there is no such group, which is then replaced by nothing.
+    /// The group's number; nil if there is no such group, in which case the reference expands to an empty string.
     private static func group(_ name: Substring, _ expression: RegularExpression) -> Int? {
         // As in Prometheus, digits with a leading zero are a name.
         if name == "0" || name.first != "0",

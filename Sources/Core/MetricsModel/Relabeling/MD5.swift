@@ -1,4 +1,4 @@
-/// The MD5 hash of RFC 1321, by which Prometheus defines `hashmod`.
+/// The MD5 hash (RFC 1321), which Prometheus uses for the `hashmod` relabelling action.
 enum MD5 {
     /// The last eight bytes of the message's 16-byte hash as a number, most significant byte first.
     static func lastHalf(of message: [UInt8]) -> UInt64 {

@@ -56,9 +56,10 @@ public struct RelabelRule: Sendable, Hashable {
         ([separator, regex, targetLabel, replacement] + sourceLabels).map { ByteString($0) }
     }
 
-    /// Why the rule is invalid, as a text; nil if it is valid.
+    /// A message that says why the rule is invalid; nil if it is valid.
     ///
-    /// The conditions are those of Prometheus: rules without an effect are refused.
+    /// The checks are the same as in Prometheus. For example, a `labeldrop` rule is refused if it sets a target label,
+    /// which would have no effect.
     public var fault: String? {
         let isDefault =
             separator == ";" && modulus == 0 && replacement == Self.firstGroup

@@ -1,10 +1,10 @@
 internal import CHashing
 
-/// Changes the labels of a tenant's series before they are stored: it applies rules in order, and then removes
-/// some labels.
+/// Relabels a tenant's series before they are stored: it applies the rules in order, and then removes the
+/// ``droppedLabels``.
 ///
-/// Immutable and compiled once. Applying it allocates and takes microseconds, so callers remember the result
-/// for each series.
+/// The rules are compiled once and never change. Applying them allocates memory and takes microseconds, so callers
+/// cache the result for each series.
 public final class Relabeling: Sendable, Equatable {
     public let rules: [RelabelRule]
     /// Names of the labels that are removed at the end.
@@ -25,7 +25,8 @@ public final class Relabeling: Sendable, Equatable {
 
     /// The maximum size in bytes of a relabelled value; it exceeds every configurable limit on label values.
     ///
-    /// If a rule makes a longer value, relabelling stops, and the series is refused because of the value.
+    /// If a rule produces a longer value, relabelling stops, and the series is then refused because that value is too
+    /// long.
     static let maximumValueSize = 1 << 16
 
     /// - Throws: The error of the first invalid rule.

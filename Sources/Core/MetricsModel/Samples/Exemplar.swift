@@ -1,6 +1,6 @@
 /// An exemplar: one of the events that a sample counts, with labels (usually of a trace), value and time.
 ///
-/// Two exemplars are equal if their labels, times and the bits of their values are.
+/// Two exemplars are equal if they have the same labels, the same time and the same value, bit for bit.
 public struct Exemplar: Sendable, Hashable {
     /// The exemplar's labels; not empty.
     ///

@@ -1,6 +1,7 @@
 /// The properties that encodings need to store a histogram losslessly.
 extension Histogram {
-    /// The maximum ``elementCount`` of one histogram; a hundred times what clients send.
+    /// The maximum ``elementCount`` of one histogram, which is a hundred times as many elements as clients usually
+    /// send.
     public static let maximumElementCount = 1 << 14
 
     /// The number of elements in its lists: bucket counts of both signs, and custom bounds.
@@ -12,10 +13,10 @@ extension Histogram {
     /// shared.
     package var listSize: Int { 8 * elementCount + 96 }
 
-    /// Whether all encodings can store the histogram: its schema is known, bucket indexes ascend and have one
-    /// count each, and it does not have too many elements.
+    /// Whether all encodings can store the histogram.
     ///
-    /// The numbers themselves may have any bits.
+    /// The schema must be known, the bucket indexes must ascend and have one count each, and there must be at most
+    /// ``maximumElementCount`` elements. The float values are not checked.
     public var isStorable: Bool {
         Self.isKnown(schema: schema) && positive.isStorable && negative.isStorable
             && elementCount <= Self.maximumElementCount

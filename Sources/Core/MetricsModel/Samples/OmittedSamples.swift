@@ -1,5 +1,4 @@
-/// Describes a run of samples that a summary leaves out between two samples that it keeps; see
-/// `docs/design/summaries.md`.
+/// Describes a run of samples that a summary omits between two kept samples; see `docs/design/summaries.md`.
 ///
 /// Neither the omitted samples nor their two neighbours are staleness markers. A query window contains either all of
 /// these omitted samples or none.

@@ -1,12 +1,12 @@
 /// Merges the samples of one series from several sources in order of time.
 ///
-/// If several sources have a sample with the same timestamp, the value of the first source is used. Replicas
-/// should agree; if they do not, this makes the result at least the same each time.
+/// If several sources have a sample with the same timestamp, the value of the first source is used. Replicas should
+/// agree, but if they do not, this rule keeps the result deterministic.
 public struct SampleMerge {
     /// The result so far.
     public private(set) var columns: SampleColumns
 
-    /// - Parameter memory: Emptied; its memory is used for the result.
+    /// - Parameter memory: Columns whose storage is reused for the result; they are left empty.
     public init(emptying memory: inout SampleColumns) {
         // Move the arrays out of the caller's variable, because emptying shared arrays would allocate new ones.
         columns = memory

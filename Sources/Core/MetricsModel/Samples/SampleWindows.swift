@@ -1,7 +1,7 @@
-/// The time windows in which a range query with long steps needs float samples: one window for each step, with gaps in
-/// between.
+/// The time windows from which a range query needs float samples.
 ///
-/// With a step of an hour, `rate[5m]` needs one sample in twelve.
+/// There is one window per step, and the step is longer than a window, so there are gaps between the windows. For
+/// example, with a step of an hour, `rate[5m]` needs one sample in twelve.
 public struct SampleWindows: Sendable, Hashable {
     /// The inclusive end of the first window, in milliseconds.
     private let firstEnd: Int64

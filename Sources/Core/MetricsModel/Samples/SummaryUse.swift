@@ -1,4 +1,4 @@
-/// A query's requirements for a selector whose samples may be replaced by summaries.
+/// What a query needs from a selector, which decides whether summaries can replace the selector's samples.
 package struct SummaryUse: Sendable, Hashable {
     /// The window boundaries (edges) of one expression at all of its steps, in milliseconds.
     package struct Edges: Sendable, Hashable {
@@ -117,7 +117,7 @@ package enum SummarySlot: UInt8, Sendable, CaseIterable {
     case sixHours = 6
     case day = 24
 
-    /// How many milliseconds before the end of a slot a window may start without making the slot's summary unusable.
+    /// A slot's summary is still usable for a window that starts up to this many milliseconds before the slot's end.
     ///
     /// This allows for Grafana's `$__rate_interval`, which exceeds the step by one scrape interval.
     package static let margin: Int64 = 60_000

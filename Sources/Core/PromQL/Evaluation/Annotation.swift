@@ -31,9 +31,10 @@ struct Annotation: Hashable, Sendable {
         case fractionExcludesNaN
         /// The annotation for a ``MonotonicityFix``, whose details are appended when the message is formatted.
         case forcedMonotonicity
-        /// An annotation specific to Engram; see ``TotalSelectors``.
+        /// The query treats a series of deltas as running totals; specific to Engram, see ``TotalSelectors``.
         case deltasAsTotals
-        /// An annotation specific to Engram; see ``DeltaWindow/isTooShort``.
+        /// A window is too short to derive a rate from its only delta; specific to Engram, see
+        /// ``DeltaWindow/isTooShort``.
         case shortDeltaWindow
         /// An annotation of any other kind, received as text from another querier.
         case told(ByteString, isWarning: Bool, hasDetails: Bool)

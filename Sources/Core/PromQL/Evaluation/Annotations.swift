@@ -6,7 +6,7 @@ internal import MetricsModel
 struct Annotations: Sendable {
     /// The maximum number of annotations that are kept.
     ///
-    /// A query whose arguments change from step to step may cause any number.
+    /// The limit is needed because a query whose arguments change from step to step can cause any number of them.
     static let capacity = 1000
 
     private var order: [Annotation] = []
@@ -141,7 +141,8 @@ private struct Occurrences {
 }
 
 extension SourceRange {
-    /// Returns the position for an annotation that this operation causes and that points to `operand`.
+    /// Returns the source range for an annotation about one of this operation's operands: from the start of `operand`
+    /// to the end of the operation.
     ///
     /// Parentheses around the operand are ignored. The result of a subquery has no position in the query text, so the
     /// start of the query is used.

@@ -25,7 +25,9 @@ protocol ElementStream: AnyObject, Sendable {
     /// Whether the metric name of an element is removed at the end of the query.
     func dropsName(at index: Int) -> Bool
 
-    /// Returns the stream for callers that ignore values and only check which steps have a float or a histogram.
+    /// Returns a version of this stream that may skip computing the values.
+    ///
+    /// It is meant for callers that only check which steps have a float or a histogram.
     func withoutValues() -> any ElementStream
 
     /// Computes one element into `memory.column`.

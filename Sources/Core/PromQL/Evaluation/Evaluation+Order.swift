@@ -45,8 +45,9 @@ extension Expression {
         }
     }
 
-    /// Whether the query chooses the order of the elements, for example with `sort`, either in this expression or in an
-    /// operand that supplies its elements.
+    /// Whether the query sets the order of this expression's elements explicitly, for example with `sort`.
+    ///
+    /// The order may be set by the expression itself, or by the operand that supplies its elements.
     fileprivate var hasChosenOrder: Bool {
         switch withoutParentheses {
         case .binary(let node): node.hasChosenOrder
@@ -71,8 +72,8 @@ extension Expression {
 }
 
 extension BinaryOperation {
-    /// Whether the query chooses the order, for example with `sort`, of an operand that supplies the elements of the
-    /// result.
+    /// Whether the operand that supplies the result's elements has an order that the query sets explicitly, for example
+    /// with `sort`.
     fileprivate var hasChosenOrder: Bool {
         if operation == .or { return left.hasChosenOrder || right.hasChosenOrder }
         let isRight = matching?.cardinality == .oneToMany || left.valueType == .scalar

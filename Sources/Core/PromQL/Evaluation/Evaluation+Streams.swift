@@ -102,8 +102,8 @@ extension Evaluation {
         }
     }
 
-    /// How the metric name is removed from elements whose values an operation has changed: at once, or at the end of
-    /// the query.
+    /// Whether an operation that changes values removes the metric name immediately, or marks it for removal at the end
+    /// of the query.
     var namePolicy: NamePolicy { delaysNameRemoval ? .markToDrop : .drop }
 
     /// Returns a stream that transforms the values of its elements and drops their metric names.

@@ -33,8 +33,8 @@ public enum Evaluator {
             control: control,
             workers: workers
         )
-        // The whole query is evaluated, but the parts outside of the sharded aggregations have no data. They only
-        // determine the steps at which each aggregation is computed.
+        // The whole query is evaluated, but the parts outside of the sharded aggregations have no data. Evaluating
+        // those parts only serves to determine the steps at which each aggregation is computed.
         evaluation.sharding = .part(ShardedAggregations(plan), PartialAggregates())
         _ = try evaluation.result()
         guard case .part(_, let partial) = evaluation.sharding else { return PartialAggregates() }

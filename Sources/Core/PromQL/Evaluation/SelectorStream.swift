@@ -88,7 +88,8 @@ final class SelectorStream: ElementStream {
         memory.countSteps { shift.reference(at: grid.time($0)) }
     }
 
-    /// Finds for each step the newest float within the lookback; a staleness marker means that there is none.
+    /// Finds the newest float within the lookback for each step; if that float is a staleness marker, the step has no
+    /// value.
     private func newestFloats(_ memory: EvaluationMemory) {
         let column = memory.column
         var first = -1

@@ -2,9 +2,10 @@ internal import MetricsModel
 
 /// The values of one element of an instant vector at all steps of a grid.
 ///
-/// Steps without a float hold the staleness marker, which here means "absent". It cannot be confused with a real value,
-/// because selectors never return it and no arithmetic produces it: it is a signalling NaN, and even `abs` and
-/// negation, which change only the sign, make NaN quiet.
+/// Steps without a float hold the staleness marker, which here means "absent". The marker cannot be confused with a
+/// real value, because selectors never return it and no operation produces it. It is a signalling NaN, whereas
+/// arithmetic yields only quiet NaNs. Even `abs` and negation, which otherwise change only the sign, return a quiet
+/// NaN.
 ///
 /// A column in a vector has at least one value.
 struct SeriesColumn: Sendable {

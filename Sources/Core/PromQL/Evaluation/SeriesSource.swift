@@ -19,9 +19,9 @@ public protocol SeriesSource: Sendable {
     /// The position ("place") of a series among all possible series; places ascend with `index` and are spread evenly
     /// over `UInt64`.
     ///
-    /// Aggregations first add up the series within fixed ranges of places, and then add up these partial sums. If the
-    /// place of a series does not depend on other series, the order of these additions does not either. The result at a
-    /// step is then independent of series that have samples only at other steps.
+    /// Aggregations first add up the series within fixed ranges of places, and then add up these partial sums. If each
+    /// series' place is independent of the other series, then so is the order of these additions. The result at a step
+    /// is then unaffected by series that have samples only at other steps.
     func place(at index: Int) -> UInt64
 
     /// Calls the body with the canonical key of a series' labels.
@@ -68,7 +68,8 @@ public protocol SeriesSource: Sendable {
 
     /// Reads the floats of a series without their timestamps, if the series has only plain floats.
     ///
-    /// Decoding timestamps takes as long as decoding values, and all series of a scrape have the same ones.
+    /// Skipping the timestamps saves time: they take as long to decode as the values, and all series of a scrape have
+    /// the same timestamps.
     ///
     /// - Parameters:
     ///   - values: Replaced by the floats.

@@ -5,7 +5,7 @@ extension Function {
         ///
         /// The last one also applies to all further arguments.
         public let argumentTypes: [ValueType]
-        /// How often the last argument may occur if it is optional.
+        /// The maximum number of times that an optional last argument may occur.
         ///
         /// With 0, no argument is optional, and the function takes exactly the ``argumentTypes``. Otherwise the last
         /// argument may be omitted or occur up to this many times; -1 means any number of times.

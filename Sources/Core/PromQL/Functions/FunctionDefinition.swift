@@ -39,7 +39,7 @@ struct FunctionDefinition: Sendable {
         case range(RangeComputation)
         /// Returns an instant vector whose elements are computed on demand.
         case elements(Method<any ElementStream>)
-        /// Returns an instant vector; it needs all elements of its argument for that.
+        /// Returns an instant vector whose computation needs all elements of the argument at once.
         case vector(Method<[SeriesColumn]>)
         /// Returns a parameter of the query, which is the same at all steps.
         case parameter(@Sendable (QueryParameters) -> Double)

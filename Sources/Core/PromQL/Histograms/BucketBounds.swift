@@ -2,13 +2,13 @@ internal import Glibc
 
 /// Computes the bounds of buckets with exponential schemas.
 ///
-/// It works for any index and schema, because histograms come from the network. Above schema 8, which storage does not
-/// accept, bounds are rounded down to those of schema 8.
+/// It works for any index and schema, because histograms arrive over the network and may contain any values. Storage
+/// does not accept schemas above 8; for those, bounds are rounded down to the bounds of schema 8.
 enum BucketBounds {
     /// The upper bound of a positive bucket: 2^(index · 2^−schema).
     ///
-    /// The bucket that would end at 2^1024 ends at the largest finite float, because the next one contains only
-    /// infinite observations.
+    /// A bound of 2^1024 is replaced by the largest finite float, because infinite observations belong to the next
+    /// bucket.
     static func upper(_ index: Int, schema: Int8) -> Double {
         if schema < 0 {
             // Beyond these limits all bounds are 0 or infinite.

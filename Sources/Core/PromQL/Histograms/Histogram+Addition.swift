@@ -17,7 +17,7 @@ extension Histogram {
 
     /// The difference of two histograms; see ``adding(_:)``.
     ///
-    /// The reset hint is determined as for a sum. Callers that return the result to a user make it a gauge.
+    /// The reset hint is determined as for a sum. Callers that return the result to a user set its hint to `gauge`.
     public func subtracting(
         _ other: Histogram
     ) throws(IncompatibleHistograms) -> (histogram: Histogram, notes: HistogramNotes) {

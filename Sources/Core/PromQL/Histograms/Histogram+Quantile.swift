@@ -3,8 +3,8 @@ internal import MetricsModel
 extension Histogram {
     /// The value below which the given share of observations lies, estimated from the buckets.
     ///
-    /// −Inf for a share below 0, +Inf above 1, NaN for NaN and for a histogram without observations.
-    /// Observations of NaN are greater than all buckets.
+    /// The result is −Inf if `share` is below 0, and +Inf if it is above 1. It is NaN if `share` is NaN or the
+    /// histogram has no observations. NaN observations are treated as lying above all buckets.
     func quantile(_ share: Double) -> HistogramEstimate {
         if share < 0 { return HistogramEstimate(-.infinity) }
         if share > 1 { return HistogramEstimate(.infinity) }

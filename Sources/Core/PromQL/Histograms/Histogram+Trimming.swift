@@ -8,10 +8,11 @@ extension Histogram {
         case above
     }
 
-    /// The observations on one side of a value: the operators `</` and `>/`.
+    /// Keeps only the observations on one side of `limit`, for the operators `</` and `>/`.
     ///
-    /// A bucket that contains the value keeps an interpolated share. If any bucket is cut, the count is that of the
-    /// remaining buckets, and the sum is estimated from their middles. Otherwise both are unchanged.
+    /// A bucket that contains the limit keeps an interpolated share of its count. If any observations are removed, the
+    /// histogram's count is recomputed from the remaining buckets, and its sum is estimated from their midpoints.
+    /// Otherwise the count and the sum are unchanged.
     func trimmed(at limit: Double, keeping side: KeptSide) -> Histogram {
         var result = self
         var rest = TrimRest()

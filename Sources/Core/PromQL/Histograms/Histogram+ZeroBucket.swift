@@ -50,8 +50,8 @@ extension Histogram {
 
     /// Raises the threshold of the zero bucket, and merges the buckets below the new threshold into it.
     ///
-    /// If the threshold does not change, nothing changes, even if a bucket overlaps with the zero bucket because of a
-    /// lower resolution.
+    /// If the threshold stays the same, the method does nothing. That holds even if a reduction of the resolution has
+    /// made a bucket overlap the zero bucket.
     mutating func widenZeroBucket(to bucket: WidenedZeroBucket) {
         guard bucket.threshold > zeroThreshold else { return }
         zeroCount = bucket.count

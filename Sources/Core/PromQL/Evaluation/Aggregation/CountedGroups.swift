@@ -2,8 +2,8 @@ public import MetricsModel
 
 /// The source for a selector whose count was pushed down to where its series are stored.
 ///
-/// It has one series for each group, whose only sample is the number of series in the group. See
-/// ``PlannedSelector/countedBy``.
+/// It has one series for each group. That series has a single sample, whose value is the number of series in the group.
+/// See ``PlannedSelector/countedBy``.
 public struct CountedGroups: SeriesSource {
     private let groups: [(labels: Labels, count: Int)]
     /// The time at which the selector is evaluated, in milliseconds.

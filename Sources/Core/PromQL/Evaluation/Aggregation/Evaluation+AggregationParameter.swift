@@ -3,7 +3,7 @@ internal import MetricsModel
 extension Evaluation {
     /// Checks the parameter of an aggregation, and limits ratios to their valid range.
     ///
-    /// Errors and annotations mention only the largest and the smallest value of all steps.
+    /// The parameter can differ between steps. Errors and annotations mention only its largest and its smallest value.
     ///
     /// - Returns: False if the aggregation selects nothing, because `k` of `topk`, `bottomk` or `limitk` is below 1 at
     ///   all steps, or the ratio of `limit_ratio` is 0 at all steps. Then nothing else is checked.
@@ -53,7 +53,8 @@ extension Evaluation {
         }
     }
 
-    /// Adds an annotation if an aggregation that needs all floats of a group ignores histograms.
+    /// Adds an annotation if histograms are ignored by an aggregation that needs all of a group's floats at once, such
+    /// as `quantile` or `topk`.
     func noteIgnoredHistograms(
         of columns: [SeriesColumn],
         _ parameter: [Double],

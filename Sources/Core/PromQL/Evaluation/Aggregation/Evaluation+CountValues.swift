@@ -44,7 +44,7 @@ private struct ValueCounts {
     /// It is removed if `without` names it.
     private let keepsLabel: Bool
     private var index = GroupIndex()
-    /// For each occurrence of a value, the number of its group; `steps` has its step.
+    /// The group number of each occurrence of a value; `steps` holds the step of each occurrence.
     private var groups: [Int] = []
     private var steps: [Int32] = []
     /// The key of the current element's group, without the label that holds the counted value.

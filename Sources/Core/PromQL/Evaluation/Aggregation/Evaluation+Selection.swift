@@ -132,7 +132,7 @@ extension Evaluation {
 extension Array {
     /// Keeps the first `limit` elements in the order of `precedes`, and sorts them.
     ///
-    /// If `limit` is small, most elements cost only one comparison, with the last element that is kept so far.
+    /// If `limit` is small, most elements cost only one comparison, against the last of the elements kept so far.
     fileprivate mutating func keepFirst(
         _ limit: Int,
         inOrderOf precedes: (Element, Element) -> Bool

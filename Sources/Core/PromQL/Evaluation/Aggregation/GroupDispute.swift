@@ -3,7 +3,7 @@ internal import MetricsModel
 /// Determines the annotations for a group and step whose histograms are incompatible or have different custom bounds.
 ///
 /// The annotations depend on the label order of the series, because series after the first incompatible one are
-/// ignored. An aggregation receives its elements in another order, so these groups need a second pass.
+/// ignored. An aggregation does not receive its elements in label order, so such groups need a second pass.
 struct GroupDispute {
     private struct Member {
         let labels: Labels

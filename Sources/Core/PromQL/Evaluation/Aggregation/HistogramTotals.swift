@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The series of another source, with histograms that have only count, sum, schema and reset hint.
+/// Wraps another source, and strips its histograms down to their count, sum, schema and reset hint.
 ///
 /// Counter resets are detected first, while the histograms still have their buckets.
 struct HistogramTotals: SenderSource {

@@ -63,7 +63,7 @@ enum Quantile {
 
     /// Moves the values that pass a test to the front of a range, and returns where the others begin.
     ///
-    /// The loop has no branch on the test, which the processor could not predict.
+    /// The loop does not branch on the test's result, because the processor could not predict that branch.
     @inline(__always)
     private static func partition(
         _ range: Range<Int>,

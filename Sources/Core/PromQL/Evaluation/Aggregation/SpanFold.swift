@@ -79,7 +79,7 @@ final class SpanFold<Fold: GroupFold>: Sendable {
         )
     }
 
-    /// Empties a partial result, releases what it was charged to the budget, and keeps its memory for the next spans.
+    /// Empties a partial result and releases its charge against the budget, but keeps its memory for later spans.
     ///
     /// - Parameter count: The number of its groups that were moved to another partial result and stay charged to the
     ///   budget.

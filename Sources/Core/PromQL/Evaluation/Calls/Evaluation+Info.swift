@@ -47,9 +47,9 @@ private struct InfoJoin {
     let element: SeriesColumn
     let sources: [SeriesColumn]
 
-    /// The element with the added labels.
+    /// Returns the element with the labels of its info series added.
     ///
-    /// If the info series change, there is one column for each set of labels.
+    /// If the matching info series change from step to step, there is one column for each set of labels.
     func columns(_ budget: SampleBudget) throws(EvaluationError) -> [SeriesColumn] {
         guard !sources.isEmpty else { return unmatched.map { [$0] } ?? [] }
         // Info series rarely change, so labels are computed only for the steps at which they do.

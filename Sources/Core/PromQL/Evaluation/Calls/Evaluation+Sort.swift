@@ -44,7 +44,7 @@ extension Evaluation {
         return direction(try sorted(columns, by: call.arguments.dropFirst().map { string($0) }))
     }
 
-    /// Whether to sort, which has an effect only in an evaluation at a single time.
+    /// Returns whether the result has to be sorted, which is the case only in an evaluation at a single time.
     ///
     /// An evaluation over a time range gets a warning instead.
     private func sorts(_ call: Call, _ grid: StepGrid) -> Bool {

@@ -55,8 +55,8 @@ extension Evaluation {
 
 /// Collects the annotations that arise from applying an operator to matched pairs of elements.
 ///
-/// As in Prometheus, each step keeps only one annotation: that of the pair whose element on the "many" side sorts last
-/// by labels.
+/// As in Prometheus, each step keeps only one annotation. If several pairs cause one, the pair whose "many" side sorts
+/// last by labels wins.
 private struct PairRemarks {
     private var last: [Int: (element: Labels, annotation: Annotation)] = [:]
 

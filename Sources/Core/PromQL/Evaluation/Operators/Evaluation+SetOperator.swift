@@ -1,7 +1,8 @@
 internal import MetricsModel
 
 extension Evaluation {
-    /// `and`, `or` and `unless` select elements by the labels of the other side.
+    /// Evaluates `and`, `or` or `unless`, which select elements depending on whether the other operand has an element
+    /// with matching labels.
     func setOperation(
         _ operation: BinaryOperator,
         _ matching: VectorMatching,

@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// Arithmetic and comparisons between two instant vectors.
 ///
-/// One side is the "many" side: the right one for `group_right`, otherwise the left one. On the other side, the
-/// "one" side, elements must differ in the labels that are matched, at each step.
+/// The "many" side is the right operand with `group_right`, and otherwise the left operand. The other operand is the
+/// "one" side. At any step, no two of its elements may have the same values for the matching labels.
 struct VectorMatcher {
     let operation: BinaryOperator
     let returnsBool: Bool
@@ -20,7 +20,7 @@ struct VectorMatcher {
     let matchLabels: MatchLabels
     /// Whether the operator removes the metric name from its results.
     private let dropsName: Bool
-    /// The labels of results, for finding equal ones.
+    /// An index of the results' labels, used to detect results with equal labels.
     ///
     /// The memory is used again for each group.
     var results = GroupIndex()

@@ -8,7 +8,7 @@ package protocol MemorySource: Sendable {
 
 /// Counts the bytes that a query, or a part of it, holds while it runs.
 ///
-/// The bytes count in the parent too, until they are released or the account is deallocated.
+/// The bytes are also charged to the parent account, until they are released or the account is deallocated.
 public final class MemoryAccount: Sendable {
     /// The name that appears in error messages.
     public let name: String
@@ -23,7 +23,7 @@ public final class MemoryAccount: Sendable {
     /// - Parameters:
     ///   - name: Usually the name of the setting, such as `querier.maxQueryMemory`.
     ///   - limit: The maximum number of bytes that may be held at the same time.
-    ///   - parent: An account in which all bytes of this one count, too.
+    ///   - parent: An account to which all bytes of the new account are charged as well.
     public init(name: String, limit: Int, parent: MemoryAccount? = nil) {
         self.name = name
         self.limit = limit

@@ -5,7 +5,7 @@ internal import Synchronization
 /// order.
 ///
 /// The spans depend only on the ``SeriesSource/place(at:)`` of each element. So the same values are always added in the
-/// same order, and the result does not depend on the number of threads, nor on elements without values.
+/// same order, and the result is affected neither by the number of threads nor by elements that have no values.
 struct ParallelSpans {
     private let spans: [Range<Int>]
 

@@ -34,7 +34,7 @@ final class SampleBudget: Sendable {
 
     /// Counts samples before they are stored.
     ///
-    /// - Parameter extraSize: The bytes that they need besides one float each, such as those of histograms.
+    /// - Parameter extraSize: The bytes that the samples need beyond one float each, for example for histogram buckets.
     /// - Throws: ``EvaluationError/tooManySamples(limit:)`` or ``EvaluationError/outOfMemory(_:)``; the samples
     ///   are then not counted.
     func charge(_ count: Int, extraSize: Int = 0) throws(EvaluationError) {

@@ -1,6 +1,6 @@
 /// Checks at intervals whether an evaluation has to stop.
 ///
-/// Work is counted in samples that are processed. Each takes 1 to 100 ns, so there are at most a few tens of
+/// The interval is measured in processed samples. A sample takes 1 to 100 ns, so there are at most a few tens of
 /// milliseconds between two checks, even within a single long series. Counting takes less than a nanosecond.
 struct StopCheck {
     private let control: EvaluationControl

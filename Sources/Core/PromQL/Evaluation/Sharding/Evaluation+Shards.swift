@@ -1,4 +1,4 @@
-/// How an evaluation takes part in a query that is divided by series.
+/// The role of an evaluation in a query that is sharded by series.
 enum Sharding {
     case none
     /// The evaluation reads the series of some shards, and produces partial results of the aggregations for them.

@@ -18,7 +18,7 @@ struct DeltaGrowth {
         }
     }
 
-    /// The window of a step over the series' floats, or over its histograms if that window contains no float.
+    /// The float samples in a step's window; if the window contains no float, its histogram samples.
     func window(at step: Int) -> DeltaWindow? {
         window(samples.timestamps, samples.startTimestamps, at: step)
             ?? window(samples.histograms.timestamps, samples.histograms.startTimestamps, at: step)

@@ -1,8 +1,9 @@
 internal import MetricsModel
 
-/// The samples in a window of a series of deltas, each of which is the growth from its start timestamp to its time.
+/// The samples of a delta series that fall into one window.
 ///
-/// `docs/design/deltas.md` says why they are added up here, and not when they are written.
+/// Each sample is the growth between its start timestamp and its timestamp. `docs/design/deltas.md` explains why deltas
+/// are added up at query time rather than when they are written.
 struct DeltaWindow {
     /// The timestamps of the whole series, in milliseconds.
     let timestamps: [Int64]
@@ -86,10 +87,10 @@ struct DeltaWindow {
         return HistogramWindow.seconds(from: starts[first], to: timestamps[last])
     }
 
-    /// The samples in the last reporting interval of the sender that wrote the window's last sample, and the length of
-    /// that interval in seconds; nil if the interval cannot be determined.
+    /// The samples in the latest reporting interval and its length in seconds; nil if it cannot be determined.
     ///
-    /// The interval holds several samples if other senders write to the same series during it.
+    /// The interval is that of the sender that wrote the window's last sample. It holds several samples if other
+    /// senders write to the same series during it.
     var lastInterval: (indexes: Range<Int>, seconds: Double)? {
         let last = indexes.upperBound - 1
         func after(_ index: Int) -> (indexes: Range<Int>, seconds: Double) {

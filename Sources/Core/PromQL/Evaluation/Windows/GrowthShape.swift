@@ -3,8 +3,8 @@ internal import Glibc
 /// The part of `rate`, `increase` and `delta` that depends only on timestamps: the samples of each window, and
 /// how far to extrapolate.
 ///
-/// All series of a scrape have the same timestamps, so this is computed once for all of them. It takes most of
-/// the time of these functions, mainly for divisions.
+/// This part takes most of the time of these functions, mainly for divisions. All series of a scrape have the same
+/// timestamps, so it is computed once for all of them.
 final class GrowthShape: Sendable {
     /// The precomputed data of one window.
     ///

@@ -36,9 +36,9 @@ final class GrowthShapes: Sendable {
     ///
     /// Beyond it, no more shapes are cached, and series without a shape are computed individually.
     private static let maximumSize = 16 << 20
-    /// The number of shapes that are built as soon as their timestamps first occur.
+    /// Until this many shapes are cached, a shape is built the first time that its timestamps occur.
     ///
-    /// Once this many are cached, a shape is built only for timestamps that have occurred before.
+    /// After that, a shape is built only for timestamps that have occurred before.
     private static let eagerCount = 128
     /// The maximum number of hashes in `seen`, which remembers the timestamps that have occurred once.
     private static let maximumSeen = 4096
@@ -100,8 +100,8 @@ final class GrowthShapes: Sendable {
 
     /// Computes the function for a series with a cached or newly built shape.
     ///
-    /// Only samples within windows are compared, because the chunks of series from one scrape may begin and end
-    /// with different samples.
+    /// The cache lookup compares only the timestamps that lie within windows, because the chunks of series from one
+    /// scrape may begin and end with different samples.
     ///
     /// - Parameter samples: Floats without staleness markers.
     /// - Returns: The number of samples in all windows; nil if no shape is available for the timestamps.

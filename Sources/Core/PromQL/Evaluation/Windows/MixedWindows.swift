@@ -81,8 +81,8 @@ struct MixedWindows {
         }
     }
 
-    /// Returns the runs of omitted histograms, with `pairCount` set to the number of samples that each run counts as in
-    /// the query statistics.
+    /// Returns the runs of omitted histograms, with each run's `pairCount` set to its sample count for the query
+    /// statistics.
     ///
     /// `pairCount` can be reused for this, because no range function reads it for these runs.
     private func weighted(_ omitted: [OmittedSamples]) -> [OmittedSamples] {

@@ -1,9 +1,9 @@
 internal import MetricsModel
 
-/// `changes` and `resets`: counts the neighbouring samples in a window that differ or decrease.
+/// `changes` and `resets`: counts the pairs of neighbouring samples in a window whose values differ or decrease.
 ///
-/// The number of such pairs before each sample is computed once for a series. The result for a window is then a
-/// single subtraction.
+/// A running total of such pairs is computed once for each series. The result for a window is then a single
+/// subtraction.
 struct NeighbourKernel<Pair: NeighbourPair>: WindowKernel {
     private var counts: [Int32] = []
 
@@ -60,7 +60,7 @@ struct ExtendedCountKernel: WindowKernel {
 enum InstantGrowth {
     /// The rate per second.
     ///
-    /// After a reset between both samples, counting began at 0.
+    /// If the counter was reset between the two samples, it is assumed to have restarted at 0.
     static func rate(_ window: Window) -> Double {
         guard let pair = Pair(window) else { return .absent }
         let increase = pair.newer < pair.older ? pair.newer : pair.newer - pair.older

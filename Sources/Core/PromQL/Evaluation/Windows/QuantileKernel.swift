@@ -1,8 +1,9 @@
 /// `quantile_over_time`: keeps the samples of the window sorted by value from step to step.
 ///
-/// Samples are inserted and removed by binary search. The samples to move are contiguous in memory, so for windows of
-/// up to a few tens of thousands of samples this is faster than sorting. A window that has little in common with the
-/// one before it, such as that of an instant query, is not sorted at all.
+/// Samples are inserted and removed by binary search. An insertion or removal shifts the other samples, but they are
+/// contiguous in memory. For windows of up to a few tens of thousands of samples, this is faster than sorting each
+/// window. A window that has little in common with the one before it, such as that of an instant query, is not sorted
+/// at all.
 struct QuantileKernel: WindowKernel {
     /// The quantile at each step.
     let quantiles: [Double]

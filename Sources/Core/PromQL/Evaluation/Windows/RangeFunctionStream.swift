@@ -76,7 +76,8 @@ final class RangeFunctionStream: ElementStream {
         if let processed = try shapes?.compute(index, of: input.source, memory) {
             return try finish(index, processed, memory)
         }
-        // A shape that is cached by encoded timestamps refers to all samples, so the read must not skip any.
+        // If `encodedTimes` is set, the shape may be cached under those encoded timestamps. Such a shape refers to all
+        // samples of the series, so the read must not skip any.
         let windows = memory.encodedTimes.isEmpty ? self.windows : nil
         if let summaryFact {
             try memory.read(index, of: input.source, summarizing: summaryFact, in: windows)

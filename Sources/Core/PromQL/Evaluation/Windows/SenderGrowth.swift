@@ -2,10 +2,9 @@ internal import MetricsModel
 
 /// A source in which a series of deltas may be merged from the series of several senders.
 package protocol SenderSource: SeriesSource {
-    /// The indexes at which each sender's own samples of a merged series can be read; empty if the series has only one
-    /// sender.
+    /// For a merged series, the source indexes of its senders' individual series; empty if it has only one sender.
     ///
-    /// These indexes lie beyond those of the source's `count` ordinary series.
+    /// These indexes are `count` or higher, so they come after those of the ordinary series.
     func senders(of index: Int) -> [Int]
 }
 
@@ -51,7 +50,7 @@ struct SenderGrowth {
         if case .growth = function.computation { false } else { true }
     }
 
-    /// For each window, the time of the last sample of any sender, and the latest time at which a sender started in it.
+    /// For each window, the newest sample time and the newest ``DeltaWindow/birth`` among all senders.
     private func newestTimes(
         of senders: [Int],
         _ memory: EvaluationMemory

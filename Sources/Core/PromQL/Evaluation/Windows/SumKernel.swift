@@ -6,10 +6,10 @@ internal import MetricsModel
 /// the window.
 ///
 /// For other values, short windows are added up again for each step, in order of time. A longer window is split at the
-/// timestamp in it that is a multiple of the window length. Its sum is a precomputed sum from its first sample to the
-/// split point, plus a running sum from there to its end. So the cost of a step does not depend on the length of the
-/// window, and the result at a step does not depend on the steps before. Thanks to compensation, the result equals the
-/// sum in order of time.
+/// one multiple of the window length that it contains. The sum up to that split point is precomputed for each possible
+/// first sample, and the sum after it is kept as a running sum. So the cost of a step does not depend on the length of
+/// the window, and the result at a step does not depend on the steps before. Because rounding errors are compensated,
+/// the result is the same as if the samples were added in order of time.
 struct SumKernel: WindowKernel {
     let isAverage: Bool
     private var series: FloatSeries
@@ -104,7 +104,9 @@ struct SumKernel: WindowKernel {
         return (first.sum.merged(with: tail.sum), max(first.largest, tail.largest))
     }
 
-    /// Moves the split point into `window` and recomputes `suffixes`, which include a sample exactly at that point.
+    /// Moves the split point into `window`, and recomputes `suffixes`.
+    ///
+    /// A sample exactly at the split point belongs to `suffixes`, not to `tail`.
     private mutating func split(_ window: Window) {
         let length = window.end.saturatingSubtract(window.start)
         let border = window.end.flooredDivision(by: length).saturatingMultiply(length)
