@@ -65,7 +65,7 @@ extension Querier {
     ///
     /// - Parameters:
     ///   - metric: The name of the metric; nil selects all metrics.
-    ///   - range: Metadata of blocks with samples in this range is included.
+    ///   - range: Blocks contribute their metadata only if they have samples in this range.
     /// - Throws: ``QueryError``.
     public func metadata(
         of tenants: TenantSet,

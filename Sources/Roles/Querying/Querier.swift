@@ -170,8 +170,8 @@ public final class Querier: Sendable {
         _ read: TenantRead
     ) async throws -> PlanTree {
         var tree = plan.tree
-        // Lift the label size limit if the access token hides series. Above the limit, the estimate reads no labels,
-        // and so would count the hidden series too.
+        // Lift the label size limit if the access token hides series. A block's labels are not read if they exceed the
+        // limit, so the estimate would then count the hidden series too.
         let limit =
             read.tenants.visible.isEmpty ? admission.settings.maximumEstimateLabelSize : .max
         for selector in plan.selectors {

@@ -42,8 +42,9 @@ public struct QueryingSettings: Sendable {
     public var maximumParked = 0
     /// Where the queries of a tenant run, so that they do not hold up other tenants; nil for the default executor.
     public var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
-    /// The process's record of each tenant's compute time, which ``executors`` also add to; if nil, the querier creates
-    /// one.
+    /// The process-wide record of each tenant's compute time; if nil, the querier creates its own record.
+    ///
+    /// ``executors`` add their compute time to the same record.
     package var use: TenantUse?
     /// The memory ledger of the process; if nil, the querier creates a separate ledger.
     package var ledger: MemoryLedger?
@@ -62,7 +63,7 @@ public struct QueryingSettings: Sendable {
     package var zone = ""
     /// How long the catalog's blocks and deletions are cached; zero if each query reads them.
     package var catalogCacheTime = Duration.zero
-    /// The queriers that take parts of large queries; nil if none do.
+    /// The queriers to which parts of large queries can be sent; nil if there are none.
     package var peers: QuerierPeers?
     /// The number of samples above which a query is large; each series counts as a hundred additional samples.
     package var largeQuerySize = 20_000_000

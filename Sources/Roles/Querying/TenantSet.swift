@@ -58,7 +58,7 @@ public struct TenantSet: Sendable, Equatable {
     /// The tenants that the query belongs to: whoever has access to all of them may see its text, and cancel it.
     package var owners: [TenantID] { ruleTenant.map { [$0] } ?? tenants }
 
-    /// Splits a selector into the tenants that satisfy its matchers on ``label``, and the matchers to apply to their
+    /// Returns the tenants that a selector's matchers on ``label`` select, and the matchers to apply to these tenants'
     /// series.
     ///
     /// Every read of series goes through this method, so that the matchers in ``visible`` are always added.

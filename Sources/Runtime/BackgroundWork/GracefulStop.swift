@@ -2,8 +2,8 @@ internal import ServiceLifecycle
 
 /// Ends work when the process stops.
 ///
-/// It replaces the equivalent functions of `ServiceLifecycle`, because they wake their task from another thread, which
-/// the simulation cannot follow.
+/// It replaces the equivalent functions of `ServiceLifecycle`, because those functions wake their task from another
+/// thread, and the deterministic simulation cannot control that thread.
 package enum GracefulStop {
     /// Returns when the process is told to stop, or the task is cancelled.
     package static func wait() async {

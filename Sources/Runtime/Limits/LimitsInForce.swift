@@ -34,8 +34,9 @@ package final class LimitsInForce: Sendable {
             "A number for the limits of single tenants; equal in all processes that have the same."
     )
 
-    /// The facts that decide whether a tenant's retention is known for certain, which it must be before anything is
-    /// deleted.
+    /// The facts that decide whether a tenant's retention is known for certain.
+    ///
+    /// Nothing may be deleted while the retention is uncertain.
     private struct Certainty {
         /// Whether the limits in the store have been read.
         var isStoreRead = false
@@ -89,9 +90,9 @@ package final class LimitsInForce: Sendable {
 
     /// Applies override rows from the store, unless newer versions are already in force.
     ///
-    /// - Parameter version: nil if `rows` is only a subset of the store's rows. Otherwise `rows` is complete, and it
-    ///   supersedes all stored limits in force whose version is at most `version`. Such limits are replaced by the
-    ///   tenant's row even if that row is older, and are removed if the tenant has no row.
+    /// - Parameter version: nil if `rows` is only a subset of the store's rows. Otherwise `rows` is complete, and
+    ///   overrules any limits up to this version that were loaded from the store earlier. A tenant's row then replaces
+    ///   such limits even if the row is older. If the tenant has no row, such limits are removed.
     /// - Returns: Rows that are not fully understood.
     func apply(
         stored rows: [TenantOverridesRow],

@@ -56,7 +56,9 @@ package struct TenantOverrides: Sendable, Equatable {
     let policy: OverridesPolicy
     /// Warnings about settings in the file that may not do what its author expects.
     package let warnings: [ConfigurationWarning]
-    /// Errors in the limits of individual tenants, which therefore keep their previous limits; nil if there are none.
+    /// Errors in the limits of individual tenants; nil if there are none.
+    ///
+    /// A tenant with such an error keeps its previous limits.
     let mistakes: ConfigurationError?
     /// The entries from the file, by tenant.
     private let fileEntries: [String: Entry]
@@ -141,9 +143,10 @@ package struct TenantOverrides: Sendable, Equatable {
     /// The complete limits of a tenant; nil if it has no overrides.
     package func limits(of tenant: String) -> TenantLimits? { entries[tenant]?.limits }
 
-    /// The overrides of individual tenants, in the form of the file; comments name values that are not from the file.
+    /// Formats the overrides of individual tenants in the syntax of the overrides file.
     ///
-    /// It includes limits that other executables use: one file serves every process of a cluster.
+    /// A value that is not from the file is marked with a YAML comment. Limits that other executables use are included,
+    /// because one file serves every process of a cluster.
     ///
     /// - Parameters:
     ///   - onlyDifferences: Omits values that equal the default of this process.

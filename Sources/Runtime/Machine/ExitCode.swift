@@ -16,7 +16,8 @@ package enum ExitCode: Int32, Sendable {
 
     /// Flushes the stdio buffers, and ends the process without running the exit handlers of libraries.
     ///
-    /// OpenSSL's clean-up frees memory that other threads may still use, such as one that connects to PostgreSQL.
+    /// The handlers are skipped because OpenSSL's handler frees memory that other threads may still use, such as a
+    /// thread that is connecting to PostgreSQL.
     package static func exit(status: Int32) -> Never {
         fflush(nil)
         _exit(status)

@@ -9,9 +9,12 @@ package enum ResidentMemory {
     /// memory.
     private static let hugePagesFrom = 2 << 30
 
-    /// Starts a thread that measures resident memory until the process ends, more often near the limit.
+    /// Starts a thread that keeps measuring resident memory until the process ends.
     ///
-    /// - Parameter report: Called with each size in bytes; never if the system does not report the size.
+    /// The nearer the memory is to the limit, the more often it is measured.
+    ///
+    /// - Parameter report: Called with each measured size in bytes. It is never called if the system does not report
+    ///   the size.
     package static func watch(
         limit: Int,
         report: @escaping @Sendable (Int) -> Void

@@ -2,8 +2,8 @@ internal import Glibc
 
 /// Lets one thread sleep until another one wakes it.
 ///
-/// Sendable although it holds a pointer: any number of threads may use a POSIX semaphore, and this one lives as
-/// long as the object.
+/// The class is Sendable although it holds a pointer, because POSIX semaphores are thread-safe and the pointer stays
+/// valid as long as the object lives.
 package final class Semaphore: @unchecked Sendable {
     private let semaphore: UnsafeMutablePointer<sem_t>
 

@@ -7,8 +7,7 @@ final class CatalogCache: Sendable {
     private struct Key: Hashable {
         let tenant: TenantID
         let range: TimeRange
-        /// For a list of blocks, the ingesters that the query asked before reading the catalog; nil for a list of
-        /// deletions.
+        /// The ingesters that the query asked before it read the catalog; nil if the key is for deletions, not blocks.
         let ingesters: [String]?
 
         func hash(into hasher: inout Hasher) {

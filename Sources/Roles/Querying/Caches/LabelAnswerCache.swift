@@ -53,7 +53,7 @@ struct LabelAnswerCache: Sendable {
 
     subscript(lookup: Lookup) -> [String]? { cache[lookup.key] }
 
-    /// Adds an answer, unless its matchers were interrupted, which may have left it incomplete.
+    /// Caches an answer, unless a matcher was interrupted, because the answer may then be incomplete.
     func insert(_ answer: [String], for lookup: Lookup) {
         guard !lookup.matchers.contains(where: \.wasInterrupted) else { return }
         var size = lookup.key.matchers.reduce(256 + answer.sizeInList) { $0 + $1.size }

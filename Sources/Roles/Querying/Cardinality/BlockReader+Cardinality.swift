@@ -4,11 +4,12 @@ internal import MetricsModel
 internal import PromQL
 
 extension BlockReader {
-    /// Calls `body` with the series of all blocks that have samples in the range, block by block and in pieces, so that
-    /// only a few pages are in memory.
+    /// Calls `body` with the series in blocks that have samples in the range.
     ///
-    /// Series of a block within the range are counted by their labels alone. If a block extends beyond the range,
-    /// timestamps are read too: a series counts only if it has a sample in the range.
+    /// The series are passed block by block and in pieces, so that only a few pages are in memory.
+    ///
+    /// If a block lies within the range, its series are counted by their labels alone. If a block extends beyond the
+    /// range, timestamps are read too: a series counts only if it has a sample in the range.
     ///
     /// - Parameter rules: Series with only hidden samples in the range are left out.
     func countedSeries(

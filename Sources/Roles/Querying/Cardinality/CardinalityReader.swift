@@ -163,8 +163,8 @@ struct SeriesCount: Sendable {
         var found: [Labels] = []
         try tally.add(piece.columns, tenant: tenant) { [memory] series in
             let labels = try Self.labels(series, of: piece.columns)
-            // A piece stores each label value only once, so its label sets can be far larger and are charged
-            // separately.
+            // A piece stores each label value only once. The label sets built from it can therefore be far larger than
+            // the piece, so they are charged separately.
             try memory.charge(labels.sizeInList)
             found.append(tenant.map { TenantSet.labels(labels, of: $0) } ?? labels)
         }

@@ -3,8 +3,9 @@ public import MetricsModel
 
 /// Counts of series and samples in one UTC day, known from the catalog alone.
 ///
-/// A series is counted in each block that has it. So for a day with several blocks, the sum is an upper bound and the
-/// largest block a lower bound. Once compaction has made one block of the day, both are exact.
+/// A series is counted in each block that has it. So for a day with several blocks, the sum of their series counts is
+/// an upper bound, and the largest count is a lower bound. Once compaction has merged the day into one block, both
+/// bounds are exact.
 public struct DayCounts: Sendable, Equatable {
     /// Bounds of a number of series; equal if it is known exactly.
     public struct Bounds: Sendable, Equatable {

@@ -13,8 +13,8 @@ package struct MetricUses: Sendable, Equatable {
 
 /// Remembers when queries last asked for metrics.
 ///
-/// Selectors that would match a metric with any name, such as `{job="api"}`, do not count, because such a
-/// query does not depend on any particular metric.
+/// A selector that accepts any metric name, such as `{job="api"}`, does not count as a use, because it does not depend
+/// on any particular metric.
 final class MetricUse: Sendable {
     private enum Use: Hashable {
         case name(ByteString)
@@ -137,7 +137,8 @@ final class MetricUse: Sendable {
         state.tenants[tenant] = Uses(since: max(uses.since, border), times: kept, size: uses.size)
         grow(tenant, by: kept.keys.reduce(0) { $0 + $1.size } - uses.size, &state)
         guard kept.isEmpty, state.tenants.count > maximumSize / 1024 else { return }
-        // A tenant's entry takes memory even without uses, so it is removed.
+        // A tenant's entry takes memory even if it holds no uses, so an empty entry is removed if there are many
+        // tenants.
         state.tenants[tenant] = nil
         state.since = max(state.since, uses.since, border)
     }

@@ -7,7 +7,7 @@ internal import Synchronization
 /// An ingester that no longer has all its samples of the requested time range counts as missing.
 ///
 /// An acknowledged sample is stored in a write quorum of failure domains. As long as fewer domains than that quorum are
-/// missing, one of the others has the sample in memory; see `docs/design/catalog.md`.
+/// missing, at least one of the remaining domains has the sample in memory; see `docs/design/catalog.md`.
 final class CompleteIngesters: IngesterDirectory {
     private let base: any IngesterDirectory
     private let request: SelectRequest
@@ -44,7 +44,7 @@ final class CompleteIngesters: IngesterDirectory {
         return set
     }
 
-    /// The earliest time from which ingesters can answer without blocks now; nil if there is none.
+    /// The earliest start time of a query that the ingesters can currently answer without blocks; nil if there is none.
     func answerableSince() async -> Int64? {
         let set = readersWithOneRequired()
         var domains: [UInt32: Int64] = [:]
@@ -105,8 +105,9 @@ final class CompleteIngesters: IngesterDirectory {
         }
     }
 
-    /// How long to wait for ingesters to say from when they have all samples, which is needed only for an error
-    /// message.
+    /// How long to wait for each ingester to report the time from which it has all samples.
+    ///
+    /// The wait is short, because that time is needed only for an error message.
     private static let patience = Duration.milliseconds(500)
 }
 
@@ -117,9 +118,10 @@ private struct IncompleteAnswer: Error, CustomStringConvertible {
     var description: String { "it has all samples from \(PartialAnswer.text(since)) on" }
 }
 
-/// Checks after each answer of an ingester whether the ingester has all samples.
+/// A client that checks, after each response, whether the ingester still has all samples of the requested range.
 ///
-/// The check comes after the answer, because samples that leave memory in the meantime may be missing in it.
+/// The check comes after the response, because samples that leave memory during the call may be missing from the
+/// response.
 private struct CompleteIngester: ForwardingIngesterClient {
     let client: any IngesterClient
     let check: @Sendable () async throws -> Void

@@ -18,7 +18,9 @@ extension Fetcher {
         try await rules(request, known, blocks).hiding(listCutoffs(request))
     }
 
-    /// The sorted series of ingesters that are not hidden; with a limit, at least the first `limit` of them.
+    /// The series in ingesters that have visible samples, sorted.
+    ///
+    /// If the request has a limit, the result includes at least the first `limit` of these series.
     func visibleRecentSeries(
         _ request: SelectRequest,
         _ rules: DeletionRules
@@ -69,9 +71,9 @@ extension Fetcher {
         return all.filter(kept.contains)
     }
 
-    /// Asks the ingesters for their first series, raising the limit until `choose` has enough.
+    /// Asks the ingesters for their first series, raising the limit until `choose` returns a result.
     ///
-    /// - Parameter choose: Returns nil if it needs more series; it must not return nil once it has all of them.
+    /// - Parameter choose: Returns nil if it needs more series; it must not return nil if `isAll` is true.
     private func firstRecentSeries(
         _ request: SelectRequest,
         choose: (_ found: [Labels], SelectRequest, _ isAll: Bool) async throws -> [Labels]?

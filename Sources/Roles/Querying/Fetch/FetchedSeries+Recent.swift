@@ -5,7 +5,8 @@ internal import PromQL
 
 /// Reads series that ingesters have in memory.
 extension FetchedSeries {
-    /// Reads only the values, if one ingester has the whole series in chunks in order of time.
+    /// Reads only the values of a series, provided that one ingester holds the whole series and its chunks are in time
+    /// order.
     func readValues(
         _ index: Int,
         into values: inout [Double],
@@ -38,7 +39,7 @@ extension FetchedSeries {
         rules.isEmpty && (oldest.map { $0 < range.start } ?? true)
     }
 
-    /// Adds the samples that a page has of a series.
+    /// Decodes a series' samples from one page of an ingester's response, and adds them to `merge`.
     func decodeRecent(
         _ page: Int,
         _ index: Int,

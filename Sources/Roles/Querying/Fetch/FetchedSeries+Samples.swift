@@ -50,7 +50,9 @@ extension FetchedSeries {
     /// The number of parts that are prefetched together.
     private static let prefetchCount = 16
 
-    /// Prefetches the next parts so that their cache misses overlap, because they are not read in block order.
+    /// Prefetches the next parts into the CPU cache, so that their cache misses overlap.
+    ///
+    /// Misses are likely, because parts are not read in the order in which their block stores them.
     private func prefetch(from first: Int) {
         let next = first..<min(first + Self.prefetchCount, parts.count)
         for number in next where Int(parts[number].place) < stored.count {

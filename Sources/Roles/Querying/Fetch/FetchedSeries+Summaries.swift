@@ -89,8 +89,8 @@ extension FetchedSeries {
         return needed
     }
 
-    /// Disables a series' summary in each block whose time range overlaps its samples from another block or an
-    /// ingester.
+    /// Disables a series' summary in a block if another block or an ingester may have samples of that series in the
+    /// block's time range.
     ///
     /// If the series has histograms, its summaries are disabled in all blocks.
     private func forbidMixed(_ parts: ArraySlice<Part>, _ needed: inout [NeededSamples]) throws {

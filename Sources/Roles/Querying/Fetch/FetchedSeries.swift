@@ -39,8 +39,8 @@ struct FetchedSeries: SizedSource {
     private let recent: SeriesPages
     /// Pointers to the items of the pages in `recent`.
     ///
-    /// Threads that read series through the arrays would constantly contend for the same reference counts. The arrays
-    /// do not move, because `recent` keeps them and never changes.
+    /// Pointers are used because threads that read the pages' arrays directly would constantly contend for the same
+    /// reference counts. The pointers stay valid, because `recent` retains the arrays and never changes.
     let recentItems: [PackedItems]
     let range: TimeRange
     let oldest: Int64?

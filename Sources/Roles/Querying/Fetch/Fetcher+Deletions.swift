@@ -74,7 +74,7 @@ extension Fetcher {
         }
     }
 
-    /// Calls `body` with the deletions of a request's range that a recovery has found in the bucket.
+    /// Calls `body` with the deletions that were recovered from the bucket and overlap the request's range.
     ///
     /// Deletions that were undone are included, because their samples may already have been removed from the bucket.
     func forEachPageOfRecoveredDeletions(

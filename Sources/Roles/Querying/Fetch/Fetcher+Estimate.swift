@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import PromQL
 
 extension Fetcher {
-    /// Estimates what ``samples(_:memory:rename:check:)`` would read, from labels of ingesters and blocks.
+    /// Uses the labels in ingesters and blocks to estimate how much ``samples(_:memory:rename:check:)`` would read.
     func estimate(_ request: SelectRequest, maximumLabelSize: Int) async throws -> FetchEstimate {
         let seed = TenantSeed(request.tenant)
         var recent: Set<Fingerprint> = []
@@ -36,7 +36,7 @@ extension StoredEstimate {
         let start = max(range.start, end)
         guard range.end > start else { return 0 }
         let samples = (Double(range.end) - Double(start)) / interval
-        // Give no estimate above a billion samples, which would mean that the range is far longer than the data.
+        // Return nil from a billion samples on, because such a count means that the range is far longer than the data.
         return samples < 1e9 ? Int(samples.rounded(.up)) : nil
     }
 }

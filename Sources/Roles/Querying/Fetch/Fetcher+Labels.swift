@@ -73,7 +73,7 @@ extension Fetcher {
 
     /// Returns the lists of label names or values in `recent`, together with those of the blocks.
     ///
-    /// Only blocks that have hidden series or contain an end of the time range need extra work.
+    /// A block needs extra work only if it has hidden series, or if the requested range starts or ends inside it.
     private func storedLabels(
         _ name: String?,
         _ request: SelectRequest,
@@ -83,7 +83,7 @@ extension Fetcher {
     ) async throws -> [[String]] {
         var found = recent
         var whole: [BlockRecord] = []
-        /// Blocks that contain a retention cutoff or an end of the range.
+        /// The blocks whose time range contains a retention cutoff, or the start or end of the requested range.
         ///
         /// `atMost` is the block's result if timestamps are ignored, and so a superset of its true result.
         var cut: [(block: LocatedBlock, atMost: [String])] = []

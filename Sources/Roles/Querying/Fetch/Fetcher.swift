@@ -19,13 +19,13 @@ struct Fetcher: Sendable {
     var shards = SeriesShards.all
     /// How the query can use summaries; nil if it needs all samples.
     var summaryUse: SummaryUse?
-    /// Ends the fetch if the query turns out to be large; nil if this querier runs it whatever its size.
+    /// Aborts the fetch if the query turns out to be large; nil if this querier runs the query regardless of its size.
     var probe: SizeProbe?
     /// The store of tenants' deletions; nil if there are none.
     var deletions: (any DeletionStore)?
     /// The deletions to use if `deletions` is nil.
     var knownDeletions: [SeriesDeletion] = []
-    /// The selectors of deletions and of earlier retention policies that the current read has compiled; nil outside a
+    /// The current read's cache of compiled selectors, for deletions and earlier retention policies; nil outside a
     /// read.
     var storedSelectors: CompiledSelectors?
     /// A copy of the deletions for answers without the store; nil if such answers are not allowed.

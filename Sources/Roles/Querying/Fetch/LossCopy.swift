@@ -46,8 +46,8 @@ public final class LossCopy: Sendable {
     }
 
     /// - Parameters:
-    ///   - lastDeparture: Returns `ReadSet.knownSince`. Its change makes a query read the losses again, because the
-    ///     removal of a dead ingester records its loss only a moment before the ingester leaves the ring.
+    ///   - lastDeparture: Returns `ReadSet.knownSince`. When this value changes, the next query reads the losses again,
+    ///     because a dead ingester's loss is recorded only a moment before the ingester is removed from the ring.
     ///   - doubt: The reason why losses may have gone unnoticed; see `StoreFollower.warning`.
     package init(
         store: any DataLossStore,
@@ -97,9 +97,9 @@ public final class LossCopy: Sendable {
 
     /// The warnings for an answer that has read these time ranges.
     ///
-    /// Call it after the answer was fetched. A process that gives up samples records the loss first, and then waits
-    /// until this copy has expired. Failovers and removals from the ring do not wait, so they make the next query read
-    /// the losses again.
+    /// Call it after the answer was fetched. Before a process discards samples, it records the loss and waits until
+    /// this copy has expired. Failovers and removals from the ring do not wait, so they make the next query read the
+    /// losses again.
     public func warnings(for tenants: [TenantID], in ranges: [TimeRange]) async -> [String] {
         await warnings(for: tenants, in: ranges, isWithoutStore: false)
     }
@@ -139,7 +139,7 @@ extension DataLoss {
             + ", because \(cause.text)"
     }
 
-    /// The warning for an answer that has read these time ranges; nil if it cannot lack samples.
+    /// The warning for an answer that has read these time ranges; nil if this loss cannot affect the answer.
     fileprivate func warning(for tenants: [TenantID], in ranges: [TimeRange]) -> String? {
         if ranges.contains(where: { affectsLateSamples(in: $0) }) {
             return LossWarning.recorded.text(

@@ -4,10 +4,10 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Counts the series of blocks and ingesters, each by the newest sample that any of them has.
+/// Counts series across blocks and ingesters; a series counts unless its newest sample is a staleness marker.
 ///
-/// Series are divided by the first bits of their fingerprints, so that the table which finds duplicate series fits into
-/// the processor's cache.
+/// Series are divided into buckets by the first bits of their fingerprints, so that the table which finds duplicate
+/// series fits into the processor's cache.
 struct MergedSeriesCounts: Sendable {
     /// Some series of one block or ingester.
     struct Part: Sendable {
@@ -110,7 +110,7 @@ struct MergedSeriesCounts: Sendable {
 
     private func series(in bucket: Int) -> [Series] {
         let count = parts.reduce(0) { $0 + $1.part.starts[bucket + 1] - $1.part.starts[bucket] }
-        // Open addressing, at most half full; -1 is free.
+        // A hash table with open addressing that is at most half full; -1 marks a free slot.
         let mask = Int(UInt.max >> (2 * count + 1).leadingZeroBitCount)
         var slots = [Int32](repeating: -1, count: mask + 1)
         var all: [Series] = []

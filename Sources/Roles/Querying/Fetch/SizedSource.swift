@@ -1,6 +1,6 @@
 internal import PromQL
 
-/// Series with a known amount of samples.
+/// A source of series whose approximate number of samples is known.
 protocol SizedSource: SeriesSource {
     /// The approximate number of samples in all ingesters and blocks, where a histogram counts as several samples.
     var size: Int { get }

@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Detects delta series in an export, because another store would mistake them for cumulative totals.
+/// Warns if an export contains delta series, because another store would mistake them for cumulative totals.
 final class DeltaWarning: Sendable {
     private let hasDeltas = Atomic(false)
 

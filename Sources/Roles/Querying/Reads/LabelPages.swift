@@ -12,8 +12,9 @@ struct LabelPages {
         var pages: ArraySlice<NeededPage>
         /// The matching series that were read but not taken yet, in the order of the block.
         var series: ArraySlice<BlockSeries> = []
-        /// The size in bytes of each series as a separate label set, which can be far more than in a page, where values
-        /// are shared.
+        /// The size in bytes of each series as a separate label set.
+        ///
+        /// This can be far more than the series takes in a page, because the series of a page share their label values.
         var sizes: [Int] = []
         /// The memory account that is charged for the most recently read pages.
         var memory: MemoryAccount?
@@ -142,7 +143,9 @@ struct LabelPages {
     /// Each block's share of the label bytes that are taken at a time.
     private var blockShare: Int { size / max(1, sources.count) }
 
-    /// The labels up to which series can be taken from all blocks together; nil if all remaining series fit.
+    /// The labels of the last series of the next batch; nil if all remaining series fit into that batch.
+    ///
+    /// Up to these labels, every block's series are in memory and fit into that block's share of the batch.
     ///
     /// - Precondition: ``isSorted``.
     var end: Labels? {

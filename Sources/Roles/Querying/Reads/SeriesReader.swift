@@ -140,8 +140,8 @@ package struct SeriesReader: Sendable {
         _ memory: MemoryAccount,
         _ take: @escaping TakeSamples
     ) async throws {
-        // Series that share long values take far more memory as label sets than in their pages, so the label sets are
-        // charged.
+        // Charge the label sets separately: series that share long values take far more memory as label sets than they
+        // do in their pages.
         var entries = try (0..<series.count).map { index in
             let labels = series.labels(at: index)
             try memory.charge(labels.key.count + 64)
@@ -175,8 +175,7 @@ package struct SeriesReader: Sendable {
         }
     }
 
-    /// The leading entries to read together, whose samples in blocks take about ``QueryingSettings/readPartSize``
-    /// bytes.
+    /// The first entries, as many as have about ``QueryingSettings/readPartSize`` bytes of samples in blocks.
     private func part(
         of entries: ArraySlice<(labels: Labels, index: Int)>,
         _ series: FetchedSeries

@@ -19,8 +19,9 @@ final class SeriesSorter: Sendable {
 
     /// The maximum number of runs that are merged at the same time.
     static let maximumRuns = 256
-    /// The number of copies of a series in memory during sorting: in its page, in the run, and its labels as the sort
-    /// key.
+    /// The number of copies of a series that are in memory during sorting.
+    ///
+    /// One copy is in the page and one is in the run. The labels, which serve as the sort key, count as the third.
     private static let copyCount = 3
 
     private let runSize: Int

@@ -11,7 +11,7 @@ struct TrafficRead: TrafficStorage {
     /// The fetch options; nil to use `read.fetchOptions`.
     var options: TenantSelection.Options?
 
-    /// The current time, or for a rule the earlier of the current time and the rule's query time.
+    /// The current time; for a rule, the rule's query time if that is earlier.
     ///
     /// A rule's query time may be in the past, because its `query_offset` allows for senders that are late.
     var now: Int64 { read.subject.isForRule ? min(read.now, read.subject.end) : read.now }

@@ -63,10 +63,11 @@ extension Fetcher {
         )
     }
 
-    /// The ingesters of a tenant, from a copy of the ring that is neither outdated nor read from a database that
-    /// reverted to an earlier state.
+    /// The ingesters of a tenant, according to a valid copy of the ring.
     ///
-    /// - Throws: ``QueryError`` if there is no such copy.
+    /// A copy is invalid if it is outdated, or if it was read from a database that has reverted to an earlier state.
+    ///
+    /// - Throws: ``QueryError`` if there is no valid copy.
     func currentReaders(of tenant: TenantID) async throws -> ReadSet {
         try await QueryError.translating {
             while true {
@@ -218,8 +219,8 @@ extension Fetcher {
 
     /// How long to wait for ingesters whose answers are not needed: twice as long as the others took, within limits.
     ///
-    /// Of two equally fast replicas, the second nearly always answers within this time, and users hardly notice the
-    /// wait.
+    /// If two replicas are equally fast, the later one nearly always answers within this time, and users hardly notice
+    /// the wait.
     static func lastWait(after duration: Duration) -> Duration {
         min(max(duration * 2, .milliseconds(20)), .milliseconds(500))
     }

@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import PromQL
 
 extension Fetcher {
-    /// Counts the matching series, grouped by `labels`; nil if their samples have to be read for that.
+    /// Counts the matching series, grouped by `labels`; nil if they cannot be counted without reading their samples.
     ///
     /// - Parameter fewest: The minimum number of candidate series in blocks; if blocks exist but have fewer, the result
     ///   is nil.

@@ -12,7 +12,7 @@ extension Fetcher {
     /// Fetches series from some ingesters and digests from the others, then fetches the series whose digests differ.
     ///
     /// - Parameter memory: Accounts for the result.
-    /// - Returns: nil if all ingesters have to send all their series.
+    /// - Returns: nil if the comparison is not possible, so that the caller must fetch all series from all ingesters.
     func compare(
         _ content: @escaping @Sendable (ReplicaRead.Detail) -> ReplicaRead.Content,
         _ request: SelectRequest,

@@ -1,10 +1,10 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Decides which series have to be fetched from which ingester, after some have sent series and the others digests.
+/// Decides which series still have to be fetched, and from which ingester.
 ///
-/// In the end, the querier has every ingester's copy of every series: either from that ingester, or as identical bytes
-/// from another one.
+/// At the start, some ingesters have sent their series, and the others have sent only digests. In the end, the querier
+/// has every ingester's copy of every series: either from that ingester, or as identical bytes from another one.
 struct ReplicaComparison {
     private typealias Digest = (fingerprint: Fingerprint, checksum: UInt64)
 
@@ -43,7 +43,7 @@ struct ReplicaComparison {
         for digests in fetched { held.formUnion(digests.checksums) }
     }
 
-    /// The series to fetch next, by member; empty when the answer is complete, which it is after two rounds.
+    /// The series to fetch next, by member; empty once the answer is complete, after two rounds at most.
     ///
     /// The first round fetches each version of a series from one member that has it. If the series has changed on that
     /// member in the meantime, the second round fetches it from the other members.

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Counts the series of several ingesters, each by the newest sample that any of them has.
+/// Counts series across several ingesters; a series counts unless its newest sample is a staleness marker.
 enum ReplicaCounts {
     private struct Newest {
         let time: Int64
@@ -31,8 +31,8 @@ enum ReplicaCounts {
             groups.compactMap { group in group.first.map { ($0, group.counted) } }
                 .sorted { $0.0 < $1.0 }.map(\.1)
         }
-        // If the number of ingesters equals the replication factor, their responses are usually equal, and no table is
-        // needed.
+        // If the number of ingesters equals the replication factor, their responses are usually equal. Equal responses
+        // need no table to merge their series.
         guard Set(answers.map(checksum)).count > 1 else {
             for piece in answers.first ?? [] {
                 let numbers = groupNumbers(piece)

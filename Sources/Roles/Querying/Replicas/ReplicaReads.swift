@@ -18,8 +18,9 @@ final class ReplicaReads: Sendable {
     /// The whole answer of one ingester.
     struct Answer: Sendable {
         var pieces: [ReplicaPiece] = []
-        /// The series of the pieces, whose samples were counted on arrival, while they were still in the processor's
-        /// cache.
+        /// The series of all pieces.
+        ///
+        /// Their samples are counted as each piece arrives, while the piece is still in the processor's cache.
         var series = SeriesPages()
         var hasFlushedLately = false
 
@@ -88,7 +89,8 @@ final class ReplicaReads: Sendable {
 
     /// How much longer to wait for the ingesters that send series, after the other ingesters have answered.
     ///
-    /// The wait lasts while they keep sending, up to ten times the duration of the other responses plus one second.
+    /// The wait continues as long as series keep arriving, but not beyond a deadline. Measured from the start of the
+    /// read, the deadline is ten times as long as the other responses took, plus one second.
     func patience() -> Duration {
         let now = elapsed()
         return state.withLock { state in

@@ -26,7 +26,8 @@ final class SenderChoice: Sendable {
 
     /// Chooses the members of one failure domain as senders, because together they have each series at most once.
     ///
-    /// Domains whose members all answer are preferred, then those in the querier's zone; ties are broken round-robin.
+    /// It prefers a domain in which no member is missing, unreachable or avoided, and then a domain in the querier's
+    /// zone. Ties are broken round-robin.
     func senders(among readers: ReadSet) -> Set<Int> {
         let members = readers.members
         // If no failure is tolerated, no series has two copies, so all members have to send.

@@ -7,7 +7,7 @@ internal import MetricsModel
 /// If replicas send the same bytes for a series, one copy is kept. If the bytes differ, each distinct chunk is kept.
 /// This only saves memory: samples are merged when a series is read, and duplicates do not change the result.
 struct SeriesMerge {
-    /// What one ingester sent and was not merged yet.
+    /// The pieces from one ingester that have not been merged yet.
     private struct Stream {
         var pieces: [PackedSeries] = []
         /// The next item of the first piece.
@@ -108,7 +108,8 @@ struct SeriesMerge {
         }
     }
 
-    /// Merges series in fingerprint order, until a stream could still send a smaller fingerprint.
+    /// Merges series in fingerprint order, and stops when a stream could still send a series that sorts before the next
+    /// one.
     mutating func advance() {
         while let next = next() {
             same.removeAll(keepingCapacity: true)

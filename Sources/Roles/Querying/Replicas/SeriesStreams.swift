@@ -132,7 +132,9 @@ final class SeriesStreams: Sendable {
         }
     }
 
-    /// Takes the pages for the sorter; the time until ``endForwarding()`` does not count as waiting for slow ingesters.
+    /// Removes and returns the pages that are ready for the sorter.
+    ///
+    /// The time from this call until ``endForwarding()`` does not count as waiting for slow ingesters.
     private func beginForwarding(all: Bool) -> [PackedSeries] {
         state.withLock { state in
             guard state.failure == nil, !state.isForwarding else { return [] }

@@ -8,13 +8,11 @@ struct JoinedResult {
     private var indexByLabels: [Labels: Int]?
     private var warnings: [ByteString] = []
     private var infos: [ByteString] = []
-    /// The latest info annotation of each kind that contains numbers, keyed by its subject.
-    ///
-    /// The numbers cover only some of the steps.
+    /// The info annotations that contain numbers, keyed by subject; only the latest one for each subject is stored.
     private var infosWithNumbers: [ByteString: String] = [:]
     /// Whether two parts have different info annotations.
     ///
-    /// Annotations with numbers are ignored in this comparison, and so are parts that have no other info annotations.
+    /// Only annotations without numbers are compared. A part that has no such annotations is skipped.
     private var infosDiffer = false
     /// Whether some part has info annotations that are known to come from steps of this query.
     private var hasOwnInfos = false

@@ -4,8 +4,8 @@ internal import Synchronization
 
 /// The samples of a query's selectors that retention hides at one moment.
 ///
-/// A result can be cached if no retention cutoff lies within the time range of its samples, because it then stays the
-/// same while the cutoffs advance. So only the pieces that contain a cutoff are recomputed for each query.
+/// A result can be cached if no retention cutoff lies within the time range of its samples, because the result then
+/// stays the same while the cutoffs advance. So only the pieces that contain a cutoff are recomputed for each query.
 struct RetentionView {
     /// How much the clocks of queriers that share a query may differ, in milliseconds.
     private static let margin: Int64 = 60_000

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Identifies the current state of a tenant's samples by their blocks, the changes in ingesters, and the deletions.
+/// Identifies the current state of a tenant's samples by the tenant's blocks, deletions and changes in ingesters.
 struct SampleVersion {
     /// The version of the samples in one time range.
     ///
@@ -46,7 +46,8 @@ struct SampleVersion {
 extension Fetcher {
     /// The version of a tenant's samples; nil if it is not known.
     ///
-    /// If samples change after the call, results are cached under a version that never recurs, so they are never used.
+    /// It is harmless if samples change after the call. The query's results are then cached under the old version,
+    /// which never recurs, so they are never used.
     func version(of tenant: TenantID, _ range: TimeRange) async -> SampleVersion? {
         do {
             let readers = try await currentReaders(of: tenant)

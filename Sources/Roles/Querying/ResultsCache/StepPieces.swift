@@ -23,7 +23,7 @@ struct StepPieces: Sendable, Equatable {
     ///
     /// For a shorter range, a lookup takes about as long as the evaluation.
     private static let shortestKept = 60 * minute
-    /// The maximum number of pieces if they are shorter than a day.
+    /// The maximum number of pieces per query, for pieces that are shorter than a day.
     ///
     /// More pieces would leave fewer steps to compute, but more results to join. With this limit, a query over 6, 12 or
     /// 24 hours has 24 pieces.

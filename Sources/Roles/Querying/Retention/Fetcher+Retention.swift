@@ -20,8 +20,8 @@ extension Fetcher {
 
     /// The cutoffs of earlier retention policies.
     ///
-    /// - Returns: The times before which their rules may have removed some series of the selectors (`ofRules`), and the
-    ///   time before which they may have removed whole blocks (`ofBlocks`).
+    /// - Returns: In `ofRules`, the times before which the policies' rules may have removed series that match the
+    ///   selectors. In `ofBlocks`, the time before which the policies may have removed whole blocks.
     func formerCutoffs(
         of tenant: TenantID,
         matching selectors: [[LabelMatcher]],

@@ -2,8 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Scheduling
 
-/// Caches what the store knows about the series that a tenant's earlier retention policies and recovered deletions have
-/// removed.
+/// Caches the store's record of which series a tenant has lost to earlier retention policies and recovered deletions.
 ///
 /// A recovered deletion is one that a recovery has found in the bucket. The tenant's ordinary deletion requests are not
 /// included.

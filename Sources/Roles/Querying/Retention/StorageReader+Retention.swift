@@ -50,10 +50,10 @@ extension StorageReader {
         }
     }
 
-    /// Counts the samples in blocks that a policy does not keep, without removing anything.
+    /// Counts the samples that a policy would remove from blocks, without removing anything.
     ///
     /// - Parameters:
-    ///   - range: Only blocks whose first sample is in it count.
+    ///   - range: A block is counted only if its first sample is in this range.
     ///   - now: Milliseconds since the Unix epoch.
     /// - Throws: ``QueryError``.
     package func preview(

@@ -2,8 +2,8 @@ internal import Synchronization
 
 /// Ends queries at their deadline.
 ///
-/// One task sleeps for all queries, until the first deadline. A timer for each query would cost more than a small
-/// query does.
+/// A single task serves all queries and sleeps until the earliest deadline, because a separate timer would cost more
+/// than running a small query.
 final class DeadlineWatch: Sendable {
     private struct Query {
         let deadline: QueryDeadline
@@ -57,7 +57,9 @@ final class DeadlineWatch: Sendable {
 
     func remove(_ id: Int) { state.withLock { $0.queries[id] = nil } }
 
-    /// Whether `time` is earlier than the current wake-up, so that a new task is needed; if so, it becomes the wake-up.
+    /// Moves the wake-up time to `time` if that is earlier, or if no wake-up is planned.
+    ///
+    /// - Returns: Whether the wake-up time changed, in which case the caller must start a new task.
     private static func isFirst(_ time: Duration, _ state: inout State) -> Bool {
         if let wake = state.wake, wake <= time { return false }
         state.wake = time

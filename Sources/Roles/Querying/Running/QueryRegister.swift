@@ -11,7 +11,7 @@ public struct ActiveQuery: Sendable {
     public let age: Duration
     /// How long it waited for other queries; nil while it waits.
     public let queued: Duration?
-    /// How long its evaluation has computed, on all cores.
+    /// The compute time of its evaluation so far, summed over all cores.
     public let computed: Duration
     /// The approximate number of samples that it reads.
     public let samples: Int

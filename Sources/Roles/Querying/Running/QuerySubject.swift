@@ -21,7 +21,7 @@ public struct QuerySubject: Sendable {
     /// Whether the request comes from a rule instead of a client.
     var isForRule: Bool
 
-    /// The kind of request that rules of ``QueryRejection`` match on; nil if they do not apply.
+    /// The request kind as ``QueryRejection`` rules see it; nil if those rules do not apply to this request.
     let ruleKind: QueryRule.Kind?
 
     /// Whether the request has a query, and not only selectors.

@@ -12,7 +12,9 @@ final class TaskHandle<Value: Sendable>: Sendable {
         if isCancelled { task.cancel() }
     }
 
-    /// Releases the finished task, whose result may refer back to this handle through a memory account.
+    /// Releases the finished task to break a reference cycle.
+    ///
+    /// The task's result may refer back to this handle through a memory account.
     func clear() { _ = state.withLock { $0.task.take() } }
 
     func cancel() {

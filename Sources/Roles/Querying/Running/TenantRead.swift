@@ -129,8 +129,8 @@ final class TenantRead: Sendable {
 
     /// Returns a warning if `max_query_lookback` hides a part of the ranges that a client has asked for.
     private func lookbackWarnings(for ranges: [TimeRange]) -> [String] {
-        // Skip service reports: they read far beyond the requested range, and give their own warning if that range is
-        // not fully covered.
+        // Skip service reports: they read far beyond the requested range, and give their own warning if the requested
+        // range itself is not fully covered.
         guard subject.measured != .services,
             let lookback = tenants.smallest(
                 \.maxQueryLookbackMilliseconds,
@@ -239,7 +239,7 @@ final class TenantRead: Sendable {
 
     /// Runs long work in the time slices of the tenant; `work` must call ``giveWay()`` often.
     ///
-    /// - Parameter size: The approximate number of samples; small work goes before other work of the tenant.
+    /// - Parameter size: The approximate number of samples; small work runs ahead of the tenant's other work.
     func compute<Value: Sendable>(
         size: Int = 0,
         _ work: @escaping @Sendable () throws -> Value

@@ -2,9 +2,9 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// The series of one tenant that match a selector, as far as a ``TenantRead`` may see them.
+/// The series of one tenant that match a selector, limited to those that a ``TenantRead`` may see.
 ///
-/// All answers leave out deleted and expired samples, and have the label of their tenant if the read is federated.
+/// All answers omit deleted and expired samples. In a federated read, each series also gets the label of its tenant.
 struct TenantSelection: Sendable {
     /// How the samples for a query are fetched.
     struct Options {
@@ -143,7 +143,8 @@ struct TenantSelection: Sendable {
     /// The digest of the tenant's retention policy; 0 if it has none.
     var retentionDigest: Int64 { fetcher.retention.policy(tenant)?.digest ?? 0 }
 
-    /// Calls `body` with the tenant's deletions that may have removed samples of the range, whatever they select.
+    /// Calls `body` with the tenant's deletions that may have removed samples in the range, regardless of their
+    /// selectors.
     func forEachPageOfDeletions(_ body: ([SeriesDeletion]) async throws -> Void) async throws {
         try await fetcher.forEachPageOfRecoveredDeletions(request, body)
         // Check `deletions(_:)` first, because its result is cached, and is complete if the tenant has no processed

@@ -25,7 +25,8 @@ package final class QuerierPeers: Sendable {
         var peers: [Peer] = []
         /// The time until which each failed querier is avoided, as time since the start.
         ///
-        /// It is tracked per tenant, because a part also fails or is slow if its tenant asks for too much.
+        /// Avoidance is tracked per tenant, since a part can fail or be slow merely because its tenant asks for too
+        /// much.
         var avoided: [Avoided: Duration] = [:]
     }
 

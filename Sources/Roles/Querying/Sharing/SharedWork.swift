@@ -110,7 +110,9 @@ final class SharedWork: Sendable {
         }
     }
 
-    /// Returns when a part that begins now has taken three times as long as the slowest finished part, plus one second.
+    /// Waits until a part that begins now would be late.
+    ///
+    /// A part is late once it has run for three times as long as the slowest finished part, plus one second.
     private func waitUntilLate() async -> Outcome {
         let start = elapsed()
         while (try? await stage.clock.sleep(for: Self.lookInterval)) != nil {

@@ -76,7 +76,7 @@ struct EvaluationStage: Sendable {
                 throw QueryError.evaluation(error)
             }
         }
-        // Evaluating a small answer takes less time than changing threads twice.
+        // Evaluate a small query on this thread, because switching to a worker thread and back would take longer.
         if Self.isSmall(query.plan, size) { return try perform(on: SerialWorkers()) }
         return try await read.compute(size: max(size, read.samples)) {
             try perform(on: read.scheduled)
@@ -106,7 +106,9 @@ struct EvaluationStage: Sendable {
     /// half a millisecond.
     private static let smallSize = 16_384
 
-    /// Whether the evaluation will surely be short: one step, few samples, and a text of ordinary length.
+    /// Whether the query is certain to evaluate quickly.
+    ///
+    /// That is the case for an instant query with few samples, no subquery, and at most 1024 bytes of text.
     private static func isSmall(_ plan: QueryPlan, _ size: Int) -> Bool {
         plan.parameters.isInstant && plan.text.utf8.count <= 1024 && !plan.expression.hasSubquery
             && size <= smallSize

@@ -55,8 +55,8 @@ struct FetchStage: Sendable {
 
     /// Computes some steps of a query, or its aggregations over some shards.
     ///
-    /// The caller adds the fetched data to the query's totals, because another querier may compute the same part
-    /// meanwhile, and the part must count only once.
+    /// It is left to the caller to add the fetched data to the query's totals. Another querier may compute the same
+    /// part at the same time, and the part must count only once.
     func compute(_ query: PlannedQuery, _ shards: SeriesShards?) async throws -> PartResult {
         var query = query
         // A large query gains nothing from the catalog cache, and needs a current catalog because its result may be

@@ -96,8 +96,8 @@ struct ResultsCacheStage: Sendable {
             steps: steps,
             evaluated: steps
         )
-        // Skip pieces whose samples expired during the evaluation, because a longer retention would show these samples
-        // again.
+        // Do not cache pieces whose samples expired during the evaluation. If the retention were extended later, these
+        // samples would be visible again, but the cached result would lack them.
         let retention = retentionView(of: query)
         let keys = keys.map { key in
             key.flatMap { retention.expired(in: $0.samples) == $0.expired ? $0 : nil }
@@ -113,8 +113,8 @@ struct ResultsCacheStage: Sendable {
     ) async throws -> [ResultsCache.Key?]? {
         let request = query.request
         // Each selector must name one metric. Otherwise `rate`, which drops the name, can give two series the same
-        // labels. That is an error even if they have no step in common, which separately cached pieces would not
-        // detect.
+        // labels. That is an error even if the two series have no step in common, and the error would go unnoticed if
+        // they were in separately cached pieces.
         guard !request.tenants.isFederated, request.tenants.visible.isEmpty,
             query.plan.selectors.allSatisfy({ $0.matchers.contains(where: \.isName) })
         else { return nil }

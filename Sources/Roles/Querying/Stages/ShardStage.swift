@@ -29,7 +29,8 @@ struct ShardStage: Sendable {
 
     /// Evaluates the query in shards, or returns nil if this querier has to run it undivided.
     ///
-    /// The result is also nil after an evaluation or memory error, which the undivided run then reports if it recurs.
+    /// It also returns nil after an evaluation or memory error. The query then runs undivided, and fails only if the
+    /// error occurs again.
     private func splitBySeries(
         _ query: PlannedQuery,
         _ selectors: Set<Int>

@@ -16,8 +16,8 @@ struct SplitStage: Sendable {
     private var concurrentPieces: Int { min(cores, 4) }
     /// The limits for combining small pieces into one evaluation: a number of days, and a number of bytes in memory.
     ///
-    /// Combining pieces saves round trips, and fewer blocks are read twice. Queries of fewer days skip the size
-    /// estimate.
+    /// Combining pieces saves round trips, and fewer blocks are read twice. A query that covers fewer than `days` days
+    /// skips the size estimate.
     private static let together = (days: 16, size: 256 << 20)
     /// Size estimates in bytes: for one series of a block without its samples, and (generously) for one sample.
     private static let (seriesSize, sampleSize) = (512, 8)
@@ -74,8 +74,8 @@ struct SplitStage: Sendable {
 
     /// The work to share with other queriers; nil if the pieces are small, or so few that sharding by series is better.
     private func sharedWork(for pieces: [PlannedQuery]) async throws -> SharedWork? {
-        // If a tenant pattern matches one tenant, the query stays here: another querier would not know to add the
-        // tenant label.
+        // If a tenant pattern matches only one tenant, the query is not shared, because another querier would not know
+        // that it must add the tenant label.
         guard pieces.count > 1, case let set = pieces[0].request.tenants,
             !set.isFromPattern || set.tenants.count > 1,
             let work = SharedWork(

@@ -67,9 +67,10 @@ struct MetricSizes {
         return pages
     }
 
-    /// Adds to each metric the bytes of a section that lie between the metric's first and last page.
+    /// Adds each metric's share of a section to the metric's size.
     ///
-    /// A first or last page may be shared, so its bytes are divided by weight among the metrics that use it.
+    /// The bytes between a metric's first and last page belong to that metric alone. A first or last page may be
+    /// shared, so its bytes are divided by weight among the metrics that use it.
     private static func add(
         _ pages: [[NeededPage]],
         in section: Range<Int>,

@@ -93,7 +93,8 @@ package struct StorageReader: Sendable {
         }.filter { range.contains($0.range.start) }
     }
 
-    /// Calls the body with each block of one tenant, and with the bytes of each metric of its directory.
+    /// Calls `body` for each block of one tenant, passing the block and the size of each metric in the block's
+    /// directory.
     func forEach(
         _ records: [BlockRecord],
         _ read: TenantRead,

@@ -29,7 +29,8 @@ package struct Alert: Sendable, Equatable, Codable {
     var receipts: [WebhookReceipt]?
     /// Whether the alert gets the tenant label.
     ///
-    /// It does if several tenants had rules when it began to fire. The value stays fixed until the alert ends.
+    /// This is true if several tenants had rules when the alert began to fire. The value stays fixed until the alert
+    /// ends.
     var hasTenantLabel: Bool?
 
     /// The annotation that says why an alert keeps firing although it is not in its rule's result.

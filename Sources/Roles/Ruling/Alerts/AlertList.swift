@@ -127,9 +127,9 @@ package struct AlertList: Sendable, Equatable, Codable {
     /// Marks the alerts that are due as sent, and returns them with their previous `sentAt`.
     ///
     /// - Parameters:
-    ///   - delay: How long after it was sent an alert is sent again, in milliseconds.
-    ///   - isCatchUp: Whether a later evaluation is already due. Only alerts that have just ended are due then, because
-    ///     the next evaluation may replace them.
+    ///   - delay: How long to wait before an alert is sent again, in milliseconds.
+    ///   - isCatchUp: Whether a later evaluation is already due. In that case only the alerts that have just been
+    ///     resolved are sent. They cannot wait, because the next evaluation may replace them.
     mutating func takeDue(at time: Int64, resendDelay delay: Int64, isCatchUp: Bool) -> [Alert] {
         var due: [Alert] = []
         for (index, alert) in alerts.enumerated()

@@ -3,7 +3,8 @@ package import MetricsModel
 
 /// Accepts alerts from the ruler, and delivers them later.
 ///
-/// The ruler calls it under its lock, so that the states of an alert come in order. No call may block.
+/// The ruler holds its own lock while it calls the sink, so that the states of an alert arrive in order. The sink's
+/// methods must therefore not block.
 package protocol AlertSink: Sendable {
     func send(_ alerts: [AlertNotification], of group: RuleGroupKey)
 

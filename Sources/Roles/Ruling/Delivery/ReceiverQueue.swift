@@ -36,8 +36,9 @@ protocol ReceiverQueue: Sendable {
 enum QueueLimits {
     /// The maximum number of bytes of one queue; about 100,000 ordinary alerts.
     static let capacity = 64 << 20
-    /// The guaranteed capacity of a queue in bytes, so that a tenant with few alerts can send them whatever memory
-    /// other tenants use.
+    /// The capacity in bytes that every queue is guaranteed.
+    ///
+    /// It lets a tenant with few alerts send them, no matter how much memory other tenants use.
     static let leastCapacity = 64 << 10
     /// How long an alert may stay queued after it has ended, in milliseconds.
     static let maximumAge: Int64 = 86_400_000

@@ -4,8 +4,8 @@ internal import Scheduling
 
 /// Decides what is sent to one receiver: each tenant has a queue, and the queues take turns.
 ///
-/// A tenant has at most one request in flight, and backs off independently after a failure. All tenants whose requests
-/// fail may together use only half of the concurrent requests, so that requests that hang cannot hold up the other
+/// A tenant has at most one request in flight, and backs off independently after a failure. Together, the tenants whose
+/// requests are failing may use only half of the concurrency limit, so that hanging requests cannot hold up the other
 /// tenants.
 ///
 /// Times are milliseconds since the Unix epoch.
@@ -94,7 +94,7 @@ struct TenantQueues: Sendable {
         let ready = waiting.filter { tenant in
             guard sending[tenant] == nil else { return false }
             guard let retryAt = lanes[tenant]?.failure?.retryAt else { return true }
-            // The second condition is for a clock that was set back.
+            // A retry time beyond the longest backoff means that the clock was set back, so retry at once.
             return mayRetry && (retryAt <= now || retryAt > now + Self.backoff.longest.milliseconds)
         }
         let next = ready.min { (lanes[$0]?.turn ?? 0, $0) < (lanes[$1]?.turn ?? 0, $1) }

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The alerts of a tenant that a webhook has yet to receive, in one message for each rule name.
+/// The alerts of a tenant that a webhook has yet to receive; they are sent as one message per rule name.
 ///
 /// A webhook is notified once when an alert fires and once when it is resolved. While the alert fires, the notification
 /// is repeated every ``repeatInterval``. Rules pass the same alerts to this queue much more often, together with their
@@ -30,7 +30,10 @@ struct WebhookQueue: ReceiverQueue {
 
         func fires(at now: Int64) -> Bool { !alert.isResolved && alert.endsAt > now }
 
-        /// The next notification to send; it reports the alert as firing if the webhook has not been told that yet.
+        /// The next notification to send.
+        ///
+        /// If the webhook has not yet been told that the alert fired, the alert is reported as firing even if it is
+        /// resolved.
         var next: AlertNotification {
             var next = alert
             if receipt.status == .nothing { next.isResolved = false }

@@ -7,11 +7,11 @@ package struct EvaluationOptions: Sendable {
     package var isCatchUp = false
     /// Whether the group may never catch up with the current time; its alerts are then sent even during a catch-up.
     var isFallingBehind = false
-    /// How many milliseconds this evaluation time lies before the newest one that is due.
+    /// How far this evaluation's time is behind that of the newest due evaluation, in milliseconds.
     package var delay: Int64 = 0
     /// Whether an interrupted evaluation for the same time may already have stored the results.
     package var mayBeRepeated = false
-    /// Whether a rule that cannot read or write at the moment fails on its own, instead of postponing its whole group.
+    /// Whether a rule that currently cannot read or write fails alone; if false, its whole group is postponed.
     package var skipsUnavailable = false
     /// The timestamp of the newest sample that clients have sent for the tenant; nil if that is not known.
     package var newestSent: Int64?

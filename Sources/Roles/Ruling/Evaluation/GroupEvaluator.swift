@@ -13,7 +13,7 @@ package struct GroupEvaluator: Sendable {
     let limits: LimitsTable
     /// Returns the current time in seconds since the Unix epoch.
     let clock: @Sendable () -> Double
-    /// The ledger that a ruler charges for the states of its groups.
+    /// The ledger to which a ruler charges the memory of its groups' states.
     package var ledger = MemoryLedger()
     /// Where a ruler evaluates the groups of a tenant; nil for the default executor.
     package var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }

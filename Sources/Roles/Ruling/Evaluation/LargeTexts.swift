@@ -3,8 +3,8 @@ internal import MetricsModel
 /// Bounds the memory that the rules of a group use for labels and annotations.
 ///
 /// Each alert or recorded series may have ``ordinarySize`` bytes of labels and annotations without counting towards the
-/// limit, so that a large number of results alone never reaches it. The bytes beyond that are its *excess*, and the
-/// limit applies to the total excess of the group.
+/// limit, so that a group never reaches the limit just by having many results. The bytes beyond ``ordinarySize`` are
+/// called *excess*, and the limit applies to the total excess of the group.
 enum LargeTexts {
     static let ordinarySize = 2048
     static let maximumExcess = 16 << 20

@@ -88,7 +88,8 @@ extension RuleEvaluation {
         }
     }
 
-    /// The activation times of alerts that another group, or a Prometheus server, has evaluated until now.
+    /// The activation times of this rule's alerts, as another group or a Prometheus server has written them to
+    /// `ALERTS_FOR_STATE`.
     private func earlierAlerts() async -> [Labels: Int64] {
         guard rule.pendingTime > 0 else { return [:] }
         let query = "ALERTS_FOR_STATE{alertname=\(QuotedText.quote(rule.name))}"

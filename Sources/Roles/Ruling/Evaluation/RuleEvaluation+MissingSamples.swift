@@ -21,9 +21,9 @@ extension RuleEvaluation {
 
     /// The next value of ``RuleState/gapSearchStart``, for the case that this evaluation finds no missing samples.
     ///
-    /// During an outage the time does not advance, because a recording rule may have stopped without affecting this
-    /// rule's result yet. But it falls behind by at most ``maximumSilence``, because a tenant that rarely sends samples
-    /// always appears to be in an outage.
+    /// During an outage the search start does not advance, because a recording rule may have stopped without affecting
+    /// this rule's result yet. However, the search start is never more than ``maximumSilence`` in the past. This limit
+    /// is needed because a tenant that rarely sends samples always appears to be in an outage.
     var nextGapSearchStart: Int64 {
         guard options.mayLackRecording != nil else { return sampleTime }
         return max(gapSearchStart, sampleTime - Self.maximumSilence)
@@ -37,7 +37,8 @@ extension RuleEvaluation {
     /// - Returns: nil if no samples are missing.
     func missingSamples(_ state: inout RuleState) async throws -> MissingSamples? {
         if let missing = try await missingOfSender() {
-            // Remember the gap: when the sender is back, this rule may be evaluated before the recording has caught up.
+            // Remember the gap: once the sender is back, this rule may be evaluated before the recording rules that it
+            // reads have caught up.
             state.gapSearchStart = gapSearchStart
             return missing
         }

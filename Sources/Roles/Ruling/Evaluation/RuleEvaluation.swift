@@ -106,8 +106,8 @@ struct RuleEvaluation {
             let expected = options.mayBeRepeated ? answer.conflictCount : 0
             return answer.refusedCount > expected ? answer.message ?? "samples were refused" : ""
         } catch {
-            // Some series may have been stored, so remember all. The next evaluation marks as stale those that it does
-            // not write.
+            // Some series may have been stored despite the error, so remember all of them. The next evaluation writes
+            // staleness markers for any that are not in its result.
             state.written = series.map(\.labels) + ended
             return try fail(with: error, &state)
         }

@@ -14,7 +14,7 @@ enum GroupForm {
         "interval", "query_offset", "evaluation_delay", "for", "keep_firing_for",
     ]
 
-    /// The group with `evaluation_delay`, Mimir's older name for `query_offset`, renamed to `query_offset`.
+    /// Renames a group's `evaluation_delay` field, which is Mimir's older name, to `query_offset`.
     ///
     /// Groups stored by earlier releases can have the text "null" or "~" in a field that was null. Such a field is
     /// dropped if that text cannot be the intended value.
@@ -88,8 +88,9 @@ enum GroupForm {
         }
     }
 
-    /// A mapping with the non-empty fields in the order of `names`, each transformed by `change` or dropped if it
-    /// returns nil.
+    /// A mapping of the node's non-empty fields, in the order of `names`.
+    ///
+    /// Each field is passed through `change`, and is dropped if `change` returns nil.
     private static func selected(
         _ names: [ByteString],
         of node: YAMLNode,

@@ -3,8 +3,13 @@ package import YAMLCoding
 
 /// A file with groups of rules.
 ///
-/// Each of its YAML documents is a rule file of Prometheus, one of `mimirtool` with a `namespace`, a `PrometheusRule` of
-/// Kubernetes, a file of Sloth or Pyrra, or a list of such resources.
+/// Each of its YAML documents is one of the following:
+///
+/// - a Prometheus rule file
+/// - a `mimirtool` rule file with a `namespace`
+/// - a Kubernetes `PrometheusRule`
+/// - a Sloth or Pyrra file
+/// - a list of such resources
 package struct RuleFile: Sendable {
     /// The groups of one document or resource.
     package struct Part: Sendable {

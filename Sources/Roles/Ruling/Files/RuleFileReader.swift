@@ -87,7 +87,8 @@ struct RuleFileReader {
         if group.name.isEmpty { report("Groupname must not be empty", at: node) }
         checkLabels(labels, at: node)
         if !countInherited(labels, ruleCount: rules.count, at: node) { labels = [] }
-        // Templates are parsed once for all rules; a syntax error is reported by the alerting rules that inherit it.
+        // The templates of the group's labels are parsed once for all rules. A syntax error is reported later, by each
+        // alerting rule that inherits the label.
         let inherited = labels.map { label in
             Rule.Field(name: label.name, text: label.text, template: try? Template(label.text))
         }

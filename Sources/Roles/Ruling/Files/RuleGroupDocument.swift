@@ -6,7 +6,9 @@ internal import YAMLCoding
 ///
 /// Expressions, labels and annotations stay as they were written, byte for byte.
 package struct RuleGroupDocument: Sendable {
-    /// The YAML limits for one group; expanding aliases may add as many bytes as the API's largest request body has.
+    /// The YAML limits for one group.
+    ///
+    /// Expanding aliases may add at most as many bytes as the API allows for a request body.
     private static let limits = YAMLLimits(
         maximumNodeCount: 1_000_000,
         maximumRepeatedSize: 4 << 20

@@ -34,7 +34,7 @@ struct AlertReminder: Sendable {
         _ settings: RulingSettings
     ) -> [AlertNotification] {
         defer { isTakenOver = false }
-        // The second condition is for a clock that was set back.
+        // Ignore `quietUntil` if it is more than `catchUpTime` ahead, which means that the clock was set back.
         let isQuiet = now < quietUntil && quietUntil - now <= Self.catchUpTime
         guard isTakenOver || !isQuiet else { return [] }
         let interval = group.interval ?? settings.evaluationInterval

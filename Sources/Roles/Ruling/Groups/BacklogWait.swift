@@ -65,9 +65,9 @@ struct BacklogWait: Sendable {
         self.start = start
         guard now - start < Self.maximumWait else { return nil }
         var limits: [Int64?] = []
-        // Wait for senders that lag more than usual, unless they have been silent for very long. As the usual lag, take
-        // the lag at the last evaluation or the one that `LagHistory` has learned, whichever is smaller, because a
-        // large lag may stem from an earlier outage.
+        // Wait for senders that lag more than usual, unless they have been silent for very long. There are two
+        // estimates of the usual lag: the lag at the last evaluation, and the lag that `LagHistory` has learned. Use
+        // the smaller one, because a large lag may stem from an earlier outage.
         if let arrival, arrival.lag < RuleEvaluation.maximumSilence,
             arrival.newest < now - min(arrival.lag, arrival.usualLag ?? .max) - Self.slack
         {

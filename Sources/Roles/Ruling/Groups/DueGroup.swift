@@ -24,7 +24,9 @@ package struct DueGroup: Sendable {
     /// See ``ScheduledGroup/unfinishedCount``.
     let unfinishedCount: Int?
 
-    /// Whether the group is not catching up: its previous turn ran out of time, and at least as many evaluations are
-    /// due now.
+    /// Whether the group is failing to catch up.
+    ///
+    /// That is the case if its previous turn ran out of time, and the number of due evaluations has not gone down
+    /// since.
     var isFallingBehind: Bool { unfinishedCount.map { times.count >= $0 } ?? false }
 }

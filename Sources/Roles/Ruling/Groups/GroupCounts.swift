@@ -4,6 +4,6 @@ package struct GroupCounts: Sendable, Equatable {
     /// Groups that wait because the cluster did not answer.
     package var waiting = 0
     package var quarantined = 0
-    /// Rules whose last evaluation failed or was postponed, except those of groups that are not evaluated any more.
+    /// Rules whose last evaluation failed or was postponed; rules of stopped groups are not counted.
     package var failingRules = 0
 }

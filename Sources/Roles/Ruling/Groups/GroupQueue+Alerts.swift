@@ -47,8 +47,9 @@ extension GroupQueue {
         return ends.sorted { $0.group < $1.group }
     }
 
-    /// Resolved notifications for the firing alerts of removed rules, unless the tenant still has these rules in some
-    /// group.
+    /// Notifications that resolve the firing alerts of removed rules.
+    ///
+    /// A rule is skipped if the tenant still has it in some group.
     func ends(of departed: [DepartedRule], _ tenant: TenantID, at now: Int64) -> [AlertNotification]
     {
         let departed = departed.filter { $0.state.alerts.alerts.contains { $0.state == .firing } }

@@ -10,10 +10,10 @@ extension GroupQueue {
         }
     }
 
-    /// Makes a group wait if the senders may have a backlog although no evaluation has failed.
+    /// Makes a group wait if the senders may have a backlog, even if no evaluation has failed.
     ///
-    /// They may have one if their samples are later than usual, or if the ingesters have restarted and no sample has
-    /// arrived since.
+    /// A backlog is suspected if the senders' samples are later than usual, or if the ingesters have restarted and no
+    /// sample has arrived since.
     ///
     /// - Parameter newestSent: The timestamp of the newest sample that the ingesters have accepted since they started.
     /// - Returns: Whether the group may have to wait, and whether its tenant's samples have just become late.

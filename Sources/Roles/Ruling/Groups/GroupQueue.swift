@@ -7,13 +7,15 @@ package import MetricsModel
 package struct GroupQueue: Sendable {
     /// The delay in milliseconds before retrying after the cluster did not respond.
     package static let retryInterval: Int64 = 5000
-    /// How many milliseconds the clock of the worker that had a group before may have been ahead.
+    /// How far ahead the clock of a group's previous worker may have been, in milliseconds.
     ///
-    /// Within this tolerance, the evaluations of that worker are not repeated. The next ones wait until they are due by
-    /// the clock of this worker.
+    /// Within this tolerance, the previous worker's evaluations are not repeated. The next evaluation waits until it is
+    /// due by this worker's clock.
     static let clockTolerance: Int64 = 60_000
 
-    /// The duration from which an evaluation counts as long, so that storing its state twice adds little.
+    /// The duration from which an evaluation counts as long.
+    ///
+    /// For a long evaluation, storing the group's state twice adds relatively little time.
     private static let longEvaluationSeconds = 1.0
 
     let settings: RulingSettings
@@ -60,7 +62,7 @@ package struct GroupQueue: Sendable {
     ///   - storedAt: When groups were written to the store; groups from files have no entry.
     ///   - loading: The tenants whose groups are still being parsed. Their stored states that match no group yet are
     ///     kept for a later call.
-    /// - Returns: The quarantined groups among those that this call has resumed from states that an earlier call kept.
+    /// - Returns: The quarantined groups that this call has resumed from such kept states.
     @discardableResult
     package mutating func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
@@ -277,8 +279,9 @@ package struct GroupQueue: Sendable {
 
     /// The factor by which the concurrency limit is raised when this tenant starts an evaluation.
     ///
-    /// A single evaluation can run for minutes. So a tenant does not wait for others if it has no running
-    /// evaluation, or fewer than half as many as the busiest tenant.
+    /// A single evaluation can run for minutes, and a tenant should not have to wait that long for other tenants. So
+    /// the limit is raised for a tenant that has no running evaluation, or fewer than half as many as the busiest
+    /// tenant.
     private static func limitFactor(for tenant: TenantID, running: [TenantID: Int]) -> Int {
         guard let own = running[tenant] else { return 4 }
         return running.values.contains { $0 > 2 * own } ? 2 : 1
@@ -286,7 +289,7 @@ package struct GroupQueue: Sendable {
 
     /// The tenant with the fewest running evaluations; ties go to the tenant with the earliest time in `last`.
     ///
-    /// - Parameter last: For each tenant, the time at which the first of its waiting groups last had its turn.
+    /// - Parameter last: For each tenant, when the group at the front of its queue last had a turn.
     private static func next(_ last: [TenantID: Int64], running: [TenantID: Int]) -> TenantID? {
         last.min { left, right in
             (running[left.key] ?? 0, left.value, left.key.name)

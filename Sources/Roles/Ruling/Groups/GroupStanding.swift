@@ -80,8 +80,8 @@ extension GroupState {
     ///   catching up on the evaluations that it has missed.
     mutating func take(_ version: GroupVersion, at now: Int64, latestSlot: Int64) {
         guard let old = standing else {
-            // Start no earlier than now, so that a deletion of the tenant from before the group was first seen does not
-            // suspend the group.
+            // Start no earlier than now. If the tenant was deleted before the group was first seen, that deletion must
+            // not suspend the group.
             standing = GroupStanding(version: version, since: max(now, version.storedAt ?? now))
             return
         }

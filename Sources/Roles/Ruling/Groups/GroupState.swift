@@ -34,8 +34,9 @@ package struct GroupState: Sendable, Equatable, Codable {
     var arrival: SampleArrival?
     /// Why alerts of the tenant do not reach a receiver; nil if they do, or if the group has no alerts.
     package internal(set) var deliveryError: String?
-    /// The earlier event counts of the group's objective, which are not saved in the store and are recounted when
-    /// missing.
+    /// The past event counts of the group's objective.
+    ///
+    /// They are not saved in the store, and are counted again if they are missing.
     var past: ObjectivePast?
 
     private enum CodingKeys: String, CodingKey {

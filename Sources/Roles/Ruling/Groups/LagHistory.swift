@@ -1,7 +1,7 @@
 /// Learns the usual lag of a tenant's newest sample, and detects when samples are later than usual.
 ///
-/// A ruler does not see most of what delays samples, such as a restart of a distributor, a load balancer or the sender.
-/// It sees only that they are late.
+/// Most causes of a delay, such as a restart of a distributor, a load balancer or the sender, are invisible to a ruler.
+/// It sees only that the samples are late.
 ///
 /// Times are milliseconds since the Unix epoch, and lags are milliseconds.
 struct LagHistory: Sendable {

@@ -2,8 +2,9 @@ internal import ClusterInterface
 
 /// Decides which groups may begin their first evaluation in a process, so that a crash is blamed on the right one.
 ///
-/// A suspect is a group that was being evaluated when the last process died. Suspects go first and one at a time, while
-/// other groups that this process has not evaluated yet wait. Groups that it has evaluated are not held up.
+/// A suspect is a group that was being evaluated when the last process died. Suspects are evaluated first, one at a
+/// time. Meanwhile, any other group must wait for its first evaluation in this process. Groups that this process has
+/// already evaluated are not held up.
 ///
 /// Times are milliseconds since the Unix epoch.
 struct Probation: Sendable {

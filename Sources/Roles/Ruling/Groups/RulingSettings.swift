@@ -6,7 +6,7 @@ package struct RulingSettings: Sendable {
     package var evaluationInterval: Int64 = 60_000
     /// The query offset of groups that set none.
     package var queryOffset: Int64 = 0
-    /// How long after it was sent an alert is sent again.
+    /// How long to wait before an alert is sent again.
     package var resendDelay: Int64 = 60_000
     /// How far back the ruler catches up on missed evaluations.
     package var catchUpTime: Int64 = 3_600_000
@@ -18,7 +18,7 @@ package struct RulingSettings: Sendable {
     /// The name of a label that every alert gets, with the tenant as its value; if it is empty, see
     /// ``Alert/hasTenantLabel``.
     package var tenantLabel = ""
-    /// The IDs of the configured webhooks, under which the states of alerts store delivery receipts.
+    /// The IDs of the configured webhooks; an alert's state stores its delivery receipts under these IDs.
     package var webhooks: [String] = []
 
     package init() {}

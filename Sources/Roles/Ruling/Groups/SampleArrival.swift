@@ -2,8 +2,9 @@
 ///
 /// Times are milliseconds since the Unix epoch.
 struct SampleArrival: Sendable, Equatable, Codable {
-    /// The timestamp of the newest sample from a client, which is saved in the store because ingesters forget it on a
-    /// restart.
+    /// The timestamp of the newest sample from a client.
+    ///
+    /// It is saved in the store, because ingesters forget it when they restart.
     var newest: Int64
     /// How far ``newest`` was behind the evaluation time at the last evaluation, in milliseconds.
     var lag = Int64.max

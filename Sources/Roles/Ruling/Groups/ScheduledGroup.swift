@@ -2,8 +2,9 @@
 ///
 /// Times are milliseconds since the Unix epoch.
 struct ScheduledGroup: Sendable {
-    /// How many milliseconds rules that cannot read or write may hold up their group, before the other rules continue
-    /// without them.
+    /// How long a group may be held up by rules that cannot read or write, in milliseconds.
+    ///
+    /// After this time, the other rules continue without them.
     static let patience: Int64 = 20_000
 
     var group: RuleGroup
@@ -32,8 +33,9 @@ struct ScheduledGroup: Sendable {
     /// The wait for delayed samples; nil unless the evaluations were interrupted or samples are late.
     var backlog: BacklogWait?
     var lags = LagHistory()
-    /// Whether, when the group was last due, the ingesters had received a sample from the tenant's clients since their
-    /// start.
+    /// Whether the ingesters reported a sample from the tenant's clients when the group was last due.
+    ///
+    /// Ingesters report only samples that have arrived since they started.
     var hadSentSamples = false
     var reminder = AlertReminder()
     /// The receipts that arrived during an evaluation, which works on a copy of the state.
@@ -48,8 +50,9 @@ struct ScheduledGroup: Sendable {
         awaitsAlerts = state.rules.contains(where: \.mayHaveEarlierAlerts)
     }
 
-    /// Switches to a new schedule, skipping those of its evaluation times that come before the old schedule's next
-    /// evaluation.
+    /// Switches to a new schedule.
+    ///
+    /// Evaluation times of the new schedule are skipped if they come before the old schedule's next evaluation.
     mutating func reschedule(_ new: EvaluationSchedule, at now: Int64) {
         defer { schedule = new }
         guard new != schedule, let last = state.lastSlot else { return }

@@ -6,7 +6,7 @@ internal import Traffic
 
 /// Counts the events of a service level objective once per evaluation of its group.
 ///
-/// From these counts it supplies, without a query, the results of the rules that read only the objective's series.
+/// A rule that reads only the objective's series gets its result from these counts, and needs no query.
 final class ObjectiveEvaluation: Sendable {
     private let rules: ObjectiveRules
     private let namespace: String

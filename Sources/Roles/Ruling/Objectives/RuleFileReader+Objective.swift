@@ -74,8 +74,8 @@ extension RuleFileReader {
 
     /// Parses a period or a window into milliseconds.
     ///
-    /// - Parameter shortest: The minimum to name in the error message, for callers that enforce a stricter one than
-    ///   this function.
+    /// - Parameter shortest: The minimum duration that the error message states. Set it if the caller enforces a
+    ///   stricter minimum than this function does.
     mutating func length(_ node: YAMLNode, _ name: String, shortest: String = "1m") -> Int64 {
         guard let length = try? RuleDuration.milliseconds(node.text ?? ""),
             Objective.lengths.contains(length)

@@ -13,7 +13,8 @@ extension RuleFileReader {
         var watched: [[LabelMatcher]] = []
     }
 
-    /// Pyrra's alerts, with their durations in minutes for a period of 28 days; other periods scale them.
+    /// Pyrra's alerts, with their durations in minutes for a period of 28 days; the durations are scaled for other
+    /// periods.
     private static let pyrraAlerts:
         [(
             key: ByteString, severity: String, long: Double, short: Double, pending: Double,

@@ -12,7 +12,8 @@ final class ParsedRules: Sendable {
         var snapshot = RuleSnapshot()
         /// The rows that no task has taken yet.
         var pending: [TenantID: [RuleGroupKey: RuleGroupRow]] = [:]
-        /// The most recently started task of each tenant with unparsed rows; at most one other task runs before it.
+        /// For each tenant that has unparsed rows, the task that was started last; at most one other task runs before
+        /// it.
         var tasks: [TenantID: Task<Void, Never>] = [:]
         /// The tenants whose ``pending`` rows include rows from this process's first read of the store.
         var pendingFirstRead: Set<TenantID> = []

@@ -1,8 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The stored rule groups and the states of all groups, for a process that has to start evaluating groups without the
-/// store.
+/// A copy of the stored rule groups and of all groups' states, which lets a process start evaluating without the store.
 struct RuleCopy: Codable {
     /// The stored groups, sorted by version.
     private(set) var groups: [RuleGroupRow] = []
@@ -10,8 +9,9 @@ struct RuleCopy: Codable {
     /// The number of stored groups for which there was no room.
     private(set) var omittedCount = 0
 
-    /// The maximum total size in bytes of the groups, and separately of the states; beyond it, the largest are left
-    /// out.
+    /// The size limit in bytes, which applies separately to all groups together and to all states together.
+    ///
+    /// If the limit is exceeded, the largest groups or states are left out.
     private static let maximumSize = 4 << 20
     private static let pageSize = 100
 

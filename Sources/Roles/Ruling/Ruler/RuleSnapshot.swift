@@ -8,13 +8,13 @@ struct RuleSnapshot: Sendable {
     var storedAt: [RuleGroupKey: Int64] = [:]
     /// The tenants with stored changes that are still being parsed.
     var loading: Set<TenantID> = []
-    /// The ``loading`` tenants whose groups have not been complete since the process started.
+    /// The ``loading`` tenants whose groups have never been fully parsed since the process started.
     var starting: Set<TenantID> = []
 
     /// The groups that may be evaluated.
     ///
-    /// All groups of ``starting`` tenants are excluded, because a group that is not parsed yet may replace one of them
-    /// or record series that they read.
+    /// All groups of ``starting`` tenants are excluded. A group that is not parsed yet may replace another group of its
+    /// tenant, or record series that another group reads.
     var readyGroups: [RuleGroupKey: RuleGroup] {
         groups.filter { !starting.contains($0.key.tenant) }
     }

@@ -57,7 +57,7 @@ package final class RuleSources: Sendable {
             .map { ($0.key.namespace, $0.value) }
     }
 
-    /// Reads changes, and throws if the groups of the store are not known at all.
+    /// Reads changes, and throws if the stored groups have never been loaded since the process started.
     func pollForRequest(of tenant: TenantID) async throws {
         await poll(waitingFor: tenant)
         guard stored.isRead else {
@@ -85,7 +85,8 @@ package final class RuleSources: Sendable {
 
     /// Reads changes; a source that cannot be read keeps its previous groups.
     ///
-    /// - Parameter tenant: The tenant whose changes are in force on return; those of others may follow later.
+    /// - Parameter tenant: The call waits until this tenant's changes are in force; other tenants' changes may take
+    ///   effect later.
     package func poll(waitingFor tenant: TenantID? = nil) async {
         folder?.poll()
         await stored.poll()

@@ -8,7 +8,9 @@ extension Ruler {
     /// Records that the process was paused for a while, so the senders may have a backlog.
     func noteInterruption(at now: Int64) { queue.withLock { $0.noteInterruption(at: now) } }
 
-    /// The timestamp of the newest sample from clients; with several source tenants, the earliest of their timestamps.
+    /// The timestamp of the newest sample from clients.
+    ///
+    /// If the group has several source tenants, the result is the earliest of these tenants' newest timestamps.
     func newestSent(for due: DueGroup, at now: Int64) async throws -> Int64? {
         var times: [Int64?] = []
         for tenant in due.group.sourceTenants.isEmpty ? [due.key.tenant] : due.group.sourceTenants {

@@ -11,7 +11,7 @@ internal import Telemetry
 extension Ruler {
     /// How long evaluations may continue when the process stops; the next process repeats those that take longer.
     private static let stopDelay = Duration.seconds(2)
-    /// How long after an outage recordings may still be catching up, in milliseconds.
+    /// How long recording rules may still be catching up after an outage, in milliseconds.
     private static let recoveryTime: Int64 = 300_000
     /// After this time, a group that is catching up goes back into the queue, so that other groups get their turn.
     private static let turnSeconds = 2.0
@@ -178,8 +178,8 @@ extension Ruler {
         if let shown, shown != state { _ = await save(shown, of: due.key, due.partition) }
     }
 
-    /// Clears the mark in a group's stored state that says it is being evaluated, so that a graceful stop does not
-    /// count as a crash.
+    /// Clears the "evaluation in progress" mark in a group's stored state, so that a graceful stop does not count as a
+    /// crash.
     private func leave(_ due: DueGroup, _ marked: GroupState) async {
         var state = marked
         state.endEvaluation(isComplete: false)

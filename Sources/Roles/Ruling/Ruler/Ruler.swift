@@ -42,8 +42,9 @@ package final class Ruler: Sendable {
     let logger: Logger
     let queue: Mutex<GroupQueue>
     let conditions = Mutex(Conditions())
-    /// Briefly caches the timestamp of each tenant's newest sample; `storedSlots` does so for the last evaluation times
-    /// of its groups.
+    /// Briefly caches the timestamp of each tenant's newest sample.
+    ///
+    /// In the same way, `storedSlots` caches the last evaluation times of each tenant's groups.
     let newestSent = TenantAnswers<Int64?>()
     let storedSlots = TenantAnswers<[RuleGroupKey: Int64]>()
     let distributorAnswers = TenantAnswers<Bool>()
@@ -101,7 +102,7 @@ package final class Ruler: Sendable {
 
     // MARK: Sharing with other processes
 
-    /// Renews this process's leases, and takes over the groups of processes that are gone, from their stored states.
+    /// Renews this process's leases, and resumes the groups of departed processes from the groups' stored states.
     ///
     /// Call it after replacing the groups: groups with new alerting rules wait for this call. States without a group
     /// are removed later.
@@ -135,8 +136,9 @@ package final class Ruler: Sendable {
     /// - Parameter isRestart: Whether this run has never reached the store; a process that is the only ruler then
     ///   starts all groups.
     func share(from states: () -> [RuleStateRow], isRestart: Bool, at now: Int64) async {
-        // Start only borrowed partitions until the store is back, unless this is the restart of the only ruler.
-        // Otherwise, after a short outage, an old copy of a state would overwrite a newer stored state.
+        // Until the store is back, start only borrowed partitions, which are evaluated without a lease. Otherwise,
+        // after a short outage, an old copy of a state would overwrite a newer stored state. The exception is a restart
+        // of the only ruler, which starts all partitions.
         let new = newPartitions().filter { isBorrowed($0) || isRestart && leases == nil }
         if !new.isEmpty { await begin(new, with: states(), at: now) }
     }

@@ -88,8 +88,9 @@ final class StoredRules: Sendable {
         state.withLock { ($0.isRead, $0.isRestored) = (true, true) }
     }
 
-    /// Rereads all groups if the store may have reverted to an earlier state and lost some, or if they came from a
-    /// saved copy.
+    /// Rereads all groups if those in memory may differ from those in the store.
+    ///
+    /// That is the case if the store may have reverted to an earlier state, or if the groups came from a saved copy.
     private func readAllInNewTerm() async throws {
         let term = StoreTerm(of: store).current
         guard state.withLock({ $0.term != term || $0.isRestored }) else { return }

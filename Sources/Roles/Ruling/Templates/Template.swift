@@ -3,7 +3,7 @@ package import PromQL
 
 /// The text of a label or an annotation, with the actions that fill it in.
 ///
-/// A template is a pure function: it does not run queries, but asks for their results.
+/// A template is a pure function: it does not run queries itself, but asks its caller for their results.
 package struct Template: Sendable {
     /// The result of an expansion.
     package enum Outcome: Sendable, Equatable {

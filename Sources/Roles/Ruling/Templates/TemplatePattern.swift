@@ -11,7 +11,9 @@ struct TemplatePattern {
     ///
     /// The memory of a search is quadratic in their number.
     static let maximumGroupCount = 256
-    /// The largest product of the sizes of a text and its replacement, which bounds what one match expands to.
+    /// The limit on the size of a text multiplied by the size of the replacement.
+    ///
+    /// That product bounds the number of bytes that one match can expand to.
     private static let maximumProduct = 16 << 20
 
     /// The budget cost of compiling, in bytes: per byte of the expression, and per compiled instruction.
@@ -71,7 +73,8 @@ struct TemplatePattern {
 
     /// The worst-case budget cost of a search, in bytes.
     ///
-    /// Each instruction may run for each byte, and copy the bounds of all groups. Four instructions count as a byte.
+    /// In the worst case, every instruction of the compiled expression runs for every byte of the text, and copies the
+    /// bounds of all capture groups. Running four instructions costs one byte of budget.
     private func costOfSearch(in size: Int) -> Int {
         (size + 1) * expression.instructionCount * (1 + expression.groupCount / 4) / 4
     }

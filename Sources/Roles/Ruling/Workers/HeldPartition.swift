@@ -10,7 +10,9 @@ package struct HeldPartition: Sendable, Hashable {
     /// borrowed.
     package let lease: Lease?
 
-    /// The number of partitions, far more than there are processes, so that each gets about the same share.
+    /// The number of partitions.
+    ///
+    /// There are far more partitions than processes, so that each process gets about the same share.
     package static let count = 64
 
     /// All partitions without leases, as a single process holds them.

@@ -36,8 +36,8 @@ package struct WorkerShare: Sendable {
 
     /// How many milliseconds a worker keeps using its leases after repeated failed renewals.
     ///
-    /// Each further failed renewal restarts this period before it ends, so the worker continues throughout an outage of
-    /// the store.
+    /// Renewals are tried more often than this, and each further failure restarts the period, so the worker continues
+    /// throughout an outage of the store.
     private static let outageStep: Int64 = 60_000
 
     private static let workers = RuleLeases.prefix + "workers/"
@@ -60,8 +60,9 @@ package struct WorkerShare: Sendable {
     /// All leases of the worker, which are to be renewed.
     package var leases: [Lease] { holdings.values.map(\.lease).sorted { $0.name < $1.name } }
 
-    /// The worker's partitions, including those whose leases were not renewed in time; it keeps them unless another
-    /// worker acquires them.
+    /// The worker's partitions, including those whose leases were not renewed in time.
+    ///
+    /// The worker keeps such a partition until another worker acquires it.
     package var partitions: Set<HeldPartition> {
         Set(holdings.values.compactMap { Self.partition(of: $0.lease) })
     }

@@ -3,7 +3,8 @@ package import YAMLCoding
 
 /// Parses and formats limit values that are nested lists or mappings.
 ///
-/// They are YAML in the overrides file, and one text (YAML or JSON) in the other sources of the configuration.
+/// In the overrides file, such a value is nested YAML. In the other sources of the configuration, it is a single string
+/// that contains YAML or JSON.
 package enum StructuredValue {
     /// Largest depth of nesting.
     package static let maximumDepth = 8

@@ -1,6 +1,6 @@
 /// Writes values as YAML.
 package enum YAMLScalar {
-    /// The value, in double quotes unless it is certainly safe without.
+    /// The value as a YAML scalar, in double quotes unless it is certain to be safe without them.
     package static func text(_ value: String) -> String {
         let plain = value.utf8.allSatisfy { byte in
             switch byte {

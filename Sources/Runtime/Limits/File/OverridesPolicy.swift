@@ -22,7 +22,9 @@ package struct OverridesPolicy: Sendable, Equatable {
         return value > greatest ? limit : nil
     }
 
-    /// Returns the rules with their periods capped at the hard limit for `retention`; nil if none exceeds it.
+    /// Returns the retention rules with each period capped at the hard limit for `retention`.
+    ///
+    /// The result is nil if no period exceeds that limit.
     private func shortened(rules text: String, of tenant: String) -> String? {
         let type = SettingType<[RetentionRule]>.retentionRules
         guard let limit = hardOverrides[tenant]?["retention"] ?? hardLimits["retention"],

@@ -2,7 +2,8 @@ internal import ConfigurationText
 
 /// Decides what to do after the overrides file has been read again.
 ///
-/// It compares the whole content, and so notices every change, whatever the file's time, size and symbolic links.
+/// It compares the whole content, so it notices every change without relying on the file's modification time, size or
+/// symbolic links.
 struct OverridesReload {
     /// The result of reading the file.
     enum Look: Equatable {

@@ -45,8 +45,9 @@ extension TenantOverrides {
     ///   - isStrategySet: Whether the configuration sets the ingestion rate strategy.
     ///   - earlier: The overrides from the previous read of the file. A tenant whose entry is invalid keeps its limits
     ///     from `earlier`. If `earlier` is nil, any invalid entry causes the whole file to be refused.
-    /// - Throws: All errors in the file, if it is refused as a whole. This also happens if an error is outside the
-    ///   tenants' entries, or if some entries are invalid and the valid ones change nothing.
+    /// - Throws: All errors in the file, if the file is refused as a whole. Even with `earlier`, it is refused in two
+    ///   cases: if an error is outside the tenants' entries, or if some entries are invalid and the valid ones change
+    ///   nothing.
     init(
         path: String,
         bytes: [UInt8],

@@ -9,7 +9,7 @@ extension LimitKey {
         var text: String
         /// A note about an effect that the file's author may not expect; nil if there is none.
         var note: String?
-        /// Set if the value is 0 and Cortex gives 0 another meaning than Engram does; it describes both meanings.
+        /// What 0 means in Cortex and in Engram; nil unless the value is 0 and the two meanings differ.
         var zero: LimitDefinition.CortexZero?
     }
 

@@ -65,7 +65,7 @@ package struct LimitKey: Sendable {
 
     /// The executables whose configuration has the limit.
     ///
-    /// Queriers also have the limits of distributors, because they write the results of rules.
+    /// Queriers also have the limits of distributors, because queriers write the results of rules.
     package var readers: [Executable] {
         Executable.allCases.filter { executable in
             executables.contains(executable)

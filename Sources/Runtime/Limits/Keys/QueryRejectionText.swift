@@ -118,7 +118,7 @@ private enum QueryRejectionText {
         return #"{"enabled":\#(rejection.isEnabled),"query_attributes":[\#(rules)]}"#
     }
 
-    /// Formats a rule as JSON; the action is omitted if it is `reject`, which is what Cortex does.
+    /// Formats a rule as JSON; the action `reject` is omitted, because rules in Cortex always reject.
     private static func text(of rule: QueryRule) -> String {
         var parts: [String] = []
         func add(_ name: String, _ value: String) {

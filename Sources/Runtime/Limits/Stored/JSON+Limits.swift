@@ -20,8 +20,9 @@ extension JSON {
         }
     }
 
-    /// The same JSON with every scalar as a string, so that YAML does not interpret it; nil if it is nested too deeply
-    /// or has a null.
+    /// The same JSON with every scalar turned into a string, so that a YAML parser does not interpret the scalars.
+    ///
+    /// The result is nil if the JSON is nested too deeply or contains a null.
     func quotingWords(depth: Int = 0) -> JSON? {
         guard depth <= StructuredValue.maximumDepth else { return nil }
         switch self {

@@ -18,8 +18,9 @@ package final class StoredOverrides: Service {
         /// The number of successful polls.
         var polls = 0
         var isAway = false
-        /// The store's term as read before the last successful poll; a database restart, failover or restore changes
-        /// it.
+        /// The store's term (see `StoreTerm`) just before the last successful poll.
+        ///
+        /// A restart, failover or restore of the database begins a new term.
         var term: String?
         /// The rows that are saved in the local copy for the next start of the process; nil before the store is first
         /// read.
@@ -82,9 +83,9 @@ package final class StoredOverrides: Service {
 
     private var uptime: Duration { .milliseconds(clock.uptime) }
 
-    /// Whether the database's term has changed since the last successful poll, so that it may hold different limits.
+    /// Whether the database has had a restart, failover or restore since the last successful poll.
     ///
-    /// It is false while polls are failing.
+    /// The database may then hold different limits. The value is false while polls are failing.
     private var isNewTerm: Bool {
         state.withLock { !$0.isAway && $0.polls > 0 && $0.term != term.current }
     }

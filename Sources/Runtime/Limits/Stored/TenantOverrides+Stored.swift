@@ -59,7 +59,7 @@ extension TenantOverrides {
     ///   - current: The document that the store has.
     ///   - isOperator: Whether every limit may be changed, and not only those that the file allows. Hard limits apply
     ///     to operators too.
-    /// - Throws: An error with the limit, its value and what is accepted. Nothing is changed then.
+    /// - Throws: An error that names the limit, the refused value and the accepted values. Nothing is changed then.
     package func document(
         of tenant: String,
         after edit: Edit,

@@ -9,8 +9,8 @@ struct MemoryBook {
         case short
         /// At 90 % memory use or more, tenants that hold a lot of memory are refused.
         ///
-        /// These are the tenants that hold at least the average amount, relative to their weight, and at least 1/32 of
-        /// the process's memory.
+        /// A tenant is refused if two conditions hold. Relative to its weight, it holds at least the average amount.
+        /// And it holds at least 1/32 of the process's memory.
         case critical
         /// At 95 % memory use or more, no tenant gets more.
         case exhausted
@@ -131,9 +131,10 @@ struct MemoryBook {
         return processShortage(for: tenant, isLarge ? .limit : .crowded)
     }
 
-    /// If `bytes` more would exceed a limit, chooses a request to cancel from a tenant that holds more than its share.
+    /// Chooses a request to cancel if granting `bytes` would exceed a limit.
     ///
-    /// It checks the limit of the requester's use first, and then the limit on the sum of all uses.
+    /// Only a request of a tenant that holds more than its share is chosen. The limit of the requester's ``MemoryUse``
+    /// is checked first, and then the limit on the sum of all uses.
     mutating func chooseEnding(for requester: Requester, wanting bytes: Int) -> Ending? {
         for use in [requester.use, nil] where bytes > limit(of: use) - size(of: use) {
             let (page, inside) = (

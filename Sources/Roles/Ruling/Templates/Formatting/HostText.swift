@@ -20,7 +20,7 @@ struct HostText {
         self.port = String(decoding: port, as: UTF8.self)
     }
 
-    /// The first part of the host's name, with the port; IP addresses stay as they are.
+    /// Removes the domain from a host name, and keeps the port; IP addresses stay as they are.
     static func withoutDomain(_ text: String) -> String {
         let parts = HostText(text)
         let host = parts?.host ?? text

@@ -1,7 +1,7 @@
 /// Begins each word with a capital letter and leaves the rest as it is.
 ///
-/// Words end where Unicode's rules for word boundaries (UAX 29) say so: `node-exporter` is two words, and `a.b`, `o'neil`
-/// and `kube_state` are one.
+/// Word boundaries follow Unicode's rules (UAX 29): `node-exporter` is two words, but `a.b`, `o'neil` and `kube_state`
+/// are one word each.
 enum TitleCase {
     private enum Kind {
         case letter

@@ -51,7 +51,8 @@ extension TemplateLexer {
         let content = String(decoding: literal.dropFirst().dropLast(), as: UTF8.self)
         guard content.utf8.contains(UInt8(ascii: "\\")) else { return content }
         let quote = String(decoding: literal.prefix(1), as: UTF8.self)
-        // PromQL refuses an unescaped U+FFFD, which a template may have, so the text around it is parsed in parts.
+        // A template may contain an unescaped U+FFFD, but the PromQL parser rejects it. So split the text at that
+        // character, and parse each part separately.
         var parts: [String] = []
         for part in content.unicodeScalars.split(
             separator: "\u{FFFD}",

@@ -2,7 +2,7 @@ internal import PromQL
 
 /// Splits a template into tokens.
 struct TemplateLexer {
-    /// The maximum number of tokens of a template; each takes tens of bytes of memory, however short it is.
+    /// The maximum number of tokens of a template; even the shortest token takes tens of bytes of memory.
     static let maximumTokenCount = 200_000
     /// The longest name or number in bytes.
     static let maximumWordSize = 4096
@@ -77,7 +77,7 @@ struct TemplateLexer {
         if trimsBefore { position += 2 }
         if starts(with: "/*") { return try readComment() }
         append(.open)
-        // The white space after a trim marker is not a separator, so it was skipped without a token.
+        // A trim marker and its white space were skipped above without a token, because that space is not a separator.
         while true {
             guard tokens.count < Self.maximumTokenCount else {
                 throw fault("the template has more than \(Self.maximumTokenCount) words and signs")
