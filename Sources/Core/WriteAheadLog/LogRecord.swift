@@ -64,7 +64,9 @@ public struct LoggedSamples: Sendable, Equatable {
     public var definitions: [SeriesDefinition]
     /// The series keys of all ``definitions``, concatenated without separators.
     public var keys: [UInt8]
-    /// For each sample, the reference of its series, which this record or an earlier one of the segment defines.
+    /// For each sample, the reference of its series.
+    ///
+    /// The series is defined in this record or in an earlier record of the segment.
     public var references: [UInt32]
     /// Milliseconds since the Unix epoch.
     public var timestamps: [Int64]
@@ -78,8 +80,9 @@ public struct LoggedSamples: Sendable, Equatable {
     /// It is not a case of ``LogRecord``, because a new case would break the `switch` statements of the library's
     /// users.
     package var removal: LoggedRemoval?
-    /// Samples that this replica has withdrawn because the other replicas refused them; a record with withdrawn samples
-    /// has no other content.
+    /// Samples that this replica has withdrawn because the other replicas refused them.
+    ///
+    /// A record with withdrawn samples has no other content.
     package var withdrawn: WithdrawnSamples?
 
     public init(

@@ -57,7 +57,7 @@ public struct LogRecordEncoder: Sendable {
 
     /// Adds a sample.
     ///
-    /// Its series must be defined in an earlier record of the segment, or before it in this record.
+    /// Its series must already be defined, either in this record or in an earlier record of the segment.
     public mutating func add(reference: UInt32, timestamp: Int64, value: Double) {
         references.add(CollectionOfOne(reference))
         timestamps.add(CollectionOfOne(timestamp))
@@ -80,7 +80,7 @@ public struct LogRecordEncoder: Sendable {
 
     /// Adds a float with a start timestamp.
     ///
-    /// Its series must be defined in an earlier record of the segment, or before it in this record.
+    /// Its series must already be defined, either in this record or in an earlier record of the segment.
     ///
     /// - Parameter start: The start timestamp in milliseconds; 0 if unknown.
     public mutating func add(reference: UInt32, timestamp: Int64, value: Double, start: Int64) {
@@ -94,7 +94,7 @@ public struct LogRecordEncoder: Sendable {
 
     /// Adds a histogram.
     ///
-    /// Its series must be defined in an earlier record of the segment, or before it in this record.
+    /// Its series must already be defined, either in this record or in an earlier record of the segment.
     ///
     /// - Precondition: The histogram is ``Histogram/isStorable``.
     public mutating func add(

@@ -17,8 +17,9 @@ public struct RecordFrame: Sendable {
     public static let maximumRecordSize = Int(UInt32.max)
 
     private let salt: UInt64
-    /// The marker of a frame, which is never zero, so that the unused end of a preallocated file does not look like
-    /// a frame.
+    /// The marker at the start of each frame.
+    ///
+    /// It is never zero, so that the unused end of a preallocated file does not look like a frame.
     private let marker: UInt32
 
     public init(salt: UInt64) {

@@ -36,7 +36,7 @@ enum RecordLayout {
     static let minimumDefinitionSize: UInt64 = 18
     /// The maximum total number of bytes that the series keys of a record may share with their preceding keys.
     ///
-    /// It limits the memory that decoding a damaged record can take.
+    /// This limits the memory that is needed to decode a damaged record.
     static let maximumSharedSize = 64 << 20
     /// The minimum size of a sample in a version 1 record: reference, timestamp and value.
     static let minimumSampleSize: UInt64 = 10

@@ -12,10 +12,10 @@ public struct SegmentHeader: Sendable, Equatable {
 
     /// The number of the segment; numbers ascend and are never reused.
     public var number: UInt64
-    /// A random number for each segment.
+    /// A random number that is chosen for each segment.
     ///
-    /// Marker and checksum of a frame depend on it. So neither data from a client nor old bytes of another
-    /// segment can look like a frame.
+    /// The marker and the checksum of each frame depend on the salt, so neither data from a client nor old bytes of
+    /// another segment can look like a frame.
     public var salt: UInt64
 
     private static let copySize = 32
@@ -40,7 +40,7 @@ public struct SegmentHeader: Sendable, Equatable {
 
     /// Reads the header or, if it is damaged, its copy.
     ///
-    /// - Throws: The reason why the first copy is damaged, if both copies are.
+    /// - Throws: An error if both copies are damaged; it describes the damage of the first copy.
     public init(reading bytes: UnsafeRawBufferPointer) throws(SegmentDamage.Reason) {
         do throws(SegmentDamage.Reason) {
             try self.init(bytes, at: 0)

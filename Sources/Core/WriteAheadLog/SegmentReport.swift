@@ -6,11 +6,10 @@ public struct SegmentReport: Sendable, Equatable {
     public var recordCount = 0
     /// Parts that were skipped, in order of their offset.
     public var damaged: [SegmentDamage] = []
-    /// The offset at which the last write was interrupted; nil if it was not.
+    /// The offset at which the last write was interrupted; nil if no write was interrupted.
     ///
-    /// The bytes from there on are neither records nor only zeros.
-    ///
-    /// A damaged last record looks the same and cannot be told apart.
+    /// The bytes from this offset on contain no record, and are not all zeros. A damaged last record looks the same, so
+    /// it is reported here too.
     public var tornTail: Int?
 }
 

@@ -1,9 +1,9 @@
 /// Finds the records of one segment and skips damaged parts.
 ///
-/// It looks at a window of the segment's bytes at a time.
+/// The walk reads the segment through a window of bytes. The window must be able to hold the largest record, but need
+/// not hold the whole segment.
 ///
-/// Each byte belongs either to a record that is exactly as it was written, or to a reported damaged part. The
-/// window must be able to hold the largest record, not a whole segment.
+/// Each byte belongs either to a record that is exactly as it was written, or to a reported damaged part.
 public struct SegmentWalk: Sendable {
     /// The result of ``next(in:at:)``.
     ///

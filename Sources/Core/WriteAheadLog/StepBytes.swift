@@ -14,7 +14,7 @@ struct StepBytes {
 
     @inline(__always)
     mutating func add(_ values: some Sequence<some FixedWidthInteger>) {
-        // Local copies stay in registers.
+        // Work on local copies of the properties, so that the compiler can keep them in registers.
         var (previous, count) = (previous, count)
         for value in values {
             let next = Int64(value) &- previous

@@ -8,7 +8,7 @@ package struct OTLPCounts: Sendable, Equatable {
     package internal(set) var refusedPoints = 0
     /// The number of samples made from the translated points, excluding `target_info`.
     package internal(set) var samples = 0
-    /// A warning about the first item that was dropped without losing a data point, such as an exemplar.
+    /// A warning about the first problem that caused no data point to be lost, such as a dropped exemplar.
     package internal(set) var warning: String?
     /// A few non-delta points from each of the request's first resources, used to detect series with several senders.
     package internal(set) var senders: [SenderSample] = []

@@ -25,7 +25,9 @@ package struct OTLPOptions: Sendable {
     /// If so, series marked as deltas get the label `__sender__` with a hash of their resource, and
     /// ``OTLPCounts/senders`` is filled.
     package var marksSenders = false
-    /// Whether a cumulative series that started at most five minutes before a point gets a zero at its start time.
+    /// Whether a cumulative series gets an extra sample of 0 at its start time.
+    ///
+    /// The sample is added only if the start time is at most five minutes before the data point.
     package var addsZeroAtStart = false
     /// The lookback delta of queries; `target_info` gets two samples per lookback delta.
     package var lookbackMilliseconds: Int64 = 300_000
@@ -44,7 +46,7 @@ package enum TranslationStrategy: String, Sendable, CaseIterable {
     case noUTF8EscapingWithSuffixes = "NoUTF8EscapingWithSuffixes"
     case noTranslation = "NoTranslation"
 
-    /// Whether characters that classic names cannot have become underscores.
+    /// Whether characters that are invalid in classic Prometheus names are replaced by underscores.
     var escapes: Bool {
         self == .underscoreEscapingWithSuffixes || self == .underscoreEscapingWithoutSuffixes
     }

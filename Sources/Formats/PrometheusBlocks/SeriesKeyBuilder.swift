@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Builds a series key from label names and values as Prometheus has stored them, reusing its buffer.
 ///
-/// Old blocks may have labels that are not sorted, or whose value is empty and which therefore do not count.
+/// In old blocks, labels may be unsorted or have an empty value. A label with an empty value counts as absent.
 struct SeriesKeyBuilder {
     private var key: [UInt8] = []
 

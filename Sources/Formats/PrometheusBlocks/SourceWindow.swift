@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// A window of a file in memory, which moves to the bytes that are requested.
+/// A buffer that holds one part of a file in memory, and moves to whichever bytes are requested.
 final class SourceWindow {
     let source: any ByteSource
     /// The size of the file.
@@ -84,9 +84,9 @@ final class SourceWindow {
         return start..<start + Int(length)
     }
 
-    /// Compares bytes with the checksum that follows them.
+    /// Checks a byte range against the checksum that follows it in the file.
     ///
-    /// A small range stays in memory afterwards.
+    /// If the range is small, it is still in the window afterwards and need not be read again.
     func verify(_ range: Range<Int>, of part: StaticString) throws(PrometheusFormatError) {
         var computed: UInt32 = 0
         var offset = range.lowerBound

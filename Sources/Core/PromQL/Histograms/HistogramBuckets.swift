@@ -2,7 +2,8 @@ public import MetricsModel
 
 /// The buckets of a native histogram in order of their bounds.
 ///
-/// Includes buckets that are listed with a count of 0, but the zero bucket only if its count is positive.
+/// Buckets that the histogram lists with a count of 0 are included. The zero bucket is included only if its count is
+/// positive.
 public struct HistogramBuckets: RandomAccessCollection, Sendable {
     private let histogram: Histogram
     private let negativeCount: Int

@@ -22,11 +22,11 @@ public struct HistogramNotes: OptionSet, Sendable, Hashable {
     public static let boundsReconciledInAddition = HistogramNotes(rawValue: 1 << 6)
     public static let boundsReconciledInSubtraction = HistogramNotes(rawValue: 1 << 7)
     public static let boundsReconciledInAggregation = HistogramNotes(rawValue: 1 << 8)
-    /// A sample's start timestamp is before the previous sample, which has a different start timestamp.
+    /// A sample's start timestamp has changed and is earlier than the time of the previous sample.
     public static let overlappingStartTime = HistogramNotes(rawValue: 1 << 9)
     /// The quantile lies among observations of NaN.
     public static let quantileIsNaN = HistogramNotes(rawValue: 1 << 10)
-    /// Observations of NaN, which count as the greatest, have changed a quantile.
+    /// The quantile is skewed by observations of NaN, which count as greater than all other observations.
     public static let quantileIsSkewed = HistogramNotes(rawValue: 1 << 11)
     /// The histogram has observations of NaN, which `histogram_fraction` counts in no interval.
     public static let fractionExcludesNaN = HistogramNotes(rawValue: 1 << 12)

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The histograms of one series, prepared for windows that move over them.
 ///
-/// Neighbours are compared only once, not for each window. There are no staleness markers.
+/// Consecutive histograms are compared only once, not again for each window. The series contains no staleness markers.
 struct HistogramSeries {
     /// Milliseconds, ascending.
     let timestamps: [Int64]

@@ -4,14 +4,14 @@ internal import MetricsModel
 struct HistogramWindow {
     /// The indexes of the window's samples in the series; not empty.
     ///
-    /// A plain window has the samples after ``start`` up to ``end``. An extended one also has the samples
-    /// around its edges.
+    /// A plain window contains the samples in (``start``, ``end``]. An extended window also contains the samples around
+    /// its edges.
     let indexes: Range<Int>
     /// The exclusive start of the window, in milliseconds.
     let start: Int64
     /// The inclusive end of the window, in milliseconds.
     let end: Int64
-    /// The number of samples in the window that summaries have omitted.
+    /// The number of samples in the window that were replaced by summaries and so are not in ``indexes``.
     var omittedCount = 0
 
     var first: Int { indexes.lowerBound }

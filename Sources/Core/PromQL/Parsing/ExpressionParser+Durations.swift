@@ -54,7 +54,7 @@ extension ExpressionParser {
         return DurationNode(expression: .operation(operation), depth: depth + 1)
     }
 
-    /// Parses arithmetic with all operators whose precedence is higher than a level; 0 means all operators.
+    /// Parses duration arithmetic, consuming only operators with a precedence above `level`; 0 means all operators.
     private mutating func parseDuration(above level: Int) throws(ParseError) -> DurationNode {
         try enter()
         let duration = try parseOperations(after: try parseSignedDuration(), above: level)

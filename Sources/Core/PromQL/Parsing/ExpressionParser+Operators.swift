@@ -1,5 +1,5 @@
 extension ExpressionParser {
-    /// Parses an expression with all operators whose precedence is higher than a level; 0 means all operators.
+    /// Parses an expression, consuming only operators with a precedence above `level`; 0 means all operators.
     mutating func parseExpression(above level: Int) throws(ParseError) -> Node {
         try enter()
         var left = try parseOperand()

@@ -17,10 +17,13 @@ struct ExpressionParser {
     private var nesting = 0
     /// Bytes of the compiled regular expressions so far.
     var programSize = 0
-    /// The evaluation control whose memory account is charged for the tree and its regular expressions, and which can
-    /// stop the parser; nil if there is none.
+    /// The control of the query's evaluation, or nil if there is none.
+    ///
+    /// Its memory account is charged for the tree and its regular expressions. The control can also stop the parser.
     let control: EvaluationControl?
-    /// Why `control` has stopped the parser; the error that the parser then throws has no meaning.
+    /// The reason why `control` has stopped the parser.
+    ///
+    /// If it is set, callers report it in place of the ``ParseError`` that the parser throws.
     private(set) var interruption: EvaluationError?
     private var tokenCount = 0
 

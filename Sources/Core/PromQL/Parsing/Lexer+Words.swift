@@ -20,9 +20,9 @@ extension Lexer {
         }
     }
 
-    /// Reads a keyword for durations after its first character.
+    /// Reads the rest of a keyword that may occur in a duration, such as `step`, after its first character.
     ///
-    /// - Returns: nil for any other word. Then only letters have been read.
+    /// - Returns: nil for any other word. In that case the lexer has advanced only over letters.
     mutating func durationKeyword() -> Token? {
         while let byte = peek, Self.isLetter(byte) { position += 1 }
         guard position - start <= Self.longestKeyword else { return nil }

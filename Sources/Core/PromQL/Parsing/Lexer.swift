@@ -1,8 +1,8 @@
 /// Divides a query into tokens, one at a time and on demand.
 ///
-/// The meaning of a character depends on its context: inside of braces, at the beginning of a duration in
-/// brackets, or elsewhere. An error is thrown only when its position is reached, so a parser that stops earlier
-/// never gets it.
+/// The meaning of a character depends on its context: inside of braces, at the beginning of a duration in brackets, or
+/// elsewhere. An error is thrown only when the lexer reaches the invalid text, so a parser that stops earlier never
+/// sees that error.
 struct Lexer {
     let bytes: [UInt8]
     /// The start of the current token.

@@ -52,7 +52,8 @@ public enum Parser {
 
     /// Parses a series selector of a `match[]` parameter: a name, matchers, or both.
     ///
-    /// Unlike in a query, all matchers may match the empty string. Callers check this.
+    /// Unlike in a query, a selector is accepted even if all its matchers match the empty string. Callers check for
+    /// that case themselves.
     public static func parseSelector(_ text: String) throws(ParseError) -> VectorSelector {
         var parser = try ExpressionParser(text, features: .standard)
         return try parser.parseSelector()
@@ -69,8 +70,8 @@ public enum Parser {
 
     /// Parses the canonical text of a stored selector, such as that of a deletion request, and returns its matchers.
     ///
-    /// Earlier releases stored U+FFFD unescaped, which the lexer refuses. Nobody can edit a stored selector, and the
-    /// error would fail the queries and deletions of its tenant, so the character is escaped first.
+    /// U+FFFD is escaped first, because earlier releases stored it unescaped and the lexer refuses that form. A parse
+    /// error would fail the tenant's queries and deletions, and nobody can edit a stored selector to correct it.
     package static func storedMatchers(
         _ text: String,
         control: EvaluationControl? = nil

@@ -2,8 +2,9 @@ import MetricsModel
 
 /// Checks the types and the number of arguments, and the use of modifiers.
 ///
-/// It runs after the whole text was parsed, so that syntax errors are reported first. Operands are checked
-/// before the expression that contains them, except for the number of arguments.
+/// It runs after the whole text was parsed, so that syntax errors are reported first. Operands are checked before the
+/// expression that contains them. The exception is the number of arguments, which is checked before the arguments
+/// themselves.
 struct TypeChecker {
     /// The text of the query.
     let bytes: [UInt8]

@@ -1,7 +1,8 @@
 /// Finds the selectors whose histograms the query uses only for their count and sum.
 ///
 /// As in Prometheus, the evaluation then removes the buckets from these histograms (``HistogramTotals``). This can
-/// affect results: such histograms are equal if their counts and sums are, and they have no bounds that could differ.
+/// affect results: two histograms without buckets are equal whenever their counts and sums are equal, even if their
+/// bucket bounds differed.
 struct CountedSelectors {
     private(set) var positions: Set<SourceRange> = []
 
@@ -15,7 +16,8 @@ struct CountedSelectors {
         case .number, .string: return
         case .vectorSelector(let node): if isCounted { positions.insert(node.sourceRange) }
         case .matrixSelector(let node): if isCounted { positions.insert(node.sourceRange) }
-        // Skip subqueries, because their results are compared with each other, which needs the buckets.
+        // Skip subqueries, because the histograms that a subquery returns are compared with each other, and that
+        // comparison needs the buckets.
         case .subquery: return
         case .parenthesized(let node): visit(node.expression, isCounted: isCounted)
         case .unary(let node): visit(node.operand, isCounted: isCounted)

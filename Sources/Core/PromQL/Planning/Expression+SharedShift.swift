@@ -39,7 +39,7 @@ extension Expression {
 }
 
 extension TimeShift {
-    /// Combines this shift with the shift of the enclosing subqueries, which has no effect if this shift has `@`.
+    /// Combines this shift with the shift of the enclosing subqueries, or ignores `outer` if this shift has an `@`.
     fileprivate func combined(with outer: TimeShift) -> TimeShift {
         guard at == nil else { return self }
         return TimeShift(offset: outer.offset.saturatingAdd(offset), at: outer.at)

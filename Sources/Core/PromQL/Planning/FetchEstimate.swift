@@ -4,7 +4,7 @@ public struct FetchEstimate: Sendable, Hashable {
     ///
     /// A series counts once, even if it is in several sources.
     public var seriesCount: Int
-    /// Whether the true number may be lower, because not all matchers were tested.
+    /// Whether the true number of series may be lower, because not all matchers were tested.
     public var isUpperBound: Bool
     /// The number of samples in the pages of blocks that will be decoded.
     public var storedSampleCount: Int

@@ -53,7 +53,7 @@ public enum NeededLabels: Sendable, Hashable {
         }
     }
 
-    /// The labels that are needed according to this value, `other`, or both.
+    /// The labels that are in this set, in `other`, or in both.
     func union(_ other: NeededLabels) -> NeededLabels {
         switch (self, other) {
         case (.all, _), (_, .all): .all

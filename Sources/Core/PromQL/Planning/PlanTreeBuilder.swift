@@ -238,8 +238,8 @@ extension Expression {
 
     /// Whether the selector below this expression matches only a single metric name.
     ///
-    /// Even then, two elements may differ only in `__type__` or `__unit__`, and become equal when these labels are
-    /// dropped with the name. That is not known before the evaluation.
+    /// Even with a single name, two elements may differ only in `__type__` or `__unit__`, and become equal when these
+    /// labels are dropped with the name. Such a collision cannot be detected before the evaluation.
     fileprivate var hasOneName: Bool {
         switch self {
         case .parenthesized(let node): node.expression.hasOneName

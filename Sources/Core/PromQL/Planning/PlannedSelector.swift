@@ -10,7 +10,7 @@ public struct PlannedSelector: Sendable, Hashable {
     ///
     /// The selector's source may then be ``CountedGroups``.
     public internal(set) var countedBy: [String]?
-    /// The query's requirements for summaries; nil if all samples are needed.
+    /// The conditions under which summaries may replace the samples; nil if all samples are needed.
     ///
     /// If it is set, the source may have summaries; see ``SeriesSource/hasSummaries``.
     package internal(set) var summaryUse: SummaryUse?

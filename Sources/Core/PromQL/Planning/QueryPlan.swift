@@ -26,8 +26,8 @@ public struct QueryPlan: Sendable {
     /// See ``TotalSelectors``.
     let totalSelectors: Set<SourceRange>
 
-    /// - Throws: ``EvaluationError/invalidQuery(message:)`` for invalid durations, and for types that a range
-    ///   query cannot have.
+    /// - Throws: ``EvaluationError/invalidQuery(message:)`` if a duration is invalid, or if the result of a range query
+    ///   is neither a scalar nor an instant vector.
     public init(
         expression: Expression,
         text: String = "",

@@ -15,9 +15,11 @@ struct SelectorPlanner {
         self.parameters = parameters
     }
 
-    /// Collects what an expression needs if it is evaluated at the steps of a grid; nil means never.
+    /// Collects the selectors of an expression, with the time ranges that they need.
     ///
-    /// - Parameter caller: The function whose argument the expression is.
+    /// - Parameters:
+    ///   - grid: The steps at which the expression is evaluated; nil if it is never evaluated.
+    ///   - caller: The function that has the expression as an argument.
     mutating func visit(
         _ expression: Expression,
         over grid: StepGrid?,
@@ -101,7 +103,7 @@ struct SelectorPlanner {
         return TimeRange(start: after.saturatingAdd(1), end: through.saturatingAdd(1))
     }
 
-    /// What summaries must provide for a selector; nil if the selector needs all samples.
+    /// The conditions under which summaries may replace a selector's samples; nil if the selector needs all samples.
     private func use(
         by function: Function?,
         of selector: VectorSelector,

@@ -42,7 +42,7 @@ struct StepGrid: Hashable {
 
     var last: Int64 { time(count - 1) }
 
-    /// Whether it covers a time range, even if there is only one step in it.
+    /// Whether the grid spans a time range rather than a single instant, even if the range contains only one step.
     var isRange: Bool { end > start }
 
     /// A grid with only the first step.

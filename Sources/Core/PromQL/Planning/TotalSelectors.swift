@@ -56,7 +56,8 @@ extension QueryPlan {
     /// The beginning of the warning for deltas that are treated as totals.
     package static let deltasAsTotals = "the samples are deltas, not running totals"
 
-    /// Whether the query's result contains raw deltas instead of their increase.
+    /// Whether the query's result contains the raw samples of a series of deltas, rather than an increase computed from
+    /// them.
     package func passesOnDeltas(of sources: [any SeriesSource]) -> Bool {
         TotalSelectors(expression).passedOn.contains { position in
             guard let index = selectorIndex[position], !(sources[index] is CountedGroups) else {

@@ -27,8 +27,8 @@ public struct DurationOperation: Sendable {
     public enum Operator: String, Sendable, Hashable {
         /// Addition.
         ///
-        /// Without a left operand it has no effect and is not printed; this represents a single number in
-        /// parentheses.
+        /// An addition without a left operand represents a single number in parentheses. Its `+` has no effect and is
+        /// not printed.
         case add = "+"
         /// Subtraction, or negation if there is no left operand.
         case subtract = "-"

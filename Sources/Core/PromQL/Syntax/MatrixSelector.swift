@@ -6,7 +6,7 @@ public struct MatrixSelector: Sendable {
     ///
     /// Not valid while ``rangeExpression`` is set; durations must be resolved first.
     public var range: Int64
-    /// The range as an expression that depends on the time range of the query; nil when it is resolved.
+    /// The range as an expression that depends on the time range of the query; nil once durations are resolved.
     public var rangeExpression: DurationExpression?
     /// The range from the selector's first byte to the end of its last modifier.
     public var sourceRange: SourceRange

@@ -7,7 +7,7 @@ public struct VectorMatching: Sendable {
     ///
     /// Otherwise all labels except ``labels`` and the metric name are compared.
     public var isOn: Bool
-    /// Labels that `group_left` or `group_right` copies from the "one" side to the result.
+    /// The labels that are copied from the "one" side to the result by `group_left` or `group_right`.
     public var include: [String]
     /// The value that replaces a missing element on the left.
     public var fillLeft: Double?

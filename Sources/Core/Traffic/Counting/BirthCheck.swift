@@ -1,10 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Counts events, looks at earlier samples to check whether the series that seemed new really are new, and counts again
-/// if necessary.
+/// Counts events, and counts them again if earlier samples show that some series only seemed to be new.
 ///
-/// The repeated count also reads samples that block summaries omitted from the earlier count; see
+/// The second count also reads samples that block summaries omitted from the first count; see
 /// ``TrafficCounts/missedCutoffs``.
 struct BirthCheck {
     let storage: any TrafficStorage
@@ -78,8 +77,8 @@ struct BirthCheck {
 
     /// Finds the targets and series that seemed new in `counts` but may have samples before the lookback.
     ///
-    /// - Returns: `targets` has the times at which such targets reappear, and `series` has such series, keyed by their
-    ///   labels. `isComplete` is false if the search for older or removed samples failed.
+    /// - Returns: The times at which those targets reappear, and those series, keyed by their labels. `isComplete` is
+    ///   false if the search for older or removed samples failed.
     private func returns(
         in counts: TrafficCounts
     ) async throws -> (targets: Set<Int64>, series: [Labels: NewSeries.Return], isComplete: Bool) {

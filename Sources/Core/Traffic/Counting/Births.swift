@@ -14,8 +14,9 @@ struct Births {
         var interval: Int64?
         var series: [Lifetime] = []
         var hiddenResets: HiddenResets?
-        /// The highest sum of first values that is plausible for series that appear together while the target is
-        /// already being scraped.
+        /// The highest plausible sum of the first values of series that appear at the same time.
+        ///
+        /// The limit applies to series that appear while the target is already being scraped.
         var highestBirth = 0.0
         var end = Int64.min
         /// The timestamps at which series of the target begin with a first value that counts as new events.
@@ -23,15 +24,16 @@ struct Births {
         var hasJustStarted = false
     }
 
-    /// A target that is not scraped for more than this many milliseconds, while other targets are, counts as a new
-    /// target.
+    /// The longest time in milliseconds for which a target can go unscraped without counting as a new target.
     ///
-    /// This limits how far back samples must be read, and how many hours of a ``Recording`` a late sample can change.
+    /// The rule applies only if other targets are scraped in the meantime. It limits how far back samples must be read,
+    /// and how many hours of a ``Recording`` a late sample can change.
     static let longestGap = Slots.day
-    /// The number of events by which the first values of series may exceed the value expected from their later rate,
-    /// and still count as new events.
+    /// The allowances, in events, for the first values of series.
     ///
-    /// `young` applies to a new pod, `watched` to a pod that was already being scraped, and `job` to a short job.
+    /// First values count as new events if they exceed the expected value by at most the allowance. The expected value
+    /// follows from the later rate of the series. `young` applies to a new pod, `watched` to a pod that was already
+    /// being scraped, and `job` to a short job.
     private static let burst = (young: 10.0, watched: 10_000.0, job: 100_000.0)
     /// A target that is scraped for longer than this many milliseconds is not a short job.
     private static let jobTime = 10 * Slots.minute
@@ -86,7 +88,7 @@ struct Births {
         }
     }
 
-    /// The end times of those gaps in a series during which its counter was reset long before the next scrape.
+    /// The end times of the long gaps in a series in which its counter was reset well before the next scrape.
     ///
     /// The target was evidently running without being scraped, and its events before the reset are lost.
     func unscrapedRestarts(of life: Lifetime, on target: Labels) -> [Int64] {

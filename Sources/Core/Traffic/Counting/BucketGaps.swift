@@ -8,8 +8,9 @@ struct BucketGaps {
     private let life: Lifetime
     private let times: CountingTimes
     private let memory: MemoryAccount
-    /// The samples of the histogram's total count, which is its last bucket; they are read only if another bucket has a
-    /// gap.
+    /// The samples of the histogram's last bucket, which holds the total count.
+    ///
+    /// They are read only if another bucket has a gap.
     private var total: CounterReading?
 
     /// - Parameter life: The lifetime of the histogram's total.
@@ -73,8 +74,9 @@ struct BucketGaps {
 
     /// Whether `span` begins later or ends earlier than `other`, by more than a tolerance.
     ///
-    /// The tolerance is normally one and a half scrape intervals. It is ``CounterReading/longestPause`` for a start
-    /// before the counted range, and for an end whose samples may still be in transit.
+    /// The tolerance is normally one and a half scrape intervals. It is ``CounterReading/longestPause`` in two cases:
+    /// for the start, if `span` begins before the counted range; and for the end, if the last samples of `other` may
+    /// still be in transit.
     private func isShorter(_ span: ClosedRange<Int64>, than other: ClosedRange<Int64>) -> Bool {
         let (range, pause) = (times.slots.range, CounterReading.longestPause)
         let scrape = life.interval.map { $0 * 3 / 2 } ?? pause

@@ -21,7 +21,7 @@ struct CounterReading {
         var followsMarker: Bool
     }
 
-    /// The longest gap between two samples, in milliseconds, that still counts as covered by the series.
+    /// The longest gap between two samples, in milliseconds, across which a series still counts as continuous.
     static let longestPause = SummaryUse.longestPause
     static let skippedValues: ByteString =
         "Some samples are negative, NaN, or 1e30 and more. No counter has such values, so they are left out."

@@ -23,9 +23,9 @@ struct CountingTimes: Sendable {
     /// Further times around which block summaries must keep samples; see ``TrafficCounts/missedCutoffs``.
     var cutoffs: Set<Int64> = []
 
-    /// The maximum time in milliseconds before the counted range from which samples are read.
+    /// The maximum lookback before the counted range, in milliseconds.
     ///
-    /// For earlier times, the count only checks which series exist.
+    /// For times before this lookback, no samples are read; the count only checks which series exist.
     static let longestLookback = 32 * Slots.day
     /// For how many milliseconds after its timestamp a sample can affect the recorded counts.
     ///

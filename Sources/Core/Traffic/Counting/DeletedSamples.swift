@@ -3,7 +3,8 @@ package import PromQL
 
 /// The samples that one deletion request has removed.
 ///
-/// A tenant can have any number of processed requests, so only one selector is compiled at a time.
+/// The selectors are stored as text and compiled one at a time, because a tenant can have any number of processed
+/// requests.
 package struct DeletedSamples: Sendable {
     let range: TimeRange
     /// The selectors of the request, as text; empty if all series were deleted.

@@ -33,7 +33,7 @@ struct Growth {
     private var assumedResets: Set<Int64> = []
     /// The ends of the interruptions for which the samples do not show whether the counter was reset.
     private var unclearResets: [Int64] = []
-    /// Whether a reset is unclear because no other series shows that the target was scraped.
+    /// Whether a reset remains unclear for some gap, because no other series shows that the target was scraped in it.
     private(set) var hasVanishedTarget = false
     private var hiddenResets: HiddenResets?
     /// For each time interval in `cells`, the fraction of the counter's events that is counted; nil if all events are
@@ -95,8 +95,11 @@ struct Growth {
         return (unclearResets + missing).filter(TimeRange(after: slots.range).contains)
     }
 
-    /// Whether ``end`` lies within `slots` and falls into a run of samples that a block summary omits and during which
-    /// the counter changed.
+    /// Whether ``end`` falls among samples that a block summary omits, so that the counter's value at ``end`` is
+    /// unknown.
+    ///
+    /// The result is false if ``end`` lies outside `slots`, or if the counter did not change during the omitted
+    /// samples.
     func endsAmongOmittedSamples(of reading: CounterReading, in slots: Slots) -> Bool {
         guard end < slots.range.upperBound, end > slots.range.lowerBound else { return false }
         let points = reading.points
@@ -124,7 +127,8 @@ struct Growth {
     @inline(__always)
     func forEachSample(of reading: CounterReading, _ body: (Step) throws -> Void) rethrows -> Bool {
         var (previous, hasDip, resets) = (Point?.none, false, 0)
-        // A counter that regains a high value right after falling was not reset: several pods write to its series.
+        // If a counter falls and at once returns to its earlier high value, it was not reset. The cause is that several
+        // pods write to the same series.
         var peak = (value: 0.0, until: Int64.min)
         for point in reading.points where point.time <= end {
             defer { previous = point }

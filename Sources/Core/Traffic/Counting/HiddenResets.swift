@@ -17,7 +17,7 @@ struct HiddenResets {
     private let scrapes: [Int64]
     /// The times at which a counter fell while no other counter continued.
     private let restarts: Coverage
-    /// The interruptions that are taken for failed scrapes, because a counter evidently kept its value through them.
+    /// The interruptions that are assumed to be failed scrapes, because a counter evidently kept its value across them.
     private let failedScrapes: Coverage
     /// The ascending times of the decreases that an expiry of the series does not explain.
     private let resetTimes: [Int64]
@@ -45,10 +45,10 @@ struct HiddenResets {
         )
     }
 
-    /// Decides whether an interruption counts as a reset, whether or not the value falls.
+    /// Decides whether an interruption counts as a reset, even if the value does not fall.
     ///
-    /// A series that expires and one that a relabeling rule drops for a while can leave the same samples. A low value
-    /// after a staleness marker is taken for an expiry, which is more common.
+    /// The samples can look the same whether a series has expired or a relabeling rule has dropped it for a while. If a
+    /// low value follows a staleness marker, an expiry is assumed, because that is more common.
     func verdict(on gap: Lifetime.Interruption) -> (isReset: Bool, isCertain: Bool) {
         if gap.hasNewStart { return (true, true) }
         guard !gap.isReset, gap.before > 0, gap.after <= highestValue else { return (false, true) }

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Detects signs that requests are stored twice in a way that the counting cannot deduplicate.
+/// Detects signs that the same requests are stored twice and so will be counted twice.
 struct InputCheck {
     private var firstSeen: [Labels: (labels: Labels, life: Lifetime)] = [:]
     /// The edges for which the caller reports successful requests, each with the labels of the called workload.

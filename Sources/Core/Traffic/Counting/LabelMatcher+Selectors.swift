@@ -17,11 +17,12 @@ extension LabelMatcher {
         )
     }
 
-    /// Selectors that together match all given series, each for a batch of their targets.
+    /// Selectors that together match all given series; each selector covers the series of one batch of targets.
     static func selectors(including series: Set<Labels>) throws -> [[LabelMatcher]] {
         let targets = Dictionary(grouping: series) { $0.keeping(Instrument.targetLabels) }
             .sorted { $0.key < $1.key }
-        // Use batches, because a selector omits a label with too many values and could then match all targets.
+        // Split the targets into batches. If a label has too many values, the selector leaves that label out and could
+        // then match all targets.
         let batchSize = 200
         return try stride(from: 0, to: targets.count, by: batchSize).map {
             try selector(including: targets[$0...].prefix(batchSize).flatMap(\.value))

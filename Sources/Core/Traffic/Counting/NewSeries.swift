@@ -5,7 +5,9 @@ internal import PromQL
 ///
 /// Their earlier samples are looked up afterwards, to find out whether the series had only paused and are not new.
 struct NewSeries: Sendable {
-    /// A series that seemed new but may have earlier samples, and is not known to have been reset since those samples.
+    /// A series that seemed new but may only be returning after a gap.
+    ///
+    /// It may have earlier samples, and there is no evidence that it was reset after those samples.
     struct Return: Sendable {
         /// The time span in which the series has no readable samples, ending with the sample that made the series seem
         /// new.
@@ -36,8 +38,9 @@ struct NewSeries: Sendable {
 
     /// Adds the series of one bucket or counter of an ``Instrument``, so that their earlier samples are looked up.
     ///
-    /// Does nothing if the target's process has just started. The exception is a series that began while its target was
-    /// already being scraped, if a deletion or retention may have removed samples from the range that was read.
+    /// If the target's process has just started, the series are added only if both of these conditions hold:
+    /// - The series began while the target was already being scraped.
+    /// - A deletion or retention may have removed samples from the range that was read.
     mutating func add(
         _ life: Lifetime,
         part: Int,
@@ -62,8 +65,8 @@ struct NewSeries: Sendable {
 
     /// Finds the series that seemed new but have, or may have had, samples before `time`.
     ///
-    /// - Parameter withNewTargets: Whether the series of targets that seem to be new are also searched for samples
-    ///   within ``CountingTimes/longestLookback`` before `time`.
+    /// - Parameter withNewTargets: Whether to also check the series of targets that seem new. The check looks for
+    ///   samples up to ``CountingTimes/longestLookback`` before `time`.
     /// - Returns: The series found, by their labels. `isComplete` is false if the search for older or removed samples
     ///   failed.
     func returns(

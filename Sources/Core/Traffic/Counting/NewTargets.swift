@@ -13,7 +13,9 @@ struct NewTargets: Sendable {
     ///
     /// These lists rule out most targets, so that few have to be looked up one by one.
     private static let fewTargets = 4
-    /// The maximum number of targets that are looked up one by one; with more, all are assumed to have paused.
+    /// The maximum number of targets that are looked up one by one.
+    ///
+    /// If there are more, none is looked up, and all are assumed to have paused rather than to be new.
     private static let maximumLookups = 100
 
     /// Adds the target of a series, unless the target was already being scraped when the series began.

@@ -11,9 +11,9 @@ struct Slots: Sendable {
 
     init(edges: [Int64]) { self.edges = edges }
 
-    /// Divides a range at the times that are a multiple of `length` away from `origin`.
+    /// Divides a range into slots whose boundaries lie at `origin` plus multiples of `length`.
     ///
-    /// A first slot of less than half that length is joined with the next one.
+    /// If the first slot would be shorter than half of `length`, it is joined with the next one.
     init(_ range: ClosedRange<Int64>, length: Int64, origin: Int64 = 0) {
         let first =
             (range.lowerBound + length / 2 - origin).roundedDown(to: length) + origin + length

@@ -5,13 +5,13 @@ internal import PromQL
 struct TrafficCounter: Sendable {
     let storage: any TrafficStorage
 
-    /// The longest range, in milliseconds, that is counted from the raw series in preference to recordings.
+    /// The longest range, in milliseconds, that is counted from the raw series even if recordings exist.
     ///
-    /// The raw series are more exact than recordings.
+    /// The raw series are preferred because they are more exact than recordings.
     static let shortRange = 6 * Slots.hour
-    /// The length of an alert's window, and the short lookback that is used if counting such a window fails.
+    /// The length of an alert's window, and the short lookback for a second attempt if counting such a window fails.
     ///
-    /// Both are in milliseconds. Ingesters have at least ten minutes of samples, so with this lookback alerts keep
+    /// Both are in milliseconds. Ingesters hold at least ten minutes of samples, so with this lookback alerts keep
     /// working while the store is unavailable.
     private static let alert = (window: 5 * Slots.minute, lookback: 3 * Slots.minute)
 

@@ -7,8 +7,8 @@ extension TrafficCounts {
 
     /// Counts a span a few days at a time, so that the samples of only one part are in memory.
     ///
-    /// - Parameter sources: The selectors of the counted series. If given, counting skips the times in which they have
-    ///   had no samples for `lookback` milliseconds.
+    /// - Parameter sources: The selectors of the counted series. If given, a time is skipped if no matching series has
+    ///   a sample in the `lookback` milliseconds before it.
     mutating func addInParts(
         _ span: ClosedRange<Int64>,
         from storage: any TrafficStorage,

@@ -1,7 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Finds out when selectors have samples; a span excludes its start and includes its end.
+/// Finds out when selectors have samples.
+///
+/// Each time span in these methods excludes its start and includes its end.
 extension TrafficStorage {
     func hasSamples(_ selectors: [[LabelMatcher]], in span: ClosedRange<Int64>) async throws -> Bool
     {

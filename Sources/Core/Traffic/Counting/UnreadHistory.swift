@@ -3,7 +3,7 @@ internal import PromQL
 
 /// Finds out whether series that seem to be new may have had samples that a count cannot read.
 ///
-/// Such samples are older than the longest lookback, or they were deleted or lost, or have expired.
+/// A sample cannot be read if it is older than the longest lookback, or if it was deleted, was lost or has expired.
 struct UnreadHistory {
     let storage: any TrafficStorage
     /// The selectors of the series that are counted.
@@ -16,8 +16,8 @@ struct UnreadHistory {
 
     /// For each series that may have had unreadable samples, returns the latest possible time of those samples.
     ///
-    /// - Parameter lookups: For each series that has no samples in the lookback, the labels of the series to search for
-    ///   in older blocks.
+    /// - Parameter lookups: Maps each series without samples in the lookback to the labels to search for in older
+    ///   blocks.
     func ends(
         of starts: NewSeries.Starts,
         lookups: [Labels: Labels]
@@ -28,8 +28,8 @@ struct UnreadHistory {
         )
         var ends = lookups.compactMapValues { older.contains($0) ? lookbackStart : nil }
         for (end, series) in try await seriesByLastRemoval(starts, lookups: lookups) {
-            // Search for the target until an hour after the deletion, expiry or loss, because that may have removed all
-            // earlier samples of the target.
+            // Extend the search for the target to an hour after the deletion, expiry or loss, because all earlier
+            // samples of the target may have been removed.
             let targets = try await targets(of: series, in: Self.history(until: end + Slots.hour))
             for labels in series where targets.contains(labels.keeping(Instrument.targetLabels)) {
                 ends[labels] = max(end, lookbackStart)
@@ -63,9 +63,9 @@ struct UnreadHistory {
                 let ((labels, start), deletedTimes) = entry
                 let deleted = deletedTimes.spans.filter { $0.lowerBound < start.time }
                     .map { min($0.upperBound, last) }
-                // Ignore a retention cutoff if the series appears long after it with a low value, as a new counter of
-                // failures usually does. Allow an extra minute, because the cutoff moves with the clock, and may have
-                // passed the series' first sample since that sample was read.
+                // Ignore a retention cutoff if the series appears long after the cutoff and with a low value, as a new
+                // counter of failures usually does. Allow an extra minute, because the cutoff advances with the clock
+                // and may have passed the series' first sample after that sample was read.
                 let expired = cutoffs.filter {
                     lookups[labels] != nil && !start.hasNewTarget && $0 <= start.time + Slots.minute
                         && (start.isBurst || start.time - $0 <= CounterReading.longestPause)

@@ -68,8 +68,8 @@ extension MetricKind {
         case .requests, .attempts: [StoredMetric(name: "istio_requests_total")]
         case .connections: [StoredMetric(name: "istio_tcp_connections_opened_total")]
         case .failedConnections:
-            // The first metric in this list is preferred. That is the `closed` counter, because ztunnel sets
-            // `response_flags` only when it closes a connection.
+            // The `closed` counter comes first, and so is preferred, because ztunnel sets `response_flags` only when it
+            // closes a connection.
             ["closed", "failed", "opened"].map {
                 StoredMetric(name: "istio_tcp_connections_\($0)_total")
             }

@@ -7,7 +7,7 @@ package enum MetricKind: Sendable, Equatable {
     case istio
     /// The rates that the recording rules in `deploy/rules/istio.yml` produce.
     case recordedRates
-    /// The sums of counters that Istio's recipe for federation records.
+    /// The sums of counters that the recording rules of Istio's federation guide produce.
     case federatedSums
     /// Metrics derived from tracing spans; the value is the name of their counter metric.
     case spans(String)
@@ -52,8 +52,9 @@ package enum MetricKind: Sendable, Equatable {
         }
     }
 
-    /// The stored metrics from which a measure is counted; if several report the same requests, the first in the list
-    /// counts.
+    /// The stored metrics from which a measure is counted.
+    ///
+    /// If several of them report the same requests, the first in the list is used.
     func metrics(of measure: Measure) -> [StoredMetric] {
         isOfIstio ? istioMetrics(of: measure) : telemetryMetrics(of: measure)
     }

@@ -27,7 +27,7 @@ struct ResponseCode: Sendable {
         return code == 0 || code / 100 == 5 ? .failure : code / 100 == 4 ? .clientError : .success
     }
 
-    /// Whether a proxy has answered or refused in place of the destination.
+    /// Whether the request never reached its destination, because a proxy answered or refused it.
     var neverArrived: Bool { parts.contains(where: Self.undelivered.contains) }
 
     /// A human-readable description of the response; empty if the code is unknown.

@@ -45,7 +45,8 @@ struct SeriesReport: Sendable {
     var rank = 0
     /// Other edges under which series of a higher rank may report the same requests.
     ///
-    /// Such an edge lacks the called workload or the caller's cluster, because those series may not name them.
+    /// An alias omits the called workload or the caller's cluster, because series of a higher rank may lack these
+    /// labels.
     var aliases: [Labels] = []
     /// A warning that says why the requests of this series may be counted wrongly.
     var doubt: String?

@@ -12,7 +12,9 @@ struct BudgetHistory {
     private static let earlierCount = 6
     private static let maximumIncidents = 20
 
-    /// Divides a span into slots; beyond three days they are aligned to hours, so that block summaries can be used.
+    /// Divides a span into slots.
+    ///
+    /// If the span is longer than three days, the slots are aligned to hours, so that block summaries can be used.
     static func slots(of span: ClosedRange<Int64>) -> Slots {
         Slots(
             span,

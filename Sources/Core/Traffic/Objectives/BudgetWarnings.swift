@@ -83,9 +83,10 @@ struct BudgetWarnings {
         return texts + common
     }
 
-    /// The excess of good events over total events, summed over the slots that clearly have one; nil if none does.
+    /// The amount by which good events exceed total events, summed over the slots with a clear excess.
     ///
-    /// The counts are not corrected, because the total for these events may simply have been scraped in another slot.
+    /// It is nil if there is no such slot. The counts are not corrected, because the total for these events may simply
+    /// have been scraped in another slot.
     private func excessOfGoodEvents(in budget: Labels) -> Double? {
         let excess = (0..<counts.slots.count).reduce(0.0) { sum, slot in
             let events = counts.events(of: budget, in: counts.slots[slot])

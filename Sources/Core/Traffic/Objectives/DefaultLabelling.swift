@@ -10,9 +10,9 @@ struct DefaultLabelling {
     /// The number of bytes of operands that may still be copied.
     private var allowance: Int
 
-    /// The maximum size of all copies, as a multiple of the query's size.
+    /// The maximum size of all copied operands, as a multiple of the query's size.
     ///
-    /// Each default gets a copy of the other operand, so a chain of them would grow quadratically.
+    /// Each default gets a copy of the other operand, so without a limit a chain of defaults would grow quadratically.
     private static let maximumGrowth = 8
 
     /// - Throws: ``TrafficError`` if the query would grow too much.

@@ -11,8 +11,8 @@ struct DivisionGuardRemoval {
     /// Whether the current subexpression must drop idle series, because their NaN would spoil an aggregation or
     /// comparison.
     ///
-    /// If false, an idle series gives NaN. Like a dropped series, NaN is not counted, but it also prevents an enclosing
-    /// default value from being used.
+    /// If false, an idle series yields NaN. A NaN result is not counted, just like a dropped series. Unlike a dropped
+    /// series, it prevents an enclosing default value from being used.
     private var dropsIdleSeries = false
 
     func apply(to expression: Expression) throws -> Expression {

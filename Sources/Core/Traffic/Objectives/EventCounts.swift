@@ -5,9 +5,9 @@ internal import PromQL
 enum EventKind: String {
     case all
     case bad
-    /// Events that are bad unless also counted as ``good``.
+    /// Events that count as bad unless they are also counted as ``good``.
     ///
-    /// The two kinds are counted separately because they may be scraped at different times.
+    /// Tested and good events are counted separately, because they may be scraped at different times.
     case tested
     case good
     /// Events that may be good or bad; they are not counted as bad.

@@ -1,10 +1,12 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Ensures that an error ratio has a result both with and without failures, because intervals without a result do not
-/// count.
+/// Ensures that an error ratio has a result whether or not there are failures.
+///
+/// This is necessary because intervals without a result are not counted.
 extension Expression {
-    /// Rewrites a ratio that is empty while nothing fails so that it returns 0, which makes good times count too.
+    /// Rewrites the ratio to return 0 instead of an empty result while nothing fails, so that good times are counted
+    /// too.
     ///
     /// - Throws: ``TrafficError`` if it is not clear what an empty result means.
     func asErrorRatio() throws -> Expression {

@@ -1,7 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Finds out whether a result has labels, because `vector(0)` works as a default only for results without any.
+/// Finds out whether a result has labels.
+///
+/// This matters because `vector(0)` works as a default only for a result without labels.
 extension Expression {
     /// Whether a series of the result may have labels; false if the syntax alone rules that out.
     var mayHaveLabels: Bool {

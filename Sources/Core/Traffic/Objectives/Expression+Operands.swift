@@ -1,7 +1,7 @@
 internal import PromQL
 
 extension Expression {
-    /// The expression with each of its direct operands replaced; the parameter of an aggregation stays.
+    /// The expression with each of its direct operands replaced; the parameter of an aggregation is left unchanged.
     func mapOperands(_ replace: (Expression) throws -> Expression) rethrows -> Expression {
         switch self {
         case .number, .string, .vectorSelector, .matrixSelector: return self

@@ -180,7 +180,7 @@ package struct Indicator: Sendable {
     /// The selectors of the stored series from which the indicator counts its events.
     package var selectors: [[LabelMatcher]] { recording.sources }
 
-    /// Whether the good events come from other series than the total, so that they can exceed it.
+    /// Whether the good events and the total come from different series, so that the good events can exceed the total.
     var hasSeparateGoodEvents: Bool {
         switch source {
         case .workload: false
@@ -222,7 +222,7 @@ package struct Indicator: Sendable {
         return try EventCounts(counts, in: storage.memory)
     }
 
-    /// Counts a short, recent range from the raw series; uses the recording if raw samples may have been removed.
+    /// Counts a short, recent range from the raw series, or from the recording if raw samples may have been removed.
     ///
     /// - Parameter isSliding: Whether query intervals are aligned to the end of the range instead of the clock.
     func countRecent(
@@ -252,9 +252,11 @@ package struct Indicator: Sendable {
         return try EventCounts(counts, in: storage.memory)
     }
 
-    /// Counts the last hour in intervals that end at `time`, so that short windows show the newest samples in full.
+    /// Counts the last hour in intervals that are aligned to `time`, so that short windows fully reflect the newest
+    /// samples.
     ///
-    /// - Returns: nil if this is unnecessary, because the indicator has no queries or an interval ends at `time`.
+    /// - Returns: nil if this count is unnecessary, because the indicator has no queries, or because `time` is already
+    ///   the end of a regular interval.
     func countSliding(
         windows: Set<Int64>,
         at time: Int64,

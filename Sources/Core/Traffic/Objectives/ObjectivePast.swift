@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// Cached counts of older events, which the evaluations of an objective reuse for up to an hour.
 ///
-/// Counts are kept in fine slots only around the times at which a window can start during that hour. So the size of the
-/// cache does not depend on the period.
+/// The cache uses short slots only around the times at which a window can start during that hour, so its size does not
+/// depend on the length of the period.
 package final class ObjectivePast: Sendable, Equatable {
     /// The parameters that determine which counts are cached.
     struct Plan: Equatable {

@@ -13,8 +13,9 @@ package struct ObjectiveReport: Sendable {
     /// The selector of the budget whose history is included; empty for the worst budget, nil for no history.
     package var detailed: String?
 
-    /// The number of objectives that are counted concurrently, which helps because each count waits for many small
-    /// reads.
+    /// The number of objectives that are counted concurrently.
+    ///
+    /// Concurrency helps because each count spends time waiting for many small reads.
     private static let concurrency = 4
 
     package init(at time: Int64) { self.time = time }

@@ -53,7 +53,8 @@ package struct ObjectiveSample: Sendable {
             )
         }
         let doubts = recent.doubts.union(past.counts.doubts).sorted().map(\.string)
-        // Keep only five warnings, because a workload can have one per caller, and the rule holds them in memory.
+        // Keep only five warnings, because a workload can have a warning for each caller, and the rule holds its
+        // warnings in memory.
         let warnings =
             [short.warning].compactMap(\.self) + doubts.prefix(5)
             + (doubts.count > 5 ? ["The report has more warnings."] : [])
@@ -133,7 +134,7 @@ package struct ObjectiveSample: Sendable {
 
 /// Gives rule evaluations access to the ``TrafficStorage`` of their tenant.
 package protocol TrafficReader: Sendable {
-    /// - Parameter purpose: The text that lists and logs show in place of a query.
+    /// - Parameter purpose: The text to show in place of a query in query lists and logs.
     func readTraffic<Value: Sendable>(
         of tenant: TenantID,
         at time: Int64,

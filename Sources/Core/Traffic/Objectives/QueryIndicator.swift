@@ -1,7 +1,8 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Counts events with any two queries, by evaluating them for each five minutes and adding up the results.
+/// Counts events with two arbitrary queries, by evaluating them for each five-minute interval and adding up the
+/// results.
 struct QueryIndicator: Sendable {
     typealias Results = (series: [QueryResult.ResultSeries], warnings: [String])
 
@@ -9,9 +10,11 @@ struct QueryIndicator: Sendable {
     let total: Expression?
     let part: Expression
     let partKind: EventKind
-    /// The time to which the intervals are aligned, in milliseconds; with 0 they match the intervals of recordings.
+    /// The time to which the intervals are aligned, in milliseconds; if it is 0, they match the intervals of
+    /// recordings.
     ///
-    /// Results such as those of `absent` or `min_over_time` depend on where the intervals end.
+    /// The alignment matters because the results of functions such as `absent` and `min_over_time` depend on where the
+    /// intervals end.
     var origin: Int64 = 0
     let inputs: [QueryInput]
     /// Whether ``part``, or a selector on the right of `and` or `unless`, reads series that the total does not read.
@@ -207,10 +210,10 @@ struct QueryIndicator: Sendable {
 
     /// Returns a result for each interval that overlaps the slots, with the end of the interval as its time.
     ///
-    /// If the slots end inside an interval, the query is evaluated at the end of the slots for that interval. These
-    /// results are appended as separate series, and count in proportion to the elapsed time.
+    /// If the slots end inside an interval, the query for that last interval is evaluated at the end of the slots. Its
+    /// results are appended as separate series, and count in proportion to the elapsed part of the interval.
     ///
-    /// - Parameter open: The exact results for the elapsed time; this function scales them to a whole interval.
+    /// - Parameter open: The exact results for the elapsed part; this function scales them to a whole interval.
     private func evaluate(
         _ query: Expression,
         in slots: Slots,

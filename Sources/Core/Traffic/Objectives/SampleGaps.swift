@@ -1,10 +1,11 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Collects the results that queries have in intervals without samples; such results come from `absent` or a default.
+/// Collects the results that queries return for intervals without samples.
 ///
-/// Such an interval counts only if it has bad events. Outages therefore count, but other times without samples do not
-/// lower the error ratio. The time before the first sample is not an outage.
+/// These results come from `absent` or from a default value. An interval without samples is counted only if it has bad
+/// events. Outages therefore count, but other times without samples do not lower the error ratio. The time before the
+/// first sample is not an outage.
 struct SampleGaps {
     /// The ends of the intervals in which any selector has samples.
     private let sampled: Set<Int64>

@@ -3,8 +3,10 @@ internal import MetricsModel
 /// The recorded hours that a ``RecordingRound`` has to count again because earlier samples have changed.
 ///
 /// The events of a gap in a series are recorded in the hour of the first sample after the gap, so new samples within
-/// the gap affect that later hour. A round handles the affected hours before the hours whose samples have changed. The
-/// changed hours thus stay marked as unchecked until all work is done, and a restart in between loses nothing.
+/// the gap affect that later hour.
+///
+/// A round handles these later hours first, and then the hours whose own samples have changed. The changed hours thus
+/// stay marked as unchecked until all work is done, and a restart in between loses nothing.
 struct AffectedHours: Sendable {
     /// The hours whose recorded counts must be corrected, because samples were added before them.
     var toCorrect: ClosedRange<Int64> = 0...0
@@ -15,8 +17,8 @@ struct AffectedHours: Sendable {
 
     /// Sets ``toCorrect`` to the next hours that new samples in `span` can affect; returns false if none are left.
     ///
-    /// More than ``CountingTimes/longestEffect`` after `span`, the new samples can no longer change counts. They can
-    /// only add a warning to an hour in which a series reappears.
+    /// The new samples can change counts only up to ``CountingTimes/longestEffect`` after `span`. Beyond that time,
+    /// they can only add a warning to an hour in which a series reappears.
     mutating func findCorrections(
         after span: ClosedRange<Int64>,
         within bounds: ClosedRange<Int64>,

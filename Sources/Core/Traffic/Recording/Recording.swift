@@ -13,10 +13,11 @@ package struct Recording: Sendable {
     var hasBuckets = false
     /// How far back the first ``RecordingRound`` records, in milliseconds.
     var reach = Int64.max
-    /// How long before the start of an hour the count of that hour reads samples, as a query with `offset` does.
+    /// The length of time before an hour from which samples are also read to count that hour.
     ///
-    /// The value is in milliseconds, and is a whole number of hours. These earlier samples count as samples of the
-    /// hour, so the hour is recorded even if it has no samples of its own.
+    /// A query with `offset` needs such a lookback, for example. The value is in milliseconds, and is a whole number of
+    /// hours. The earlier samples count as samples of the hour, so the hour is recorded even if it has no samples of
+    /// its own.
     var lookback: Int64 = 0
     /// Counts the events from the raw series of ``sources``, without using any recording.
     let countSent: @Sendable (Slots, any TrafficStorage) async throws -> TrafficCounts
@@ -24,7 +25,7 @@ package struct Recording: Sendable {
     /// The time between recorded samples in milliseconds; each sample holds the events of the preceding interval.
     static let interval = 5 * Slots.minute
     static let prefix = "engram:recorded:"
-    /// At the end of each recorded hour, this metric has the number of samples that the sources had in it.
+    /// The metric that stores, at the end of each recorded hour, the number of source samples in that hour.
     static let hoursName = prefix + "hours"
     /// At the end of each recorded hour, this metric has the ``SeriesSummary`` of the series that were counted.
     static let seriesName = prefix + "series"
@@ -32,10 +33,10 @@ package struct Recording: Sendable {
     static let roundsName = prefix + "rounds"
     /// The values of this metric are the versions of the days that the recorder has checked; see ``UncheckedDays``.
     static let daysName = prefix + "days"
-    /// This metric has a sample at the end of each hour whose counts may be wrong, and the reason in a label.
+    /// The metric that marks the end of each hour whose counts may be wrong, and its label that holds the reason.
     static let doubts = (name: prefix + "doubts", label: "text")
     static let idLabel = "engram_recording"
-    /// The label that numbers the passes; a pass is one time that the counts of an hour are written.
+    /// The label that holds the pass number; each write of an hour's counts is a separate pass.
     ///
     /// A sample cannot be overwritten, so a correction is written as a difference in a new pass. Readers sum all
     /// passes.

@@ -25,7 +25,8 @@ package struct RecordingQueue: Sendable {
 
     package init() {}
 
-    /// The time before which the samples of a new block must start for the block to trigger a round.
+    /// The time that separates old from recent samples; a new block triggers a round only if it starts before this
+    /// time.
     ///
     /// Later samples need no round, because readers count them from the raw series anyway.
     package static func oldTime(at now: Int64) -> Int64 { now - Slots.day }

@@ -6,9 +6,9 @@ struct RecordingReader: Sendable {
     let recording: Recording
     let storage: any TrafficStorage
 
-    /// The length in milliseconds of the newest part of a recording, for which the raw series are read in preference.
+    /// The length in milliseconds of the newest part of a recording, in which readers prefer the raw series.
     ///
-    /// Late samples are common in this part, and are recorded only after their flush.
+    /// The reason is that late samples are common in this part, and are recorded only after they have been flushed.
     private static let provisionalTime = 26 * Slots.hour
     /// The maximum number of recorded warnings that one read returns.
     private static let maximumDoubts = 20
@@ -76,9 +76,10 @@ struct RecordingReader: Sendable {
         return removals
     }
 
-    /// The earliest time at which the recording can be written and has not expired, rounded up to a multiple of `step`.
+    /// The earliest time for which recorded samples can be written and would not have expired.
     ///
-    /// If that time is before `span`, any earlier time may be returned.
+    /// The result is rounded up to a multiple of `step`. If the exact time is before `span`, any earlier time may be
+    /// returned instead.
     func earliestTime(inStepsOf step: Int64, near span: ClosedRange<Int64>) async throws -> Int64 {
         let keptFrom = try await ownRemovals(in: span).keptFrom
         // Distributors refuse samples before the year 2000, although an import can bring some.
@@ -138,7 +139,9 @@ struct RecordingReader: Sendable {
         )
     }
 
-    /// The highest value that a metric of the recording has at each time after the start of a span, and up to its end.
+    /// For each timestamp in a span, the highest value among the series of one of the recording's metrics.
+    ///
+    /// The span excludes its start and includes its end.
     func samples(
         of metric: String,
         matching matchers: [LabelMatcher] = [],

@@ -28,11 +28,11 @@ package struct RecordingRound: Sendable {
     /// The maximum expected delay, in milliseconds, from the time at which a block counts as stored until it is
     /// visible.
     private static let commitTime = 5 * Slots.minute
-    /// Every round checks for changed days at least this many milliseconds back.
+    /// The minimum time in milliseconds for which every round looks back for changed days.
     private static let recentTime = 2 * Slots.day
     /// The usual maximum age of samples in ingesters, in milliseconds.
     ///
-    /// Newer samples cause their day to be checked again only after they have been flushed.
+    /// A sample that is younger than this does not mark its day as unchecked until the sample has been flushed.
     private static let unflushedTime = 6 * Slots.hour
 
     /// - Parameter oldBlockAt: When the tenant's last block with samples of more than a day ago was stored.

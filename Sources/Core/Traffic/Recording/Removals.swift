@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The deletions and retention cutoffs that may have removed samples of some selectors.
 ///
-/// At these times, a recording may have events that the stored series no longer have.
+/// For the affected times, a recording may contain events that are no longer in the stored series.
 package struct Removals: Sendable {
     /// The times before which a current or former retention removes samples, in milliseconds since the Unix epoch.
     package var cutoffs: [Int64] = []
@@ -10,8 +10,8 @@ package struct Removals: Sendable {
     package var keptFrom = Int64.min
     /// The time before which a former retention policy has removed whole blocks.
     ///
-    /// Unlike ``cutoffs``, it only causes a warning and does not protect recorded hours from correction. So recordings
-    /// are still corrected step by step while samples of that time are imported.
+    /// Unlike ``cutoffs``, this time only causes a warning and does not protect recorded hours from correction. If
+    /// samples from before it are imported, the recordings are therefore still corrected as the import proceeds.
     package var formerlyKeptFrom = Int64.min
     /// A hash of the retention policy, which changes whenever the policy does.
     package var retentionDigest: Int64 = 0

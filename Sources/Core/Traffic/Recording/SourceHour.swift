@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Compares the source samples of one hour with the state at the time when the hour was recorded.
+/// Compares the current source samples of one hour with those that existed when the hour was recorded.
 struct SourceHour: Sendable {
     let end: Int64
     /// The recorded number of source samples (``Recording/hoursName``); 0 if the hour is not recorded.

@@ -135,7 +135,7 @@ package struct TrafficRecorder: Sendable {
 
     /// Returns the lowest pass number that has no sample of ``Recording/hoursName`` after `start`.
     ///
-    /// Samples can be appended to the series of that pass in time order.
+    /// With that pass number, the new samples can be appended to their series in time order.
     private func freePass(after start: Int64) async throws -> Int {
         let used = try await reader.storage.values(
             of: Recording.passLabel,

@@ -2,9 +2,9 @@ internal import MetricsModel
 
 /// The days whose source samples may have changed since the recorder last compared them with a recording.
 ///
-/// Changes are detected by the version of a day, which is a hash of the number of source samples in each of its blocks.
-/// The directory of a block has that number, so no samples are read. The recorder appends each version that it has
-/// checked to the series ``Recording/daysName``.
+/// Changes are detected by the version of a day, which is a hash of the number of source samples in each of the day's
+/// blocks. These numbers come from the block directories, so no samples are read. The recorder appends each version
+/// that it has checked to the series ``Recording/daysName``.
 struct UncheckedDays: Sendable {
     /// The start time and the version of each unchecked day.
     ///
@@ -74,13 +74,13 @@ struct UncheckedDays: Sendable {
         return earlier + (try await daysInMemory(TimeRange(start: middle, end: range.end), reader))
     }
 
-    /// For each day that has blocks with source samples, returns the versions that prove that the day has been checked.
+    /// For each day that has blocks with source samples, returns the versions that are accepted as proof of a check.
     ///
     /// The last version in each list is the day's current version.
     ///
     /// If retention may hide samples of a day, its current version includes the retention policy, so that the day is
-    /// checked again when the policy changes. The version without the policy is listed too, so that a check from before
-    /// the samples were hidden stays valid.
+    /// checked again when the policy changes. The version without the policy is listed too, so that a check that was
+    /// made before the samples were hidden stays valid.
     private static func versions(
         in range: TimeRange,
         _ reader: RecordingReader

@@ -13,7 +13,9 @@ struct Incident: Sendable {
     static let slowSeconds = 1.0
     /// A p99 below this many seconds is never slow, even at four times the usual p99.
     private static let quickSeconds = 0.25
-    /// The share of client errors at which an incident begins; it suggests a wrong policy or a missing route.
+    /// The share of client errors at which an incident begins.
+    ///
+    /// Such a high share suggests a wrong policy or a missing route.
     private static let refusedShare = 0.5
     /// The minimum number of bad requests in an incident.
     ///

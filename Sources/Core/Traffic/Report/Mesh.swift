@@ -91,7 +91,7 @@ struct Mesh: Sendable {
         for (measure, counts) in counts { try add(counts.flows, of: measure, check: check) }
     }
 
-    /// Returns the node of a party, even if the party names a cluster that is not needed to identify it in this range.
+    /// Returns the node of a party, also trying the party without its cluster if its name alone is unambiguous.
     subscript(party: Party) -> Node { nodes[party] ?? nodes[resolved(party)] ?? Node(party: party) }
 
     mutating func add(_ flows: [FlowCounts], of measure: Measure, check: () throws -> Void) throws {
@@ -122,10 +122,10 @@ struct Mesh: Sendable {
         return CountedFlow(flow, measure, counts, from: from, to: resolved(Party(calleeOf: flow)))
     }
 
-    /// For a host, or a workload in an unknown cluster, returns the flows to it that do name a workload and cluster.
+    /// Returns the flows that complete the traffic of a host, or of a workload in an unknown cluster.
     ///
-    /// Only failed requests lack their workload or cluster, so without these flows the party would show as 100 %
-    /// failed.
+    /// These flows go to the same host or workload, but name both the workload and its cluster. Only failed requests
+    /// lack their workload or cluster, so without these flows the party would show as 100 % failed.
     func peers(of party: Party) -> [CountedFlow] {
         if party.kind == .service { return served[ByteString(party.name)] ?? [] }
         guard party.cluster == Party.unknownCluster else { return [] }
@@ -134,7 +134,7 @@ struct Mesh: Sendable {
         }
     }
 
-    /// Returns the nodes of the workload's hosts that got requests which reached no workload.
+    /// Returns the nodes of the workload's hosts at which requests arrived without reaching any workload.
     ///
     /// This happens when the workload has no healthy pod, for example.
     func hosts(of node: Node) -> [Node] {
@@ -159,8 +159,8 @@ struct Mesh: Sendable {
 
     /// Whether a node is a waypoint proxy without failures.
     ///
-    /// Such a node has neither requests nor failed connections. In addition, one of the node's callees has a flow that
-    /// a waypoint has reported, and that comes from one of the node's callers.
+    /// Such a node has neither requests nor failed connections. In addition, a waypoint must have reported a flow from
+    /// one of the node's callers to one of its callees.
     func isWaypoint(_ node: Node) -> Bool {
         let all = node.incoming + node.outgoing
         guard all.total(of: .requests) + all.failures == 0 else { return false }

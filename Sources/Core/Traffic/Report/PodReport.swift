@@ -8,9 +8,10 @@ struct PodReport {
     private let attempts: [CountedFlow]
     private let timeline: Timeline
 
-    /// The maximum number of rows, which is needed because a month may have thousands of pods.
+    /// The maximum number of rows.
     ///
-    /// The pods with the most failures get a row first, and among equals those with the most requests.
+    /// The limit is needed because a workload may have thousands of pods in a month. The pods with the most failures
+    /// are listed first; ties are broken by the number of requests.
     static let maximumPods = 200
 
     init(_ counts: [FlowCounts], of party: Party, _ maker: RowMaker) throws {
@@ -39,8 +40,9 @@ struct PodReport {
 
     var podCount: Int { attempts.grouped(by: \.pod).count }
 
-    /// A sentence that names the pod, or else the node, that has far more than its share of the failures; empty if none
-    /// has.
+    /// A sentence that names the pod with far more than its share of the failures.
+    ///
+    /// If there is no such pod, the sentence names such a node instead. It is empty if there is neither.
     var culprit: Sentence {
         let (failures, requests) = (attempts.failures, attempts.total(of: .requests))
         for (rows, noun) in [(pods, "pod"), (nodes, "node")] {

@@ -68,7 +68,7 @@ package struct ServiceReport: Sendable {
                 "traces": try await leads.json(among: kinds, in: timeline.cells, from: storage)
             ])
         }
-        // The memory of the mesh's flows is charged to `volumes`, so keep it alive until here.
+        // Keep `volumes` alive until here, because the memory of the mesh's flows is charged to it.
         extendLifetime(volumes)
         return (data, doubts)
     }
@@ -155,7 +155,8 @@ package struct ServiceReport: Sendable {
 
     /// Counts the durations of requests.
     ///
-    /// The report of a single workload counts only the flows that it shows, because buckets make up most of the series.
+    /// For a single workload, only the flows that its report shows are counted. This saves work, because most series
+    /// are histogram buckets.
     private func durations(
         in mesh: Mesh,
         _ cells: Slots,

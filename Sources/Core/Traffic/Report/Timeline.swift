@@ -35,9 +35,9 @@ struct Timeline: Sendable {
         observed = seen.length > 0 ? seen : range
     }
 
-    /// How long before the end of the range an incident or series may last have been seen and still count as ongoing.
+    /// The length in milliseconds of the final part of the range that counts as recent.
     ///
-    /// The value is in milliseconds.
+    /// An incident or series that was last seen in this part counts as ongoing.
     var recent: Int64 { max(2 * Slots.minute, interval) }
 
     /// Converts one value per slot to one value per cell, by adding up the slots of each cell.

@@ -30,7 +30,9 @@ struct TrafficRow {
     /// Whether the row's samples have a gap.
     let hasPause: Bool
     private let note: String
-    /// The row's figures as JSON members, which the initializer computes because the row does not keep its ``Tally``.
+    /// The row's figures as JSON members.
+    ///
+    /// They are computed in the initializer, because the row does not keep its ``Tally``.
     private let numbers: JSON
 
     /// - Parameter labels: The labels that select the row's flows in the `engram:…` metrics.

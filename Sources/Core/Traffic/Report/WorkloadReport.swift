@@ -10,7 +10,7 @@ struct WorkloadReport {
     private let callees: [TrafficRow]
     private let pods: PodReport
 
-    /// The summary names a caller that has at least this share of the failures.
+    /// The minimum share of the failures that a caller must have to be named in the summary.
     private static let mainShare = 0.67
 
     init(_ node: Mesh.Node, attempts: [FlowCounts], _ maker: RowMaker) throws {

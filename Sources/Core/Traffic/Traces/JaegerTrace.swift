@@ -45,7 +45,9 @@ struct JaegerTrace {
         }
     }
 
-    /// Finds the service that caused the error of `service` or, if `ofFailure` is false, took most of its time.
+    /// Finds the service that caused the failure of `service`.
+    ///
+    /// If `ofFailure` is false, finds the service in which `service` spent most of its time instead.
     ///
     /// - Returns: nil if `service` has no matching span.
     func summary(for service: String, ofFailure: Bool) -> TraceSummary? {
@@ -90,8 +92,8 @@ struct JaegerTrace {
                     spans[$0].start + spans[$0].duration < spans[$1].start + spans[$1].duration
                 })
             else {
-                // If a client span failed but its server span did not, as in a timeout, blame the
-                // server that it waited for.
+                // If a client span failed but its server span did not, as in a timeout, blame the server that the
+                // client waited for.
                 return spans[current].peer.isEmpty
                     ? current : spans[current].children.first ?? current
             }

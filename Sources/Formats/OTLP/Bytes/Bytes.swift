@@ -2,7 +2,9 @@ internal import CHashing
 internal import Glibc
 internal import MetricsModel
 
-/// Borrowed bytes in the request, a ``TextArena`` or a string literal; valid as long as that storage is.
+/// Borrowed bytes that point into the request, a ``TextArena`` or a string literal.
+///
+/// They are valid only as long as that storage exists.
 typealias Bytes = UnsafeBufferPointer<UInt8>
 
 extension Bytes {

@@ -8,7 +8,7 @@ internal import RemoteWrite
 struct JSONTranscoder: ~Copyable {
     typealias Failure = WriteRequestError
 
-    /// The maximum nesting depth of objects and lists; enough for the deepest value that an attribute may have.
+    /// The maximum nesting depth of objects and lists, which is enough for the deepest allowed attribute value.
     static let maximumDepth = 100
     /// The size in bytes of a length prefix, which is reserved before the length is known.
     private static let lengthSize = 5

@@ -11,10 +11,10 @@ struct PartKeys: ~Copyable {
     /// The byte range of the `__name__` label in the point's key; `name` is the value of that label.
     private var nameRange = 0..<0
     private var name = Bytes.empty
-    /// The name of the bound label (`le` or `quantile`).
+    /// The name of the label that holds the bound: `le` or `quantile`.
     ///
-    /// `boundRange` is the byte range of that label in the point's key. If the key lacks the label, it is the empty
-    /// range at which the label belongs.
+    /// `boundRange` is the byte range of that label in the point's key. If the key lacks the label, `boundRange` is an
+    /// empty range at the position where the label must be inserted.
     private var boundName = Bytes.empty
     private var boundRange = 0..<0
 

@@ -124,11 +124,12 @@ struct Resource: ~Copyable {
     /// Begins a `ScopeMetrics` message whose scope is not turned into labels.
     mutating func skipScope(_ message: Message) { (unlabelledScope, knownSender) = (message, nil) }
 
-    /// Returns a hash that identifies the sender, made of the scope and all resource attributes in any order.
+    /// Returns a hash of the scope and all resource attributes, which identifies the sender.
     ///
-    /// The scope is included only if it has a name and is not turned into labels. If the scope is not included, and the
-    /// resource has only the attributes that make up `job` and `instance`, the result is empty. The hash is stored in
-    /// labels, so changing the hash function would create new series.
+    /// The order of the attributes does not affect the hash. The scope is included only if it has a name and is not
+    /// turned into labels. If the scope is not included, and the resource has only the attributes that make up `job`
+    /// and `instance`, the result is empty. The hash is stored in labels, so changing the hash function would create
+    /// new series.
     mutating func sender(budget: inout WorkBudget) throws(Fault) -> Bytes {
         if let knownSender { return knownSender }
         if knownHash == nil {

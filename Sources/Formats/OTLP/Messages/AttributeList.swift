@@ -1,7 +1,9 @@
 internal import JSONCoding
 internal import MetricsModel
 
-/// The attributes of a resource, a scope, a point or an exemplar in the order sent, with their values as text.
+/// The attributes of a resource, a scope, a point or an exemplar, with their values as text.
+///
+/// They are in the order in which they were sent.
 struct AttributeList: ~Copyable {
     struct Attribute {
         var key: Bytes

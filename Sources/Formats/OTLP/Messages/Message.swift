@@ -1,8 +1,9 @@
 internal import RemoteWrite
 
-/// A protobuf message that is read field by field; a copy reads the same fields again.
+/// A protobuf message that is read field by field.
 ///
-/// After ``nextField()``, the caller takes the value in the form that it expects, or skips it.
+/// After ``nextField()``, the caller reads the value in the form that it expects, or skips it. A copy of the message
+/// has its own position, so it can read the same fields again.
 struct Message {
     private typealias WireType = WireReader.WireType
 

@@ -15,7 +15,8 @@ struct LabelNamer: ~Copyable {
     mutating func name(of key: Bytes, in arena: inout TextArena) throws(Fault) -> Bytes {
         guard !key.isEmpty else { throw .refused(.invalidAttributeName(key)) }
         guard escapes else { return key }
-        // Write the name after the longest possible prefix, `key_`, and then return as much of the prefix as is needed.
+        // Leave room for a prefix by writing the longest one, `key_`, before the name. The result then includes only as
+        // much of that room as the name needs.
         escaped.removeAll()
         escaped.append(literal: "key_")
         let start = escaped.count

@@ -2,9 +2,10 @@ internal import MetricsModel
 internal import PromQL
 internal import RemoteWrite
 
-/// Adds up the deltas of one request that have the same series and millisecond, because only one sample can be stored.
+/// Adds up the deltas of one request that have the same series and millisecond.
 ///
-/// Such deltas come from scopes or resources whose differences do not appear in the stored labels.
+/// They must be added up because a series can store only one sample per timestamp. Such deltas come from scopes or
+/// resources whose differences do not appear in the stored labels.
 struct DeltaSums: ~Copyable {
     struct Sum {
         var key: Bytes

@@ -30,8 +30,8 @@ enum Fault: Error {
 
 /// Why a data point cannot be translated.
 ///
-/// It is `Sendable` only because errors must be: its texts are in the request, and it never leaves the call that
-/// reads the request.
+/// It is marked `Sendable` only because every error must be. Its texts point into the request, which is safe because a
+/// refusal never leaves the call that reads the request.
 enum Refusal: @unchecked Sendable, CustomStringConvertible {
     case invalidMetricName
     case invalidAttributeName(Bytes)

@@ -3,9 +3,9 @@ internal import RemoteWrite
 
 /// Picks a few data points of a resource by hash, so that all senders of the same series pick the same points.
 ///
-/// The points are used to detect series that have several senders. Half of the chosen series are always the same, which
-/// detects senders that write rarely. The other half changes with the time of the points, so that each series is chosen
-/// sooner or later.
+/// The points are used to detect series that have several senders. Half of the chosen series are always the same, so
+/// that even senders that write rarely are detected. The other half changes with the time of the points, so that each
+/// series is chosen sooner or later.
 struct SampleChoice {
     /// The points with the lowest ranks so far, in ascending order; a rank is derived from the hash of the series.
     private struct Ranking {
@@ -21,7 +21,7 @@ struct SampleChoice {
         }
     }
 
-    /// The number of chosen points in a request at which further resources are skipped.
+    /// The limit on chosen points per request; once it is reached, no points are chosen from further resources.
     static let maximumSamples = 256
     private static let count = 4
     /// The period in milliseconds after which `changing` picks other series; it spans several typical exports.
@@ -52,7 +52,8 @@ struct SampleChoice {
             return sample
         }
         fixed.offer(rank: hash.low, sample(in: nil))
-        // Adding a multiple of the golden ratio in each period rotates the lowest rank evenly through all hashes.
+        // Shift all ranks by a multiple of the golden ratio that changes with each period, so that over time every hash
+        // is equally likely to get the lowest rank.
         let shift = UInt64(bitPattern: period) &* 0x9E37_79B9_7F4A_7C15
         changing.offer(rank: hash.high &+ shift, sample(in: period))
     }

@@ -5,7 +5,8 @@ internal import RemoteWrite
 ///
 /// They are buffered until the request ends, because equal resources share one series whose samples must be in order.
 struct TargetInfo: ~Copyable {
-    /// The maximum number of samples of one resource; a little more than a day with the usual lookback.
+    /// The maximum number of samples of one resource; with the usual lookback delta, they cover a little more than a
+    /// day.
     static let maximumSamples: Int64 = 600
 
     private let limits: WriteRequestLimits

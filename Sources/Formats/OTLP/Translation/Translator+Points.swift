@@ -5,7 +5,7 @@ internal import RemoteWrite
 extension Translator {
     private typealias Timing = SeriesOutput.Timing
 
-    /// The maximum age of a series, in milliseconds, at which it gets a zero sample at its start time, as in Mimir.
+    /// The maximum age in milliseconds up to which a series gets a sample of 0 at its start time, as in Mimir.
     ///
     /// An older series is assumed to have been sent before.
     private static var maximumAgeForZero: Int64 { 300_000 }
@@ -38,9 +38,10 @@ extension Translator {
         for index in exemplars.indices { output.add(exemplars[index].exemplar) }
     }
 
-    /// Warns that a point without a value is stored as 0, as in Prometheus, or refuses the point if it came as JSON.
+    /// Handles a point without a value.
     ///
-    /// In JSON, a missing value means a misspelt member name or a NaN.
+    /// A point that came as JSON is refused, because there a missing value means a misspelt member name or a NaN.
+    /// Otherwise this method warns that the point is stored as 0, as in Prometheus.
     @inline(never)
     private mutating func noteMissingValue(of metric: Metric) throws(Fault) {
         if encoding == .json { throw .refused(.valueMissing) }
@@ -132,7 +133,7 @@ extension Translator {
         }
     }
 
-    /// Finds for each exemplar the first bound that is not below its value; clients send them in any order.
+    /// Assigns each exemplar to the first bucket whose bound is not below its value; exemplars may arrive in any order.
     private mutating func sortExemplars(intoBuckets boundCount: Int) {
         for index in exemplars.indices {
             var (low, high) = (0, boundCount)

@@ -1,9 +1,9 @@
 internal import RemoteWrite
 
-/// Limits translation work that the size of the request alone does not bound.
+/// Limits the work of a translation, which can be far greater than the size of the request suggests.
 ///
-/// A long attribute of a resource is used for each scope, metric and bucket, even if nothing is stored in the end. One
-/// unit of work is the cost of copying one byte.
+/// For example, a long attribute of a resource is used for each scope, metric and bucket, even if nothing is stored in
+/// the end. One unit of work is the cost of copying one byte.
 struct WorkBudget {
     /// The cost of comparing and inserting a label, excluding the cost of its bytes.
     static let ofLabel = 16

@@ -3,7 +3,9 @@ internal import MetricsModel
 /// The chunk files of a block, of which one is open at a time.
 struct ChunkFiles {
     private let openFile: (Int) throws(PrometheusFormatError) -> any ByteSource
-    /// The current file, or the error from opening it, which is cached because the next chunks are in the same file.
+    /// The current file, or the error from opening it.
+    ///
+    /// The result is cached, because the next chunks are in the same file.
     private var current: (number: Int, window: Result<SourceWindow, PrometheusFormatError>)?
 
     init(open: @escaping (Int) throws(PrometheusFormatError) -> any ByteSource) { openFile = open }

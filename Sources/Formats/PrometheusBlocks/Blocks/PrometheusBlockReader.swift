@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Reads the samples of a block series by series, in memory that does not depend on the block's size.
+/// Reads the samples of a block series by series, so that memory use does not depend on the block's size.
 package struct PrometheusBlockReader {
     /// A series or a chunk that cannot be read.
     package struct Damage: Equatable {

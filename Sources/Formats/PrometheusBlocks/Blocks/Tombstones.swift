@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The deletions in a block, whose samples are still in the chunks.
+/// The deletions that are recorded in a block; the deleted samples are still in its chunks.
 struct Tombstones {
     /// The deleted ranges, by the reference of the series in the index.
     private var ranges: [UInt64: [ClosedRange<Int64>]] = [:]

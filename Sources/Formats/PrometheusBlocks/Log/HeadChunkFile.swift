@@ -5,7 +5,7 @@ package enum HeadChunkFile {
     private static let headerSize = 25
     private static let checksumSize = 4
 
-    /// The time of the newest sample; nil if the file has none, or is of another version.
+    /// The time of the newest sample; nil if the file has no samples, or if its format version is not supported.
     package static func newestTime(in source: some ByteSource) -> Int64? {
         let window = SourceWindow(source)
         defer { withExtendedLifetime(window) {} }

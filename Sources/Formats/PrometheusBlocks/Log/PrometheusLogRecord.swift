@@ -27,7 +27,7 @@ package struct PrometheusLogRecord {
 
     /// The maximum number of entries and buckets in a record.
     ///
-    /// The limit is needed because one compressed byte can expand to thousands.
+    /// The limit is needed because one compressed byte can expand to thousands of bytes.
     package static let maximumElementCount = 1 << 23
 
     private enum Kind: UInt8 {

@@ -1,8 +1,8 @@
 internal import MetricsModel
 
-/// Writes an index of version 2, series after series.
+/// Writes an index of version 2, one series at a time.
 ///
-/// Label indexes are omitted, as Prometheus does since no reader uses them.
+/// Like Prometheus, it omits the label indexes, because no reader uses them.
 struct IndexWriter {
     /// Where a chunk is, and the times of its first and last sample.
     struct ChunkEntry {

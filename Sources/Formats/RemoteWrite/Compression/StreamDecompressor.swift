@@ -41,8 +41,9 @@ package final class StreamDecompressor {
 
     /// Decompresses until the output is full or more input is needed.
     ///
-    /// - Parameter input: Advanced past the bytes that were used. It may be empty while output is still pending.
-    /// - Returns: Bytes written; fewer than the output holds only if the input is used up.
+    /// - Parameter input: The compressed bytes. The method advances it past the bytes that it has used. It may be empty
+    ///   while output is still pending.
+    /// - Returns: The number of bytes written. The output is filled completely unless the input is used up.
     package func decompress(
         _ input: inout UnsafeRawBufferPointer,
         into output: UnsafeMutableRawBufferPointer

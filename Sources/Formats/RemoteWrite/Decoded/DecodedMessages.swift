@@ -119,7 +119,8 @@ extension DecodedMessages {
             }
             exemplars.append(DecodedExemplar(row: place.row, content: content))
         }
-        // Deduplicate: in 2.0 each series repeats the metadata of its metric, as all series of a classic histogram do.
+        // Deduplicate the entries, because in remote write 2.0 every series repeats the metadata of its metric. For
+        // example, all series of a classic histogram carry the same entry.
         var known: Set<MetricMetadata> = []
         for index in request.metadataMessages.indices {
             do throws(MetadataFault) {

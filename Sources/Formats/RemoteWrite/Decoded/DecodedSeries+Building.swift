@@ -2,7 +2,7 @@ public import MetricsModel
 
 /// Methods that fill a request item by item, for a ``WriteFormat`` or for code that produces its own samples.
 extension DecodedSeries {
-    /// Adds a series, if the request then stays within the limits; its samples may be in any order.
+    /// Adds a series, or throws if that would exceed the request's limits; the samples may be in any order.
     public mutating func append(
         _ labels: Labels,
         _ samples: SampleColumns,
@@ -90,8 +90,8 @@ extension DecodedSeries {
 
     /// Refuses samples that cannot be read; the rest of the request is stored.
     ///
-    /// - Parameter reason: The reason, which has to name the location, such as a line. Only the first one is
-    ///   reported to the client.
+    /// - Parameter reason: Why the samples are refused. The text must name their location, such as a line. Only the
+    ///   first reason of a request is reported to the client.
     package mutating func refuse(samples count: Int, because reason: @autoclosure () -> String) {
         messages.unreadable = UnreadableSamples(
             count: (messages.unreadable?.count ?? 0) + count,

@@ -2,10 +2,10 @@ public import MetricsModel
 
 /// The decoded series of one write request, independent of the protocol.
 ///
-/// Row `i` is one series: it has label bytes, and the position of its samples in the columns. Label bytes have the form
-/// that they have in a remote-write 1.0 request. Most clients send them as a valid series key, which is then hashed
-/// where it was received; ``canonicalise(row:maximumLabels:)`` turns all others into a series key. The memory is used
-/// again for the next request.
+/// Each row is one series. It holds the series' label bytes, and the position of its samples in the columns. Label
+/// bytes are encoded as in a remote-write 1.0 request. Most clients send label bytes that already are a valid series
+/// key, so they can be hashed without a copy. ``canonicalise(row:maximumLabels:)`` turns all other label bytes into a
+/// series key. The memory is reused for the next request.
 public struct DecodedSeries: ~Copyable {
     public typealias Row = DecodedWriteRequest.Row
 
@@ -31,7 +31,7 @@ extension DecodedSeries {
 
     /// The start timestamp of each float sample in milliseconds; 0 if unknown.
     ///
-    /// Never after the sample, and never before 1970. Empty if no sample has a start.
+    /// A start timestamp is never after its sample, and never before 1970. The array is empty if no sample has one.
     @inlinable public var startTimestamps: [Int64] { _read { yield columns.startTimestamps } }
 
     /// The indexes of the row's samples in the columns.

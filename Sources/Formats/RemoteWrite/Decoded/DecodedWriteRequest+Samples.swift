@@ -2,7 +2,7 @@
 extension DecodedWriteRequest {
     /// The maximum size in bytes of the body, and of the label bytes that are assembled from symbols.
     ///
-    /// The limit keeps all offsets below 2³², although the side buffer may need twice this size.
+    /// With this limit, all offsets stay below 2³² even if the side buffer grows to twice this size.
     static let maximumBodySize = 1 << 30
 
     /// Returns `start` if it is a valid start timestamp, or 0 if it is after its sample or before 1970.

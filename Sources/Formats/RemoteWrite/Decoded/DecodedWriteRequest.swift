@@ -34,7 +34,7 @@ public struct DecodedWriteRequest {
     public internal(set) var values: [Double] = []
     /// The start timestamp of each float sample in milliseconds; 0 if unknown.
     ///
-    /// Never after the sample, and never before 1970. Empty if no sample has a start.
+    /// A start timestamp is never after its sample, and never before 1970. The array is empty if no sample has one.
     public internal(set) var startTimestamps: [Int64] = []
     /// The number of exemplars in all rows.
     public internal(set) var exemplarCount = 0
@@ -64,7 +64,8 @@ public struct DecodedWriteRequest {
     var histogramStarts: [Int64] = []
     /// For each metadata message of a 2.0 request, the series that it belongs to.
     var metadataOwners: [MetadataOwner] = []
-    /// For each symbol that is a metric name, the index of that metric's last metadata message plus 1; 0 if none.
+    /// For each symbol that is a metric name, 1 plus the index of that metric's last metadata message; 0 if it has
+    /// none.
     var lastMetadata: [UInt32] = []
 
     /// The number of native histograms in all rows.

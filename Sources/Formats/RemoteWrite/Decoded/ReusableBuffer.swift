@@ -1,6 +1,6 @@
 /// A buffer that is reused without being cleared.
 ///
-/// Grows to the size of the largest content; owners free it if it has become too large to keep.
+/// It grows to the size of its largest content. Its owner frees it if it has become too large to keep.
 public struct ReusableBuffer: ~Copyable {
     private var memory = UnsafeMutableRawBufferPointer(start: nil, count: 0)
     /// Bytes in use.

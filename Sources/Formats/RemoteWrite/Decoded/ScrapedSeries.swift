@@ -6,7 +6,9 @@ internal import CHashing
 struct ScrapedSeries {
     /// The byte range before the sample; it may contain other fields among the labels.
     let labels: Range<Int>
-    /// The timestamp in milliseconds, between 1971 and 2109, the range in which its varint has six bytes.
+    /// The timestamp in milliseconds.
+    ///
+    /// It lies between the years 1971 and 2109, because only timestamps in that range have a varint of six bytes.
     let timestamp: Int64
     let value: Double
     /// The offset of the next field of the request.

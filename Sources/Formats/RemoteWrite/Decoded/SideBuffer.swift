@@ -1,4 +1,6 @@
-/// A buffer for label bytes that are assembled outside the body; it stays initialised, so reuse costs nothing.
+/// A buffer for label bytes that are assembled outside the body.
+///
+/// Its memory stays initialised when it is emptied, so reusing it costs nothing.
 struct SideBuffer {
     private var memory: [UInt8] = []
     /// Bytes in use.

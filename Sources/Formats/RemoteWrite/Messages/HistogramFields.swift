@@ -192,7 +192,9 @@ struct HistogramFields {
 }
 
 extension Histogram {
-    /// Merges pairs of buckets until the schema is at most 8 and the bucket limit is met, or the schema is -4.
+    /// Merges pairs of buckets until the schema is at most 8 and the bucket limit is met.
+    ///
+    /// Merging stops at the lowest schema, -4, even if there are still too many buckets.
     package mutating func reduceResolution() {
         guard !usesCustomBounds else { return }
         while schema > 8 || (elementCount > Self.maximumElementCount && schema > -4) {

@@ -54,8 +54,10 @@ public enum HistogramFault: Error, Equatable, Sendable, CustomStringConvertible 
     case countDiffersFromBuckets(count: Double, buckets: Double)
     /// The zero threshold is negative or NaN.
     case invalidZeroThreshold(Double)
-    /// The bounds are too few, not ascending or not finite, or the histogram has parts that custom buckets must not
-    /// have.
+    /// The custom bounds are invalid, or do not fit the rest of the histogram.
+    ///
+    /// The bounds must be finite, ascending and enough for all buckets. A histogram with custom buckets must have no
+    /// zero bucket and no negative side, and an exponential histogram must have no custom bounds.
     case invalidCustomBuckets
     case tooManyBuckets(Int, limit: Int)
 

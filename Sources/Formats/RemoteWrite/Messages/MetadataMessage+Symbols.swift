@@ -66,9 +66,10 @@ extension MetadataMessage {
 }
 
 extension MetricMetadata.Kind {
-    /// The name of the metric that a series belongs to: the series' name without the suffix of the metric's kind.
+    /// The name of the metric that a series belongs to, which is the series' name without a suffix such as `_bucket`.
     ///
-    /// The name of a counter stays as it is, because the series does not tell whether `_total` belongs to it.
+    /// Only the suffixes of this metric type are removed. The name of a counter is left unchanged, because the series
+    /// does not show whether `_total` is part of the metric's name.
     package func family(of name: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
         let suffixes: [StaticString] =
             switch self {

@@ -105,7 +105,9 @@ public enum MetadataFault: Error, Equatable, Sendable, CustomStringConvertible {
     /// The bytes are not a valid message; offsets count from its start.
     case malformed(WireError)
     case nameMissing
-    /// The metric name is too long; in this case and the next two, `size` is in bytes.
+    /// The metric name is too long.
+    ///
+    /// `size` is in bytes, here and in `helpTooLong` and `unitTooLong`.
     case nameTooLong(size: Int)
     case helpTooLong(size: Int)
     case unitTooLong(size: Int)

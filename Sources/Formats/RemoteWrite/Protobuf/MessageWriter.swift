@@ -46,7 +46,7 @@ package struct MessageWriter: Sendable {
     /// Writes a nested message, whose fields the closure writes.
     package mutating func message(_ field: UInt64, _ body: (inout MessageWriter) -> Void) {
         bytes.appendVarint(field << 3 | 2)
-        // Most messages are so short that their size takes one byte.
+        // Reserve one byte for the size, which is enough for most messages.
         bytes.append(0)
         let start = bytes.count
         body(&self)

@@ -2,11 +2,11 @@ internal import MetricsModel
 
 /// Reads protobuf fields in place, from `position` to `end`.
 ///
-/// It reads most varints with one load of eight bytes, where `ByteReader` reads byte by byte: decoding requests takes
-/// most of the time of a distributor.
+/// Unlike `ByteReader`, which reads byte by byte, it reads most varints with a single load of eight bytes. This matters
+/// because a distributor spends most of its time decoding requests.
 ///
-/// Every read is checked against `end`, which callers narrow to the message they are in; so nesting needs no
-/// stack. Offsets in errors count from the start of the bytes.
+/// Every read is checked against `end`. Callers narrow `end` to the message that they are reading, so nested messages
+/// need no stack. Offsets in errors count from the start of the bytes.
 @usableFromInline
 package struct WireReader {
     /// Wire types that are supported.

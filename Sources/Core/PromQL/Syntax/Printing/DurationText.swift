@@ -1,4 +1,4 @@
-/// Durations as queries write them: `1h30m`.
+/// Parses and formats durations in the syntax of queries, such as `1h30m`.
 package enum DurationText {
     /// The value of a duration such as `1h30m` in nanoseconds.
     ///

@@ -2,10 +2,10 @@ internal import MetricsModel
 
 /// Describes the end of a series, for a comparison with the series that continue.
 extension Lifetime {
-    /// The minimum time in milliseconds between the last event and the last sample of a series that its sender removed
-    /// for being idle.
+    /// The shortest time in milliseconds for which a series must have been idle to be considered expired.
     ///
-    /// Senders remove a series only after it has been idle for five minutes or more.
+    /// The idle time runs from the last event to the last sample. Senders remove a series only after it has been idle
+    /// for five minutes or more.
     private static let shortestExpiry = 4 * Slots.minute
 
     /// The tolerance for the time of a scrape, in milliseconds.
@@ -21,17 +21,17 @@ extension Lifetime {
     ///
     /// - Parameter interval: The scrape interval of the target in milliseconds.
     func isBusyAtEnd(interval: Int64, _ times: CountingTimes) -> Bool {
-        // The first sample that was read counts as an event only if the series is new, and not if it merely continues
-        // from before the range that was read.
+        // The first sample that was read counts as an event only if the series is new. It does not count if the series
+        // already existed before the range that was read.
         let isNew = start - times.samples.start > 2 * interval
         return max(isNew ? start : .min, lastChange) > span.upperBound - Self.shortestExpiry
     }
 
     /// Moves the start of `span`, which is the time of a scrape, forward to shortly before the next scrape.
     ///
-    /// The result is the time span for which missing samples cause a warning. This span must not reach back into the
-    /// hour before the missing samples. That hour is not recorded again when the samples arrive, so its warning would
-    /// never be removed.
+    /// The result is the time span that gets a warning about missing samples. It must not reach back into the hour
+    /// before the missing samples, because that hour is not recorded again when the samples arrive. A warning in that
+    /// hour would never be removed.
     func scrapes(in span: ClosedRange<Int64>) -> ClosedRange<Int64> {
         min(span.lowerBound + (interval ?? 0) * 9 / 10, span.upperBound - 1)...span.upperBound
     }

@@ -1,8 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Answers whether, and until when, a group of series continued after some other series ended; each look-up takes
-/// logarithmic time.
+/// Determines whether, and until when, a group of series continued after another series ended.
+///
+/// Each look-up takes logarithmic time.
 struct SiblingSeries {
     /// The latest times up to which some series of the group continue without a restart.
     struct Reach {
@@ -12,8 +13,7 @@ struct SiblingSeries {
     }
 
     private let restarts: Coverage
-    /// The gaps that contain a staleness marker but after which the series continued; they are taken for failed
-    /// scrapes.
+    /// The gaps that are assumed to be failed scrapes, because the series resumed after a staleness marker.
     private let failedScrapes: Coverage
     /// The times at which a series begins or restarts, ascending.
     ///

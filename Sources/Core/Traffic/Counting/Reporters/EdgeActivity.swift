@@ -24,8 +24,9 @@ struct EdgeActivity {
     var times = ReportedTimes()
     /// For each cell, the events of the samples whose timestamps lie in that cell.
     private var exact: [Events]
-    /// For each cell, the maximum number of events that a reporter with other scrape times could assign to the cell, if
-    /// it saw the same events.
+    /// For each cell, an upper bound on the events that another reporter could count in that cell.
+    ///
+    /// The bound assumes that the other reporter saw the same events but was scraped at different times.
     private var possible: [Events]
     /// For each cell, the index of the earliest cell in which its events may really have happened.
     ///
@@ -121,7 +122,9 @@ struct EdgeActivity {
         return own > 1.02 * most.sum + lead + 10
     }
 
-    /// Whether this reporter has more failures in `cell` than are counted if its events have the given `share`.
+    /// Whether counting only the fraction `share` of this reporter's events in `cell` would lose some of its failures.
+    ///
+    /// Failures that the `earlier` reporters have counted are not considered lost.
     func ignoresFailures(in cell: Int, beyond earlier: EdgeActivity, share: Double) -> Bool {
         (1 - share) * exact[cell].failures - earlier.exact[cell].failures
             > TrafficCounts.roundingError * exact[cell].all

@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// The failures that a less preferred reporter saw while no preferred reporter was scraped.
 ///
-/// The comparison in ``EdgeActivity`` takes an excess of failures for retries. But no preferred reporter shows that the
-/// failures in these gaps were retried, so they count.
+/// The comparison in ``EdgeActivity`` assumes that extra failures are attempts that were retried, and ignores them.
+/// Failures in these gaps are counted anyway, because no preferred reporter shows that they were retried.
 struct GapFailures {
     /// The bytes of memory charged for each of the ``parts``.
     static let bytesPerPart = 96
@@ -17,7 +17,9 @@ struct GapFailures {
     private let reported: [Double]
     /// For each part, the failures that the less preferred reporter saw.
     private var seen: [Double]
-    /// The ends of gaps around which a block summary omits samples with failures; see ``TrafficCounts/missedCutoffs``.
+    /// The gap boundaries that fall among samples with failures that a block summary omitted.
+    ///
+    /// See ``TrafficCounts/missedCutoffs``.
     private(set) var missedCutoffs: Set<Int64> = []
 
     /// Finds the gaps of the `earlier` reporters in which `shares` would ignore failures of the `later` reporter.
@@ -59,10 +61,10 @@ struct GapFailures {
         )
     }
 
-    /// Corrects the fractions of the failures that count in each cell, so that the failures in the gaps count.
+    /// Corrects the fraction of failures that is counted in each cell, so that the failures in the gaps are counted.
     ///
-    /// - Returns: The fraction for each of the ``parts``, and for each cell the number of failures that now count in
-    ///   addition.
+    /// - Returns: The corrected fraction for each of the ``parts``, and for each cell the number of failures that the
+    ///   correction adds.
     func correct(_ cellShares: [Double]) -> (shares: [Double], addedFailures: [Double]) {
         // A gap may reach beyond the last cell, so the arrays of cells have one more entry.
         let cellOf = parts.edges.dropFirst().map(cells.slot(of:))
@@ -77,7 +79,8 @@ struct GapFailures {
                 (shares[part], outside[part]) = (share, 0)
             }
         }
-        // The share of a cell spreads the excess of a gap over the whole cell. That excess must not count twice.
+        // A cell's share already includes the extra failures of a gap, spread over the whole cell. Lower the share
+        // outside the gaps, so that these failures are not counted twice.
         var totals = added.map { _ in 0.0 }
         for (cell, failures) in zip(cellOf, outside) { totals[cell] += failures }
         for (part, cell) in cellOf.enumerated() where outside[part] > 0 {

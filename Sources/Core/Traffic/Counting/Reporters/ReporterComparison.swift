@@ -11,7 +11,7 @@ struct ReporterComparison {
     private(set) var undercounted: [Flow] = []
     /// The ends of gaps for which only a block summary was read; see ``TrafficCounts/missedCutoffs``.
     private(set) var missedCutoffs: Set<Int64> = []
-    /// For each edge, the events that count from the reporters that were added so far.
+    /// For each edge, the events that have been counted from the reporters added so far.
     private var counted: [Labels: EdgeActivity] = [:]
     private var reading: CounterReading
     private let measure: Measure

@@ -90,8 +90,8 @@ struct BucketPairing {
     /// Restricts the counted times of the totals that the bucket selector excludes, such as the totals of failed
     /// requests.
     ///
-    /// These totals need no bucket. But at times when the other totals are not counted and no bucket has samples, they
-    /// are not counted either, because their events would then be the only ones.
+    /// These totals need no bucket. But they are not counted at times when no bucket has samples and the other totals
+    /// are left out. Otherwise their events would be the only ones counted at those times.
     ///
     /// - Parameters:
     ///   - leftOut: The times in which other totals do not count.

@@ -10,9 +10,9 @@ struct CounterIndicator: Sendable {
     /// The sorted names of the labels to group by; each combination of their values gets its own error budget.
     let grouping: [String]
 
-    /// The matchers that ``part`` has in addition to those of ``total``, which pick its series from the totals.
+    /// The extra matchers of ``part``, which select its series from among the series of ``total``.
     ///
-    /// This is nil if the series of ``part`` cannot be picked in this way, and must be read separately.
+    /// This is nil if the series of ``part`` cannot be selected in this way and so must be read separately.
     var partFilter: [LabelMatcher]? {
         func has(_ list: [LabelMatcher], _ one: LabelMatcher) -> Bool {
             list.contains {

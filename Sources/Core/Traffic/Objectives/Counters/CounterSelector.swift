@@ -7,8 +7,9 @@ struct CounterSelector: Sendable {
     let matchers: [LabelMatcher]
     /// The upper bound of the selected histogram observations; nil if the selector is for counters.
     let bound: Double?
-    /// The matchers with an added `le` matcher, which accepts the classic bucket at exactly ``bound`` and series
-    /// without `le`.
+    /// The matchers, plus a matcher on `le`.
+    ///
+    /// The added matcher accepts the classic bucket at exactly ``bound``, and also any series that has no `le` label.
     let exactMatchers: [LabelMatcher]
 
     init(_ matchers: [LabelMatcher], bound: Double?) throws {

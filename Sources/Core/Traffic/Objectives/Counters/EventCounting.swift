@@ -44,7 +44,7 @@ struct EventCounting {
         "At times no series of good events exists, so all events count as bad."
     private static let severalBuckets: ByteString =
         "The selector of good or bad events matches several buckets of a histogram, and only the highest one counts. Choose one bucket with the label le."
-    /// The bytes that the copies of one entry take in the tables that pair totals with good or bad events.
+    /// The bytes of memory for the copies of one entry in the tables that pair totals with good or bad events.
     ///
     /// The labels of the entry are not included.
     private static let pairingSize = 2 * MemoryLayout<Entry>.stride

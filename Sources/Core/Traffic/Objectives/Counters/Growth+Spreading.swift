@@ -29,8 +29,8 @@ extension Growth {
 
     /// The time span over which the events of a step are spread.
     ///
-    /// The events of a first value, or of the sample after a long gap, are not spread but count at the time of their
-    /// sample. The reason is that a count of an earlier range may not read that sample.
+    /// The events of a first value, or of the sample after a long gap, count at the time of their sample. They are not
+    /// spread back in time, because a count of an earlier range may not read that sample and would miss them.
     private func spreadTime(of step: Step) -> ClosedRange<Int64> {
         let time = step.point.time
         let length =

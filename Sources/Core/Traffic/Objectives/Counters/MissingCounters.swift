@@ -7,9 +7,9 @@ struct MissingCounters {
 
     /// The time spans that follow the end of a counter, if nothing (such as a restart) explains that end.
     private(set) var afterEnds: [ClosedRange<Int64>] = []
-    /// The totals that lack a counter of good or bad events, and such counters that lack a total.
+    /// The totals that lack a counter of good or bad events, and the counters of such events that lack a total.
     ///
-    /// Each entry is limited to the times in which its partner is missing. It comes with the warning to give if it has
+    /// Each entry is limited to the times in which its partner is missing. Its `warning` applies if the entry has
     /// events in those times.
     private(set) var unpaired: [(entry: Entry, warning: ByteString)] = []
 

@@ -1,16 +1,16 @@
 internal import MetricsModel
 
-/// Finds the last scrape that has arrived in full, so that good events that have not arrived yet do not count as bad.
+/// Finds the cutoff: the time of the last scrape whose series have all arrived.
 ///
-/// The series of a scrape arrive in different write requests, and some shards of a sender may be minutes behind. So
-/// samples count only up to that scrape, whose time is called the cutoff.
+/// The series of a scrape arrive in different write requests, and some shards of a sender may be minutes behind.
+/// Samples count only up to the cutoff, so that good events are not counted as bad merely because they are late.
 struct ScrapeCutoffs {
     typealias Entry = EventCounting.Entry
 
-    /// The time spans for which a late series has no samples yet, although its partner has.
+    /// The time spans in which one series of a pair has samples, but the other has none yet because it is late.
     ///
-    /// Partners are a total and its series of good or bad events. A span is listed only if the late series ends before
-    /// the cutoff of its target.
+    /// A pair is a total and its series of good or bad events. A span is listed only if the late series ends before the
+    /// cutoff of its target.
     private(set) var lags: [ClosedRange<Int64>] = []
     /// Whether all targets share one cutoff, because the totals are scraped separately from the good events.
     private let joinsTargets: Bool

@@ -13,8 +13,9 @@ enum SeparateScrapes {
 
     /// Whether some series of good events are scraped separately from the totals.
     ///
-    /// That is so if one target has only good events and another target has only totals. It is also so if a target has
-    /// both, but none of its series of good events has the scrape times of its totals.
+    /// This is true in two cases:
+    /// - One target has only good events, and another target has only totals.
+    /// - A target has both, but none of its series of good events is scraped at the same times as its totals.
     static func exist(totals: [Entry], good: [Entry], _ births: Births) -> Bool {
         let spans = Dictionary(totals.lazy.map { ($0.target, $0.life.span) }) {
             min($0.lowerBound, $1.lowerBound)...max($0.upperBound, $1.upperBound)
