@@ -21,7 +21,7 @@ package struct RoleBuilder: Sendable {
     package let environment: ProcessEnvironment
     /// Returns the executor for a tenant's requests.
     package let executors: ProcessThreads.Executors
-    /// Returns the executor for a tenant's writes of ordinary size.
+    /// Returns the executor for a tenant's small writes.
     package let shortWorkExecutors: ProcessThreads.Executors
     /// The memory ledger, which knows the resident memory only if the owner of the process reports it.
     package let ledger: MemoryLedger
@@ -81,7 +81,7 @@ package struct RoleBuilder: Sendable {
     /// Reads the time of day, in milliseconds since the Unix epoch.
     var now: @Sendable () -> Int64 { { [clock] in clock.wallClock } }
 
-    /// Creates the service that polls the recorded data losses, which queries warn of.
+    /// Creates the service that polls the recorded data losses, so that queries can warn about them.
     ///
     /// - Parameters:
     ///   - hasIngester: Whether the process has an ingester, which also saves the losses on its disk.
@@ -113,8 +113,8 @@ package struct RoleBuilder: Sendable {
 
     /// The services that report whether the store responds, and whether it has lost commits.
     ///
-    /// - Parameter hasChecked: Whether the ingester of a single `engram` has checked its flushed blocks in a term of
-    ///   the database.
+    /// - Parameter hasChecked: Whether the ingester of a single `engram` has checked its flushed blocks in the given
+    ///   term of the database; see ``TermWatch``.
     package func storeWatches(
         hasChecked: @escaping @Sendable (_ term: String) -> Bool
     ) -> [any Service] {

@@ -86,7 +86,7 @@ extension RoleSettings {
 
     /// The size in bytes of each buffer of a read RPC.
     ///
-    /// These buffers are not charged to the memory ledger, and twenty queries may use 200 of them.
+    /// These buffers are not charged to the memory ledger. Twenty concurrent queries may use 200 buffers.
     package var callBufferSize: Int { max(resources.memory / 2048, 128 << 10) }
 
     private mutating func lower(_ budget: WritableKeyPath<Self, Int>, to most: Int) {

@@ -82,7 +82,10 @@ package struct SingleNode: Sendable {
         await local.statistics(of: tenant)
     }
 
-    /// Whether the ingester has checked this term of the database, and has stored any lost blocks again.
+    /// Whether the ingester has checked its flushed blocks in this term of the database, and has stored any lost blocks
+    /// again.
+    ///
+    /// A term is one run of one database server on one copy of the data.
     @Sendable package func hasChecked(_ term: String) -> Bool {
         node.keeper?.hasChecked(term) ?? true
     }

@@ -16,7 +16,7 @@ struct EmbeddedNode: Sendable {
     /// The task that runs the services; it ends after all files are closed.
     private let background: Task<Void, any Error>
 
-    /// Returns when the log has been replayed.
+    /// Opens the node, and returns when the log has been replayed.
     static func open(
         _ directory: String,
         limits: LimitsTable,

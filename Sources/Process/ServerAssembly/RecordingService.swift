@@ -29,7 +29,8 @@ package final class RecordingService: Service {
     private static let concurrency = 4
     /// The length of a tenant's time slice in milliseconds; no further step begins after it has passed.
     private static let timeSlice: Int64 = 1000
-    /// The delay in milliseconds after a store failure, or if a deletion or another process's lease blocks a tenant.
+    /// How long a tenant is paused, in milliseconds, if the store fails or if a deletion or another process's lease
+    /// blocks the tenant.
     private static let pause: Int64 = 30_000
 
     /// - Parameters:
@@ -81,8 +82,8 @@ package final class RecordingService: Service {
         }
     }
 
-    /// Serves a few tenants at a time, the longest waiting first, so that one tenant's slow step does not hold up the
-    /// others.
+    /// Serves a few tenants at a time, starting with those that have waited longest, so that one tenant's slow step
+    /// does not hold up the others.
     private func record(with writer: any SampleWriter) async {
         await withDiscardingTaskGroup { tasks in
             for _ in 0..<Self.concurrency {
@@ -101,7 +102,7 @@ package final class RecordingService: Service {
         }
     }
 
-    /// Gives a tenant one time slice, after which it waits as long as that slice took.
+    /// Runs a tenant's recordings for one time slice, and then pauses the tenant for as long as the slice took.
     private func serve(
         _ tenant: TenantID,
         _ queue: RecordingQueue,
@@ -145,7 +146,8 @@ package final class RecordingService: Service {
         _ writer: any SampleWriter
     ) async throws -> Bool {
         let (store, clock) = (builder.store, builder.clock)
-        // A pending deletion also removes samples written now, which could leave an hour partly recorded, so wait.
+        // Wait for a pending deletion to finish. It would also remove the samples that are written now, and could leave
+        // an hour partly recorded.
         if try await isDeletingRecordings(of: tenant) {
             builder.logger.info(
                 "the recording of traffic waits for a deletion",

@@ -72,8 +72,8 @@ package struct ServerBuilder: Sendable {
 
     /// The services that keep the limits and the view of the store up to date; they have to stop after the roles.
     ///
-    /// - Parameter hasChecked: Whether the ingester of a single `engram` has checked its flushed blocks in a term of
-    ///   the database.
+    /// - Parameter hasChecked: Whether the ingester of a single `engram` has checked its flushed blocks in the given
+    ///   term of the database, which is one run of the database server.
     package func storeServices(
         hasChecked: @escaping @Sendable (_ term: String) -> Bool = { _ in true }
     ) -> [any Service] {
@@ -81,7 +81,9 @@ package struct ServerBuilder: Sendable {
         return copies + [storedOverrides] + roles.storeWatches(hasChecked: hasChecked)
     }
 
-    /// Watches the catalog and the bucket; a process that compacts also moves blocks and sweeps.
+    /// The services that watch the catalog and the bucket.
+    ///
+    /// In a process that compacts, they also move blocks to the bucket and delete unused objects.
     package func bucketServices(compacts: Bool) -> [any Service] {
         roles.services(of: bucket, requests: requests, moving, compacts: compacts)
     }

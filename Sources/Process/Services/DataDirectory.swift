@@ -20,14 +20,15 @@ package enum DataDirectory {
             || executable == .querier && settings.roles.querier.diskCacheSize > 0
     }
 
-    /// The directory in which a process remembers the timeline of the database and revoked tokens.
+    /// The directory in which a process saves the revoked tokens and the timeline of the database.
     static func failoverState(_ settings: ServiceSettings, of executable: Executable) -> String {
         isUsed(settings, by: executable)
             ? settings.roles.directory : lastKnown(settings, of: executable)
     }
 
-    /// The copies of the store's state with which a process starts while PostgreSQL is unavailable; several roles may
-    /// share a directory.
+    /// The on-disk copies of the store's state, which let a process start while PostgreSQL is unavailable.
+    ///
+    /// Each role keeps its copies in its own subdirectory, because several roles may share a data directory.
     static func storeCopies(
         _ settings: ServiceSettings,
         of executable: Executable,

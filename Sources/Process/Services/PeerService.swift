@@ -19,7 +19,7 @@ struct PeerService: Service {
     let host: String
     /// The secret that other queriers need in order to call this one.
     ///
-    /// It is safe to publish in the store, because anyone who can read it there can also read all samples.
+    /// It is safe to publish in the store, because anyone who can read the store can also read all samples.
     let key: String
     let peers: QuerierPeers
     let store: any SQLStore
@@ -74,8 +74,10 @@ struct PeerService: Service {
         }
     }
 
-    /// The client of a peer; nil for a querier of another build, whose results could differ, or one that must not
-    /// be called without TLS.
+    /// Creates the client for a peer; nil if the peer cannot be used.
+    ///
+    /// A peer cannot be used if it runs another build, because its results could differ. Nor can it be used if calling
+    /// it would require TLS and this process has none.
     private func client(of holder: String) -> (name: String, RemoteQuerierClient)? {
         let fields = holder.split(separator: " ", maxSplits: 2).map(String.init)
         guard fields.count == 3, fields[2] == BuildInformation.summary else { return nil }

@@ -59,7 +59,7 @@ package enum ServiceMain {
 
     /// Reads the configuration.
     ///
-    /// Ends the process after options such as `--help`, and if the configuration is invalid.
+    /// The process exits if the configuration is invalid, or after it has handled an option such as `--help`.
     package static func load(
         _ executable: Executable,
         _ arguments: [String],

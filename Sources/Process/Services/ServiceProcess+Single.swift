@@ -36,8 +36,8 @@ extension ServiceProcess {
         var services = shared + assembly.storeServices(hasChecked: node.hasChecked)
         services += node.services + assembly.bucketServices(compacts: true)
         if settings.telemetry.selfMonitoringInterval > .zero {
-            // If the server listens on a wildcard address, use the instance name as the host, because the name of a pod
-            // outlives its IP address.
+            // If the server listens on a wildcard address, use the instance name as the host in the `instance` label,
+            // because the name of a pod outlives its IP address.
             var instance = settings.http.listen
             if instance.isWildcard { instance.host = settings.roles.instanceID }
             services.append(

@@ -110,7 +110,7 @@ struct ServiceProcess {
         return code
     }
 
-    /// Runs services; the last of the list stops first.
+    /// Runs services; they stop in reverse order.
     ///
     /// - Parameter shutdownBound: The time limit for the shutdown; by default `http.drainDelay` plus 30 s for in-flight
     ///   requests.
@@ -164,7 +164,7 @@ struct ServiceProcess {
         return services
     }
 
-    /// Prepares the schema now, or returns the service that does.
+    /// Prepares the schema at once for SQLite; for PostgreSQL, returns the service that prepares it later.
     ///
     /// - Parameter readState: Reads limits and tokens; it is called before the process is ready.
     private func prepareStore(
@@ -176,7 +176,7 @@ struct ServiceProcess {
             await readState()
             return []
         }
-        // A database may be unavailable for a long time. Meanwhile the process answers probes and signals.
+        // A database server may be unavailable for a long time. Meanwhile the process answers probes and signals.
         readiness.set(StoreService.condition, .notReady(reason: "waiting for the store"))
         if migrating { store.expectMigration() }
         let name =

@@ -14,8 +14,8 @@ enum ServiceRunner {
 
     /// Runs until SIGTERM or SIGINT, or until a service ends or fails.
     ///
-    /// On a signal the services stop one after the other, the last of the list first. Services that have not
-    /// stopped within `shutdownBound` are cancelled.
+    /// On a signal the services stop one after the other, in reverse order. Services that have not stopped within
+    /// `shutdownBound` are cancelled.
     ///
     /// - Returns: Success only if every service stopped gracefully in time.
     static func run(

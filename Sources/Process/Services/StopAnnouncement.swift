@@ -2,7 +2,7 @@ internal import BackgroundWork
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Announces the stop of the process, and lets it serve requests until load balancers have noticed.
+/// Announces that the process is stopping, and keeps it serving requests until load balancers have noticed.
 struct StopAnnouncement: Service {
     let readiness: Readiness
     let delay: Duration

@@ -4,8 +4,8 @@ internal import MetricsModel
 extension BlockMaintenance where Self: LeaseStore {
     /// Removes a lost or damaged block from the catalog, without a grace period.
     ///
-    /// A merge or an import that produces the same block again would otherwise revive the retired row, and with it the
-    /// damaged bytes.
+    /// A grace period would keep the block's retired row. If a merge or an import then produced the same block again,
+    /// it would revive that row together with the damaged bytes.
     ///
     /// - Parameter announceLoss: Records the loss, and returns once queries warn of it. It is not called if the drop is
     ///   refused.
@@ -19,7 +19,7 @@ extension BlockMaintenance where Self: LeaseStore {
         let done: Void? = try await keeper.hold("drop", of: block.tenant, as: settings.holder) {
             lease in
             try await announceLoss()
-            // A block can be removed only when the end of its grace period is in the past.
+            // The grace period is negative because a block can be removed only after that period has ended.
             try await replace([block], with: [], under: lease, grace: .seconds(-1))
             while try await removeRetiredBlocks(of: block.tenant, limit: 100).count > 0 {}
         }

@@ -42,7 +42,7 @@ public struct BlockMerge: ~Copyable, Sendable {
     private let metadata: [MetricMetadata]
     private var builder: SortedBlockBuilder?
     private var columns = SampleColumns()
-    /// Series that were merged so far, counted once for each block that has them.
+    /// The number of series merged so far; a series counts once for each input block that contains it.
     public private(set) var passedCount = 0
     /// Whether the last merged block ended in the middle of a series, which continues in the next block.
     package private(set) var hasDividedSeries = false
@@ -133,7 +133,7 @@ public struct BlockMerge: ~Copyable, Sendable {
         )
     }
 
-    /// Merges the next series, from all blocks that have it, or from as many of them as fit into memory.
+    /// Merges the next series, from all blocks that contain it, or from as many of those blocks as fit into memory.
     private mutating func mergeNext(into builder: inout SortedBlockBuilder) throws {
         guard let first = lowestSource(), let series = sources[first].scan.current,
             let labels = sources[first].labels

@@ -4,9 +4,9 @@ internal import MetricsModel
 /// Decides which of a day's blocks are merged.
 ///
 /// Once a day is over, its blocks become one block, or several with different series if one would be too large. Blocks
-/// with late samples are merged in batches at first, and later with the whole day. Before the day is over, only windows
-/// with many small blocks are merged. Every job leaves fewer blocks whose level is below ``dayLevel``, so a day cannot
-/// produce jobs forever.
+/// with late samples are merged in batches at first, and later with the whole day. Before the day is over, only
+/// two-hour windows with many small blocks are merged. Every job leaves fewer blocks whose level is below ``dayLevel``,
+/// so a day cannot produce jobs forever.
 public struct CompactionPlan: Sendable, Equatable {
     /// A change to live blocks of one day.
     public enum Job: Sendable, Equatable {
@@ -125,8 +125,8 @@ public struct CompactionPlan: Sendable, Equatable {
     /// The jobs of a day that is already in the bucket; at most one.
     ///
     /// Rewriting is costly there, because replaced objects are kept for weeks. So blocks with late samples are usually
-    /// merged only with day-level blocks that are together no larger than the late blocks. If no day-level block is
-    /// that small, the late blocks become a separate small day-level block.
+    /// merged only with small day-level blocks, whose total size does not exceed that of the late blocks. If no
+    /// day-level block is that small, the late blocks become a separate small day-level block.
     private static func late(
         _ fresh: [BlockRecord],
         beside merged: [BlockRecord],
@@ -159,7 +159,8 @@ public struct CompactionPlan: Sendable, Equatable {
     ) -> [Job] {
         let small = fresh.filter { $0.size <= smallSize }
         let byWindow = Dictionary(grouping: small) { $0.range.start / window }
-        // The start of the newest block shows how far the flushes have come, whatever the ingesters' flush delay is.
+        // The start of the newest block shows up to what time the ingesters have flushed, whatever their flush delay
+        // is.
         let flushedUntil = min(now, fresh.map(\.range.start).max() ?? .min)
         return byWindow.sorted { $0.key < $1.key }.compactMap { number, blocks in
             let (end, overflows) = ((number + 1).multipliedReportingOverflow(by: window))

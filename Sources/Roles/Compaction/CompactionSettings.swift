@@ -7,9 +7,9 @@ package import MetricsModel
 public struct CompactionSettings: Sendable {
     /// How often a process looks for blocks to merge or remove, with ``Compactor/runPass()``.
     public var interval: Duration = .seconds(300)
-    /// How long after the end of a day or window ingesters may still flush its blocks.
+    /// How long ingesters may keep flushing blocks for a day or window after it has ended.
     public var delay: Int64 = 3_600_000
-    /// For how many milliseconds after a day has ended it is still expected to get many late samples.
+    /// The time after the end of a day during which many late samples are still expected for that day, in milliseconds.
     ///
     /// During this time, blocks with late samples are merged in batches.
     public var lateTime: Int64 = 36 * 3_600_000
@@ -22,7 +22,7 @@ public struct CompactionSettings: Sendable {
     /// The approximate maximum size of a block, in bytes.
     ///
     /// A larger merge produces several blocks. A block is held in memory until it is complete, and needs twice its size
-    /// while it is finished.
+    /// while it is being finalized.
     public var maximumBlockSize = 128 << 20
     /// The approximate limit in bytes on a series' decoded samples per block; a larger series spans several blocks.
     package var maximumSeriesSize = Int.max
@@ -30,7 +30,7 @@ public struct CompactionSettings: Sendable {
     ///
     /// The same limit applies separately to the decoded samples that one series has in one input block.
     package var maximumInputSize = Int.max
-    /// Called with the bytes by which the memory of a merge has grown, or shrunk if they are negative.
+    /// Called with each change in the memory use of a merge, in bytes; the number is negative if the use has shrunk.
     package var noteMemory: @Sendable (Int, TenantID) -> Void = { _, _ in }
     /// Suspends a merge that has crashed the process twice.
     package var crashGuard = CrashGuard.none

@@ -9,14 +9,14 @@ extension Compactor {
         /// The total size in bytes of the rewritten blocks before the rewrite.
         package var sizeBefore = 0
         package var sizeAfter = 0
-        /// Blocks that stay as they are, because summaries would take too large a part of them.
+        /// The number of blocks that are left unchanged, because summaries would make up too much of their size.
         package var unchanged = 0
         /// The number of blocks that were skipped because another worker holds the lease of their day.
         package var takenByOthers = 0
         package var failures: [String] = []
     }
 
-    /// Writes the blocks of merged days again if they have no summaries, the newest of each tenant first.
+    /// Rewrites the blocks of merged days that have no summaries, starting with each tenant's newest block.
     ///
     /// It can be cancelled and repeated. The report lists blocks that failed; the others are not affected.
     ///

@@ -147,7 +147,7 @@ public final class Compactor: Sendable {
     private func compact(_ tally: PassTally) async throws {
         let queue = SharedQueue(try await dueDays())
         defer { setQueueLength(0) }
-        // Each task runs one merge at a time and takes day after day.
+        // Each task takes days from the queue one by one, and runs one merge at a time.
         try await withThrowingTaskGroup(of: CompactionPassReport.self) { group in
             for _ in 0..<max(1, settings.concurrency) {
                 group.addTask {
@@ -270,8 +270,9 @@ public final class Compactor: Sendable {
         // these blocks.
         let found = try await store.blocks(of: day.tenant, overlapping: day.range)
         let inForce = try await store.deletionsInForce(of: day.tenant, overlapping: .all)
-        // A block to which a deletion still has to be applied cannot be merged with a block to which it no longer
-        // applies. The merged block would either keep deleted samples or lose samples written after the deletion.
+        // Hold back the blocks that still wait for a deletion. If such a block were merged with one that the deletion
+        // no longer applies to, the result would either keep deleted samples or lose samples written after the
+        // deletion.
         let isMeant = { (block: BlockRecord) in
             inForce.contains { $0.number > block.deletionsSeen && $0.range.overlaps(block.range) }
         }
@@ -379,7 +380,7 @@ extension CompactionPassReport {
     }
 }
 
-/// Days that several tasks take from one queue.
+/// A queue of days that several tasks share.
 private final class SharedQueue: Sendable {
     private let days: Mutex<[CompactionDay]>
 

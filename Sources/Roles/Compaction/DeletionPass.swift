@@ -3,9 +3,9 @@ public import MetricsModel
 
 /// Processes the deletion requests of one tenant.
 ///
-/// First all ingesters flush the tenant's samples. Then blocks that hold deleted samples are written again without
-/// them. The pass may stop anywhere and start again: a request enters a phase only once everything that the phase
-/// promises is true.
+/// First all ingesters flush the tenant's samples. Then blocks that hold deleted samples are rewritten without them.
+/// The pass can safely be interrupted at any point and restarted, because a request advances to a phase only when all
+/// the work that the phase requires is complete.
 struct DeletionPass {
     /// The protocols that the store has to conform to.
     typealias Store = BlockMaintenance & DeletionStore
@@ -15,10 +15,12 @@ struct DeletionPass {
     let settings: CompactionSettings
     let deletions: DeletionSupport
     let lease: Lease
-    /// Whether blocks in the bucket are left for the next pass, unless they can be removed without reading them.
+    /// Whether the bucket counts as unavailable.
+    ///
+    /// If so, blocks in the bucket are left for the next pass, unless they can be removed without being read.
     var isBucketAway = false
 
-    /// The number of refusals by the bucket after which a pass reads no more blocks from it.
+    /// The number of requests that the bucket may refuse before the pass stops reading blocks from the bucket.
     private static let maximumRefusals = 8
 
     /// The result of a pass.

@@ -13,8 +13,8 @@ struct MergeJob {
     let level: Int
     let lease: Lease
 
-    /// The bytes of memory for a block directory, including what its label names need while the merged block is
-    /// written.
+    /// The memory in bytes that a block directory uses, including the memory for its label names while the merged block
+    /// is being written.
     private static func size(of directory: BlockDirectory) -> Int {
         directory.memorySize + 256 * directory.labelNameCount
     }
@@ -53,7 +53,8 @@ struct MergeJob {
     func stageChildren(
         onProgress: @Sendable (Double) -> Void
     ) async throws -> (children: [BlockRecord], peakMemory: Int) {
-        // All jobs of a day share one crash guard name, because the next process may choose other blocks.
+        // All jobs of a day share one crash guard name, because after a crash the restarted process may choose
+        // different blocks of that day.
         let day = CompactionDay(tenant: lease.tenant, containing: parents[0].range.start)
         return try await settings.crashGuard.run(
             "merge of day \(day.number) of tenant \(day.tenant)"
@@ -102,7 +103,8 @@ struct MergeJob {
             charge(directorySize + peakMemory)
             if case .end = step { break }
             guard case .block(let encoded) = step else { continue }
-            // A block that ends within a series gets the day level: merging it again would not leave fewer blocks.
+            // A block that ends in the middle of a series gets the day level, because merging it again would not reduce
+            // the number of blocks.
             let isFinal = merge.state.withLock { $0.hasDividedSeries }
             let level = isFinal ? max(level, CompactionPlan.dayLevel) : level
             var child = NewBlock(encoded, of: lease.tenant, level: level)

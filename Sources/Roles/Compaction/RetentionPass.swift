@@ -2,10 +2,11 @@ internal import BlockFormat
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Writes the blocks of one tenant again without their expired series.
+/// Rewrites the blocks of one tenant without their expired series.
 ///
 /// Each block that was checked or written is marked in the catalog, and is not read again until more series expire in
-/// it. New blocks have no mark, whether they are late, imported or merged. The pass may stop anywhere and start again.
+/// it. New blocks have no mark, whether they are late, imported or merged. The pass can safely be interrupted at any
+/// point and restarted.
 struct RetentionPass {
     /// A block that may have expired series.
     typealias Job = (block: BlockRecord, step: RetentionPlan.Step)

@@ -1,10 +1,11 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Decides which of a tenant's samples retention removes: those that none of its recent policies keeps.
+/// Decides which of a tenant's samples have expired.
 ///
-/// A series is removed from a block only when the whole block is past that series' retention period. So a block is
-/// rewritten once for each distinct retention period.
+/// A sample has expired if none of the tenant's recent retention policies keeps it. A series is removed from a block
+/// only when the whole block is past that series' retention period. So a block is rewritten once for each distinct
+/// retention period.
 struct RetentionPlan: Sendable {
     /// A group of blocks from which the same series are removed.
     struct Step: Sendable {

@@ -12,7 +12,7 @@ extension Distributor {
 
     /// Refused writes that have to be reported now; each is returned once.
     ///
-    /// - Parameter uptime: Milliseconds of a clock that does not go back.
+    /// - Parameter uptime: The time of a monotonic clock, in milliseconds.
     public func refusedWrites(uptime: Int64) -> [RefusedWrites] { refusals.take(at: uptime) }
 
     /// Records the duration of a request, from its first byte to its response.
@@ -41,8 +41,8 @@ extension Distributor {
 
     /// Detects series with several senders whose writes arrive at different distributors.
     ///
-    /// All distributors send the senders that they have seen for a tenant to the same ingester, and compare them
-    /// through that ingester.
+    /// Each distributor reports the senders that it has seen to one ingester. All distributors choose the same ingester
+    /// for a tenant, so their reports can be compared there.
     package func compareSenders(at now: Int64) async {
         for (tenant, keys) in sharedSeries.takeQueued() {
             let targets = ring.current(for: tenant)

@@ -21,8 +21,8 @@ public final class Distributor: Sendable {
     let tracker: HATracker?
     /// Returns the executor for a tenant's long work; nil for the process' default executor.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
-    /// Returns the executor for a tenant's writes of ordinary size, which need not change threads while no other tenant
-    /// is active.
+    /// Returns the executor for a tenant's small writes, which stay on the caller's thread while no other tenant is
+    /// active.
     let shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)?
     package let ledger: MemoryLedger
     private let pool: WriteScratchPool
@@ -102,7 +102,7 @@ public final class Distributor: Sendable {
     /// Sets how many distributors are running, this one included; they share the tenants' rates.
     public func setDistributorCount(_ count: Int) { rates.setDistributorCount(count) }
 
-    /// A tenant's series for which this distributor has recently refused something, newest first.
+    /// The series of a tenant whose data this distributor has recently refused, newest first.
     ///
     /// - Parameter reason: The only reason to list; nil for all reasons.
     public func discarded(of tenant: TenantID, reason: DiscardReason?) -> [DiscardedSeries] {
@@ -212,7 +212,9 @@ public final class Distributor: Sendable {
         }
     }
 
-    /// Waits until all replica writes that continue after their requests were answered have ended, for a graceful stop.
+    /// Waits for the replica writes that are still running after their requests were answered.
+    ///
+    /// This is part of a graceful shutdown.
     public func waitForBackgroundWrites() async { await background.waitUntilNone() }
 
     /// Runs a closure that prepares a write, and counts its error in the metrics if it fails.
@@ -252,7 +254,7 @@ public final class Distributor: Sendable {
             throw PushError(error)
         }
         // Reserve more memory if needed. The labels that were assembled during decoding may be far larger than the
-        // body, and so may the per-series tables if the series are short.
+        // body. The per-series tables may also be far larger, if the series are short.
         let tables = request.scratch.series.rows.count * DistributorSettings.bytesPerSeries
         let needed =
             max(tables, request.scratch.series.messageSize) + request.scratch.series.entrySize
@@ -271,7 +273,7 @@ public final class Distributor: Sendable {
         return request
     }
 
-    /// Copies a part of a request, and charges the copy to the claim of the whole request.
+    /// Copies a part of a request, and charges the copy to the memory claim of the whole request.
     func receive(_ part: RequestPart, of whole: ReceivedRequest) -> ReceivedRequest {
         // The limit is not checked, because a refusal would make the sender repeat the parts that are already stored.
         // All copies together are about as large as the request, which the limit has admitted.
@@ -295,8 +297,8 @@ public final class Distributor: Sendable {
 
     /// Counts more bytes of a request against the in-flight limit.
     ///
-    /// All bytes of a request are in one claim, because the ledger lets a claim exceed the limit only if it is the only
-    /// one. A large request with two claims would be refused on every retry.
+    /// All bytes of a request are in one memory claim, because the ledger lets a claim exceed the limit only if no
+    /// other claim exists. A large request with two claims would be refused on every retry.
     func grow(_ claim: MemoryClaim, by count: Int) throws(PushError) {
         do { try claim.take(count) } catch {
             throw overloaded("bytes of requests in flight", error)

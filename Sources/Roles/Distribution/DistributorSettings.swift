@@ -26,7 +26,7 @@ public struct DistributorSettings: Sendable, Equatable {
     ///
     /// Beyond that, requests wait for all replicas.
     public var maximumBackgroundWrites = 1024
-    /// The maximum number of series for which the distributor remembers that it has checked and sent their labels.
+    /// The maximum number of entries in the cache of series whose labels the distributor has already checked and sent.
     ///
     /// The limit covers both generations of the cache together; an entry takes 21 to 43 bytes.
     ///

@@ -30,7 +30,8 @@ public struct PushOutcome: Sendable, Equatable {
     /// Whether the request comes from an HA replica that is not elected, so that nothing of it had to be stored.
     public internal(set) var isDeduplicated = false
 
-    /// Whether a replica may still hold a refused sample in place of the value that was acknowledged for its timestamp.
+    /// Whether a replica may still hold the value of a refused sample, instead of the value that was acknowledged for
+    /// the same timestamp.
     package private(set) var mayKeepRefusedValue = false
 
     mutating func noteUnconfirmedWithdrawal() {
@@ -76,7 +77,7 @@ public enum PushError: Error, Equatable, CustomStringConvertible {
     /// The tenant has exceeded its rate limit, or may not write at all; only in the first case can a later retry
     /// succeed.
     case rateLimited(RateLimited)
-    /// A quorum of ingesters did not store it. A later try may succeed, and stores nothing twice.
+    /// A quorum of ingesters did not store the request. A later try may succeed, and stores nothing twice.
     case unavailable(accepted: Int, required: Int, cause: String, retryAfterSeconds: Int)
     /// The request belongs to a new HA cluster, and the tenant or the distributor has the maximum number already.
     case tooManyHAClusters(cluster: String, limit: Int)

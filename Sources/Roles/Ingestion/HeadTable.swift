@@ -89,7 +89,8 @@ final class HeadTable: Sendable {
     ///
     /// - Returns: Whether the head was removed.
     func forgetIfEmpty(_ head: TenantHead) -> Bool {
-        // The table is locked last, so that no other tenant waits for the lock of this head.
+        // Lock the head before the table. Otherwise the table would stay locked while this call waits for the head,
+        // which would block all other tenants.
         head.state.withLock { own in
             own.isForgotten = own.holdsNothing
             guard own.isForgotten else { return false }

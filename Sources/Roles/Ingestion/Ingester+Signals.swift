@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Early warning signals for operators, computed on demand.
 extension Ingester {
-    /// How much of their limits on series in memory the tenants use.
+    /// How much each tenant uses of its limits on the number of series in memory.
     public var limitUsage: [LimitUsage] {
         let share = heads.ringShare.withLock { $0 }
         return heads.unordered.flatMap { head in

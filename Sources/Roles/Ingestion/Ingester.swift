@@ -7,7 +7,7 @@ internal import Synchronization
 internal import Telemetry
 internal import WriteAheadLog
 
-/// Holds the recent samples of the series that the ring assigns to it.
+/// Holds the recent samples of the series that the ring assigns to this ingester.
 ///
 /// A write is added to the tenant's head and to the log under one lock, and is acknowledged after the fsync that covers
 /// it. Windows that are over are stored as blocks, and then removed from memory and log.
@@ -124,8 +124,9 @@ public final class Ingester: IngesterClient {
         seenRing.withLock { $0 = (Set(instances.map { ByteString($0) }), departure) }
     }
 
-    /// Sets the function that implements ``logStamp(lastSeen:)``, because only the code that manages the disk knows the
-    /// log's stamp.
+    /// Sets the function that implements ``logStamp(lastSeen:)``.
+    ///
+    /// The function is supplied from outside, because only the code that manages the disk knows the log's stamp.
     package func compareStamps(with compare: @escaping @Sendable (Int64) -> Int64) {
         callbacks.withLock { $0.compareStamp = compare }
     }

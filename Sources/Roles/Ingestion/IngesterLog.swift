@@ -71,9 +71,9 @@ final class IngesterLog: Sendable {
     /// If one copy is damaged, the other still prevents samples from being stored again. Reading both copies has the
     /// same effect as reading one.
     ///
-    /// - Returns: nil if the record cannot be appended. While the old log is being read, the record would be in the
-    ///   wrong order, and a log that has failed accepts nothing. After a crash these samples are then read and stored
-    ///   again, which is harmless.
+    /// - Returns: nil if the record cannot be appended. A failed log accepts nothing, and during the replay of the old
+    ///   log the record would be out of order. Without the record, a restart after a crash replays and stores the cut's
+    ///   samples again, which is harmless.
     func note(_ record: [UInt8]) -> LogTicket? {
         guard life.takesReads, log.failureReason == nil else { return nil }
         _ = append(record)

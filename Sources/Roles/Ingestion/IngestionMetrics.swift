@@ -21,8 +21,9 @@ final class IngestionMetrics: Sendable {
         label: "engram_ingester_exemplars_lost_total",
         help: "Exemplars that left memory before they were in a block."
     )
-    /// Count the metadata entries that were refused because the tenant has too many metrics (this counter), or because
-    /// the metric has too many entries (the next counter).
+    /// The number of metadata entries that were refused because the tenant has too many metrics.
+    ///
+    /// ``metadataOfFullMetrics`` counts the entries that were refused because their metric has too many entries.
     let metadataOfNewMetrics = IngestionMetrics.metadataRefused("per_user_metadata_limit")
     let metadataOfFullMetrics = IngestionMetrics.metadataRefused("per_metric_metadata_limit")
     let blocksFlushed = Counter(

@@ -27,7 +27,7 @@ public struct IngestionSettings: Sendable {
     public var maximumMetadata = 1_000_000
     /// Maximum number of metadata entries for each metric, even if the limits allow more.
     public var maximumMetadataPerMetric = 1000
-    /// Metadata is removed if no client has repeated it for this time.
+    /// How long metadata is kept after a client last sent it.
     public var metadataRetention: Int64 = 86_400_000
 
     /// Maximum memory of all heads in bytes; see ``Ingester/watchMemory()``.

@@ -40,7 +40,8 @@ final class TenantHead: Sendable {
         var sharedCuts: [UInt64: Int64] = [:]
         /// Blocks that were sent for pending cuts, and may have been committed although no confirmation arrived.
         ///
-        /// The ingester has no copy of them to restore after a database failover, so it stores their series again.
+        /// The ingester stores their series again, because it has no copy of these blocks that it could restore after a
+        /// database failover.
         var unconfirmedBlocks: Set<BlockID> = []
         /// The pending cuts that were restored from an earlier run, for which ``unconfirmedBlocks`` is not known.
         var replayedCuts: Set<UInt64> = []
@@ -109,12 +110,12 @@ final class TenantHead: Sendable {
         )
     }
 
-    /// Tells the ledger the size of the head, and returns it.
+    /// Measures the size of the head, reports it to the memory ledger, and returns it.
     @discardableResult
     func measure() -> Int {
         let (size, overhead) = state.withReadLock { ($0.approximateSize, $0.head.flushOverhead) }
-        // Exclude the flush overhead: series with one sample grow by a third when they are cut, and a flush that frees
-        // memory must not cause more refusals.
+        // Exclude the flush overhead, because a flush that is meant to free memory must not cause more refusals. The
+        // overhead can be large: a series with one sample grows by a third when it is cut.
         memory.set(max(0, size - overhead))
         return size
     }

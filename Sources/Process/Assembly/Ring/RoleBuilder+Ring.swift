@@ -7,7 +7,9 @@ package import StorageSchema
 package import Telemetry
 
 extension RoleBuilder {
-    /// The ring of a process that calls ingesters: the targets of its writes, and the directory for its reads.
+    /// Creates the ring watch of a process that calls ingesters, and the targets of its writes.
+    ///
+    /// Reads use the watch to find the ingesters.
     package func ring(
         over transport: any IngesterTransport,
         readiness: Readiness
@@ -44,7 +46,8 @@ extension RoleBuilder {
         return (targets, watch)
     }
 
-    /// Tells `engram doctor` and leaving ingesters that this process runs.
+    /// Creates the service that announces that this process is running, for `engram doctor` and for ingesters that are
+    /// leaving the ring.
     package func presence(of process: KnownProcess) -> some Service {
         ProcessPresence(
             leasePrefix: process.role.leasePrefix,

@@ -6,7 +6,7 @@ internal import StorageSchema
 
 /// Checks whether the catalog has lost rows, and records a data loss if it has.
 ///
-/// The check runs at once in each new term of the database, and otherwise periodically.
+/// The check runs periodically, and also as soon as the database starts a new term; see ``TermWatch``.
 struct CatalogWatch: Service {
     let store: any RoleStore
     let clock: any ProcessClock

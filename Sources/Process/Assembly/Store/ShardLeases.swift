@@ -6,7 +6,8 @@ internal import StorageSchema
 /// The leases by which processes announce digests of their shard sizes.
 struct ShardLeases: Sendable {
     static let prefix = "processes/shards/"
-    /// A digest that matches no sizes, so that every querier asks all ingesters; see ``StrayWriteWatch``.
+    /// A digest that differs from the digest of any shard sizes, so that announcing it makes every querier ask all
+    /// ingesters; see ``StrayWriteWatch``.
     static let strayDigest = "stray"
 
     /// The time between two rounds of announcing and comparing.

@@ -11,7 +11,7 @@ internal import Telemetry
 /// A term is one run of one server on one copy of the data; see `docs/design/failover.md`.
 struct TermWatch: Service {
     let follower: StoreFollower
-    /// Whether the ingester of this process has checked its flushed blocks in a term.
+    /// Whether the ingester of this process has checked its flushed blocks in the given term.
     let hasChecked: @Sendable (_ term: String) -> Bool
     let clock: any ProcessClock
     let logger: Logger

@@ -4,7 +4,7 @@ internal import PromQL
 internal import Scheduling
 internal import Synchronization
 
-/// The pools of threads that the roles of a process have, so that they can be stopped together.
+/// Tracks the thread pools of all roles of a process, so that the pools can be stopped together.
 final class ThreadPools: ProcessThreads {
     private let pools = Mutex<[WorkerThreads]>([])
 

@@ -60,7 +60,8 @@ private final class SharedRun: Sendable {
     /// that.
     private let body: SharedSlot<@Sendable (Int) -> Void>
     private let next = Atomic(0)
-    /// The number of threads inside ``help()``; the calling thread is no longer counted when it waits.
+    /// The number of threads inside ``help()``; the thread that started the loop is not counted while it waits for the
+    /// others.
     private let helpers = Mutex(0)
     private let idle = ConditionLock(value: 0)
 

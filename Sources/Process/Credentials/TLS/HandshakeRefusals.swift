@@ -3,7 +3,7 @@ internal import CoreMetrics
 internal import Logging
 internal import Telemetry
 
-/// Counts failed TLS handshakes, and logs a few of them: a refused client may try again and again.
+/// Counts failed TLS handshakes, but logs only a few of them, because a refused client may try again and again.
 final class HandshakeRefusals: Sendable {
     private let logger: Logger
     private let counters: [RefusedHandshake.Side: Counter]

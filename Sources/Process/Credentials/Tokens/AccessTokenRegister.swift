@@ -7,7 +7,7 @@ internal import PromQL
 internal import Synchronization
 internal import Telemetry
 
-/// The access tokens as this process knows them.
+/// This process's in-memory copy of the access tokens.
 package final class AccessTokenRegister: AccessTokenDirectory {
     private struct State {
         /// The access tokens in force; nil before the first read.
@@ -71,7 +71,7 @@ package final class AccessTokenRegister: AccessTokenDirectory {
         AccessTokenWatch(store: store, copies: copies, register: self, logger: logger)
     }
 
-    /// Puts the tokens of the store in force; tokens that are not among them are refused from now on.
+    /// Replaces the valid tokens with those read from the store; any other token is refused from now on.
     func replace(_ rows: [AccessTokenRow]) {
         let tokens = AccessTokens(rows.compactMap(token))
         state.withLock { $0.tokens = tokens }

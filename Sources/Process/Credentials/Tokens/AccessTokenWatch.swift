@@ -17,10 +17,10 @@ package final class AccessTokenWatch: Service {
         /// The tokens as last read; nil before the first read.
         var list: AccessTokenList?
         var polls = 0
-        /// Whether the register has tokens, from the store or from their copy.
+        /// Whether the register has tokens, either from the store or from the copy on disk.
         var hasTokens = false
         var isAway = false
-        /// The store's term in which the list was read; nil if that is not certain.
+        /// The term of the database (one run of its server) in which the list was read; nil if the term is uncertain.
         var term: String?
         /// IDs of the tokens that this process has seen revoked, oldest first.
         var revoked: [String] = []
@@ -130,7 +130,7 @@ package final class AccessTokenWatch: Service {
         }
     }
 
-    /// Puts the tokens of the last run in force, if this run has read none.
+    /// Restores the tokens that the previous run saved, if this run has not read any yet.
     private func restore() {
         state.withLock { state in
             guard !state.hasTokens, let tokens = copies?.load([AccessTokenRow].self, from: .tokens)

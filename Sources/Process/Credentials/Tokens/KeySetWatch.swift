@@ -14,7 +14,7 @@ internal import Telemetry
 ///
 /// If they cannot be read, the last good ones stay in force.
 package final class KeySetWatch: Service {
-    /// When a key set is read again.
+    /// How often a key set is reloaded.
     struct Pace {
         /// The time between two regular reads.
         var interval: Duration
@@ -54,7 +54,9 @@ package final class KeySetWatch: Service {
     /// Requests a reload of the key set.
     package func reload() { wish.yield() }
 
-    /// Loads a key set file before the server starts; a URL is not awaited, because it may be down for a long time.
+    /// Loads the key set before the server starts, if the set is in a file.
+    ///
+    /// The start does not wait for a key set at a URL, because that URL may be unreachable for a long time.
     package func prepare() async {
         if source.isFile { await load() }
     }

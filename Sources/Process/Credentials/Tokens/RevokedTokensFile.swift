@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// The file that tells the next run of a process which access tokens were revoked; it has an ID in each line.
+/// The file that tells the next run of a process which access tokens were revoked; each line holds one token ID.
 struct RevokedTokensFile: Sendable {
     private let path: String
 

@@ -96,7 +96,7 @@ package enum Configuration {
         return checked
     }
 
-    /// The settings while the keys are read one after the other.
+    /// The partly filled settings, which are built up as the keys are read one by one.
     private struct Reading {
         let executable: Executable
         var settings: ServiceSettings

@@ -5,7 +5,7 @@ internal import YAMLCoding
 
 /// A YAML file with sections and keys, and the line of each key.
 ///
-/// Keys are below their section (`http:` with `listen:` below), or have their full name (`http.listen:`).
+/// A key is either nested in its section (`listen:` under `http:`) or written with its full name (`http.listen:`).
 struct ConfigurationFile {
     /// One key of the file.
     struct Entry {
@@ -20,7 +20,7 @@ struct ConfigurationFile {
     static let maxSize = 1 << 20
 
     let path: String
-    /// All keys but the limits of tenants.
+    /// All keys except the tenant limits.
     let entries: [Entry]
     /// The tenant limits, kept separately because they have alternative names and may have structured values.
     let limits: [(name: LimitsReader.Name, value: YAMLNode)]

@@ -126,7 +126,7 @@ package struct ConfigurationKey: Sendable {
         masking?(value) ?? (holdsSecret ? StoreURL.masked(value) : value)
     }
 
-    /// The parts of the name, as the configuration sources have them.
+    /// The name split at its dots, which is the form in which the configuration sources look up a key.
     var components: [String] { name.split(separator: ".").map(String.init) }
 
     /// Returns a provider's spelling of a key, so that its naming rule is not duplicated here.

@@ -66,7 +66,7 @@ struct ConfigurationSources {
         return Found(text: text, source: source)
     }
 
-    /// One value as text; a list is joined by commas, as the other sources write it.
+    /// Returns a value as text; the items of a list are joined by commas, as in flags and environment variables.
     private static func text(
         in snapshot: any ConfigSnapshot,
         _ components: [String],

@@ -12,7 +12,9 @@ internal import RemoteWrite
 
 /// Finds settings that contradict each other.
 enum Contradictions {
-    /// Checks the keys that the executable has; the error names the key that is easiest to change.
+    /// Checks the keys of the given executable for contradictions.
+    ///
+    /// Of the keys that contradict each other, the error names the one that is easiest to change.
     static func check(
         executable: Executable,
         settings: ServiceSettings,
@@ -45,7 +47,7 @@ enum Contradictions {
         return "expected a file, since \(other) is set: TLS needs \(needs)"
     }
 
-    /// Why the value of a key contradicts another one of its section; nil if it does not.
+    /// Explains how the value of `key` contradicts another key of the same section; nil if there is no contradiction.
     private static func reason(against key: String, _ auth: AuthSettings) -> String? {
         let isSet = [
             "auth.jwtKeySet": !auth.jwtKeySet.isEmpty,
@@ -63,7 +65,7 @@ enum Contradictions {
             ? nil : "expected a value: auth.meshProxies and auth.meshIdentities need each other"
     }
 
-    /// Why the value of a key contradicts another one; nil if it does not.
+    /// Explains how the value of `key` contradicts another key; nil if there is no contradiction.
     private static func reason(
         against key: String,
         _ settings: ServiceSettings,

@@ -15,9 +15,9 @@ enum EnvironmentNames {
         }
     }
 
-    /// Whether Kubernetes has set a variable because there is a service with the name `engram` or `engram-…`.
+    /// Whether a variable is one that Kubernetes sets for a service named `engram` or `engram-…`.
     ///
-    /// It sets `<SERVICE>_SERVICE_HOST`, `…_SERVICE_PORT`, `…_SERVICE_PORT_<NAME>`, `…_PORT` and
+    /// Kubernetes sets `<SERVICE>_SERVICE_HOST`, `…_SERVICE_PORT`, `…_SERVICE_PORT_<NAME>`, `…_PORT` and
     /// `…_PORT_<NUMBER>_TCP…` in every container of the namespace.
     static func isServiceLink(_ name: String, _ value: String) -> Bool {
         let words = name.split(separator: "_", omittingEmptySubsequences: false)

@@ -41,7 +41,7 @@ package struct LoadedConfiguration: Sendable {
         }
     }
 
-    /// The value of each key if nothing sets it; empty if it depends on the machine.
+    /// The default value of each key; a default that depends on the machine is shown as empty.
     package var defaults: ShownConfiguration {
         shown(ServiceSettings(defaultsFor: executable), from: [:])
     }

@@ -1,7 +1,7 @@
 internal import ConfigurationText
 internal import TraceSending
 
-/// Sets the keys `tracing.*` that have no value yet from OpenTelemetry's variables.
+/// Uses OpenTelemetry's environment variables to fill in the `tracing.*` keys that have no value yet.
 ///
 /// Platforms set these variables for all programs alike. So a value that Engram cannot use is a warning, not an error.
 struct OpenTelemetryVariables {

@@ -14,7 +14,7 @@ package struct ShownConfiguration: Sendable {
 
     /// YAML that the same executable accepts as a file.
     ///
-    /// A comment after each value names its source, unless it is the default.
+    /// Each value that is not a default is followed by a comment that names its source.
     package var yaml: String {
         var text = ""
         var section = ""

@@ -17,7 +17,7 @@ extension CortexConversion {
 
         /// The sections of a configuration; none if the file is empty.
         ///
-        /// - Throws: An error for any other kind of file, which would be converted to nothing but defaults.
+        /// - Throws: An error if the file is not a configuration, because converting it would produce only defaults.
         func configuration() throws(ConfigurationError) -> YAMLNode {
             guard let root = try document(limits: .standard) else { return YAMLNode(.mapping([])) }
             guard let entries = root.mapping else { throw refusal("expected sections with keys") }

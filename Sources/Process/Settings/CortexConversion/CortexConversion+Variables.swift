@@ -29,8 +29,8 @@ extension CortexConversion {
 
     /// Returns a limit's entry with each variable replaced by its default; nil if a variable has no default.
     ///
-    /// - Parameter isForAllTenants: Whether the limit is in the main configuration, where an environment variable can
-    ///   set it instead, and not in the runtime configuration.
+    /// - Parameter isForAllTenants: Whether the limit is in the main configuration rather than the runtime
+    ///   configuration. Only in that case can an environment variable set the limit instead.
     mutating func expand(
         limit entry: YAMLNode.Entry,
         below section: String,

@@ -2,7 +2,8 @@ internal import ConfigurationText
 
 /// A key in the configuration of Cortex or Mimir, and what becomes of it.
 ///
-/// This table has only those keys of the section `limits` that are settings in Engram; ``LimitsReader`` reads the rest.
+/// Of the section `limits`, this table lists only the keys that are process settings in Engram, not tenant limits;
+/// ``LimitsReader`` reads the rest.
 struct CortexSetting: Sendable {
     enum Fate: Sendable {
         /// The Engram key with the same meaning, and how its value is written.
@@ -63,7 +64,7 @@ struct CortexSetting: Sendable {
         var values: [(path: String, text: String)] = []
         for setting in settings {
             switch setting.fate {
-            // Return the first match: if a setting has two names, the second one is Mimir's.
+            // Return the first match, which is Cortex's name; if a setting has a second name, that name is Mimir's.
             case .key(key, let spelling): return [(setting.path, spelling.cortex(text))]
             case .host(of: key): values.append((setting.path, NetworkAddress(text)?.host ?? ""))
             case .port(of: key):

@@ -2,13 +2,14 @@ package import ConfigurationText
 
 /// The HTTP server of every executable.
 package struct HTTPSettings: Sendable, Equatable {
-    /// The address to listen on; by default loopback only for `engram`, and every interface for the other executables.
+    /// The address to listen on; the default is the loopback interface for `engram`, and all interfaces for the other
+    /// executables.
     package var listen = NetworkAddress(host: "127.0.0.1", port: 9009)
     /// The accepted names in the `Host` header; empty for the default rule of `HostPolicy`.
     package var hostNames: [String] = []
     /// Origins of web pages that may read responses; `*` is every origin.
     package var corsOrigins: [String] = []
-    /// How long requests are served while `/ready` already says that the process stops.
+    /// How long requests are served while `/ready` already reports that the process is stopping.
     ///
     /// The default is zero because `engram` usually runs alone, so its clients have no other server to go to.
     package var drainDelay = Duration.zero

@@ -194,7 +194,7 @@ package struct ObjectSettings: Sendable, Equatable {
         ),
     ]
 
-    /// Why the value of a key contradicts another one; nil if it does not.
+    /// Explains how the value of `key` contradicts another key; nil if there is no contradiction.
     func reason(against key: String) -> String? {
         let hasID = !bucket.accessKeyID.isEmpty || !bucket.accessKeyIDFile.isEmpty
         let hasSecret = !bucket.secretAccessKey.isEmpty || !bucket.secretAccessKeyFile.isEmpty
@@ -213,7 +213,8 @@ package struct ObjectSettings: Sendable, Equatable {
         }
     }
 
-    /// Masks the user part of a URL; other programs accept access keys there, which an error must not show.
+    /// Masks the user part of a URL; users may put an access key there, as other programs allow, and an error must not
+    /// show that key.
     @Sendable private static func maskingUser(_ url: String) -> String {
         let scheme = url.prefixMatch(of: /[a-zA-Z0-9]+:\/\//)?.0 ?? ""
         let masked = url.lastIndex(of: "@").map { "\(scheme)***\(url[$0...])" } ?? url

@@ -8,7 +8,7 @@ package struct RingSettings: Sendable, Equatable {
     package var zone = ""
     /// The address at which other processes reach the ingester; always set in a loaded configuration.
     ///
-    /// Port 0 is the port that the system chose for ``RPCSettings/listen``.
+    /// Port 0 stands for the port that the system chose for ``RPCSettings/listen``.
     package var advertise: NetworkAddress?
 
     static let keys = [

@@ -1,6 +1,6 @@
 package import ConfigurationText
 
-/// The store, which has the blocks, their catalog and the ring.
+/// The settings of the store, which holds the blocks, their catalog and the ring.
 package struct StoreSettings: Sendable, Equatable {
     /// The URL of the store; by default, `engram` uses a file in `data.directory`.
     package var url = StoreURL.sqlite(path: "./data/engram.db")

@@ -3,9 +3,9 @@ internal import MetricsModel
 
 /// Moves the bytes of old blocks into a bucket and back.
 ///
-/// Any number of movers may share a store, and each may die at any step: bytes leave the database in the transaction
-/// that records their verified object in the catalog, and a sweep removes uploads that are never recorded. A mover
-/// holds one block in memory.
+/// Any number of movers may share a store, and each may die at any step. This is safe because a block's bytes are
+/// removed from the database in the same transaction that records its verified object in the catalog. A sweep removes
+/// uploads that are never recorded. A mover holds one block in memory.
 package struct BlockMover: Sendable {
     /// An event during a pass.
     package enum Event: Sendable {
@@ -27,7 +27,7 @@ package struct BlockMover: Sendable {
 
     package init(_ uploader: BlockUploader) { self.uploader = uploader }
 
-    /// Moves all blocks that are due to the bucket; does nothing once an operator has moved blocks back to the
+    /// Moves to the bucket all blocks whose move is due; does nothing once an operator has moved blocks back to the
     /// database.
     ///
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere` or ``NotOwner`` if the failure is not specific to

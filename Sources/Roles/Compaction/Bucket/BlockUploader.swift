@@ -74,14 +74,14 @@ package final class BlockUploader: Sendable {
         state.withLock { $0.isProbed = true }
     }
 
-    /// Uploads a new block if its day belongs in the bucket.
+    /// Uploads a new block if it is old enough to belong in the bucket.
     ///
     /// - Returns: The block with the key of its object, or the unchanged block if it is to be stored in the database.
     /// - Throws: `StoreError`. Unless `source` is `.database`, it also throws the errors of the bucket and
     ///   ``NotOwner``.
     package func place(_ block: NewBlock, from source: Source) async throws -> NewBlock {
-        // A restored catalog may have a block with the same bytes, whose object was retired or removed after the backup.
-        // The new block must not depend on that object, so its bytes go into the database.
+        // A restored catalog may contain a block with the same bytes, and that block's object may have been retired or
+        // removed after the backup. The new block must not depend on that object, so its bytes go into the database.
         if isRecovery, let same = try await bucket.catalog.currentRecords(of: [block.record]).first
         {
             _ = try await bucket.catalog.moveBack(same, body: block.body)

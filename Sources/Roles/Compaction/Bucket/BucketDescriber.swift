@@ -3,8 +3,8 @@ internal import MetricsModel
 
 /// Writes into the bucket what a recovery needs besides the bytes of blocks.
 ///
-/// That is the deletion requests, the retention policies that have removed series, a description of each object, and a
-/// mark for each object that was replaced.
+/// This consists of the deletion requests, the retention policies that have removed series, a description of each
+/// object, and a mark for each object that was replaced.
 package struct BucketDescriber: Sendable {
     private let bucket: ManagedBucket
 

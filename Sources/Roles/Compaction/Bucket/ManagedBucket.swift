@@ -1,7 +1,7 @@
 package import ClusterInterface
 internal import MetricsModel
 
-/// A bucket with its catalog, and the settings and dependencies that all work on them shares.
+/// A bucket and its catalog, together with the settings and dependencies that all bucket operations share.
 package struct ManagedBucket: Sendable {
     package let settings: MovingSettings
     package let catalog: any ObjectCatalog

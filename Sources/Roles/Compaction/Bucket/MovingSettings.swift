@@ -31,8 +31,8 @@ package struct MovingSettings: Sendable, Equatable {
 
     /// Whether a sweep is due.
     ///
-    /// An unfinished sweep is repeated sooner. In a new term of the database a sweep is due at once, because commits
-    /// may have been lost.
+    /// An unfinished sweep is repeated sooner. A sweep is due at once when the database starts a new term (after a
+    /// restart or a failover), because commits may have been lost.
     package func isSweepDue(_ state: BucketState) -> Bool {
         guard let began = state.sweepBeganAge, state.isSweptInTerm else { return true }
         let hasFinished = state.sweepFinishedAge.map { $0 <= began } ?? false

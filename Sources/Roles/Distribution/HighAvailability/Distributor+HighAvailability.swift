@@ -81,7 +81,7 @@ extension Distributor {
         }
     }
 
-    /// Replays the failover buffer of replicas that other distributors have elected.
+    /// Replays the buffered requests of the HA replicas that other distributors have elected.
     public func replayElected() async {
         guard let tracker else { return }
         for cluster in tracker.beginReplays() {
@@ -90,7 +90,7 @@ extension Distributor {
         }
     }
 
-    /// Deletes the elections of HA clusters that have been silent for long.
+    /// Deletes the elections of HA clusters that have sent nothing for a long time.
     public func forgetSilentClusters() async throws {
         guard let tracker else { return }
         // Rows are deleted a while after every distributor has forgotten their clusters.

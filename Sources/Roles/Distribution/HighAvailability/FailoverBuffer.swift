@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import RemoteWrite
 
-/// The failover buffer: requests of HA replicas that are not elected, so that a failover leaves no gap.
+/// Buffers the requests of HA replicas that are not elected, so that a failover leaves no gap in the samples.
 ///
 /// Its size is limited. If there is no room for a new request, the oldest request of the HA cluster with the most bytes
 /// is dropped.
@@ -83,8 +83,8 @@ struct FailoverBuffer: Sendable {
         receivedBefore time: Int64,
         upTo newestSample: Int64
     ) {
-        // Check first whether any request has to be removed, which is cheaper than filtering. Usually none has to, or
-        // the oldest ones do and the search ends early.
+        // Check first whether any request has to be removed, which is cheaper than filtering. Usually there is nothing
+        // to remove. Otherwise the oldest requests tend to match, so the search ends early.
         guard let queue = queues[cluster],
             queue.requests.contains(where: {
                 $0.receivedAt < time || $0.newestSample <= newestSample
@@ -115,8 +115,8 @@ struct FailoverBuffer: Sendable {
 
 /// The series of a request in the failover buffer.
 ///
-/// The elected replica usually delivers the same samples a moment later. So large requests stay as they were decoded while
-/// there is room, since compacting them takes as long as decoding.
+/// Large requests stay in decoded form while there is room. Compacting a request takes as long as decoding it, and is
+/// usually wasted because the elected replica delivers the same samples a moment later.
 enum BufferedSeries: Sendable {
     case decoded(DecodedRequest, size: Int)
     case compact(CompactSeries)

@@ -2,8 +2,8 @@ internal import MetricsModel
 internal import RemoteWrite
 
 extension WriteScratch {
-    /// The HA cluster and replica that a request comes from, by the labels of its first series; nil if one of the
-    /// labels is absent.
+    /// Reads the HA cluster and replica of a request from the labels of its first series; nil if either label is
+    /// absent.
     ///
     /// - Throws: ``PushError/invalidHALabel(name:problem:)`` if the value of either label cannot be saved in the store.
     func claim(

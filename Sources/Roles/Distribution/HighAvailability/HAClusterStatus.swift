@@ -12,7 +12,7 @@ public struct HAClusterStatus: Sendable, Equatable {
     /// Name of the elected replica.
     public var replica: String
     public var electedAt: Int64
-    /// When any distributor last received a request of the elected replica, as far as this one knows.
+    /// When any distributor last received a request of the elected replica, as far as this distributor knows.
     public var receivedAt: Int64
     /// The time of the elected replica's newest sample; nil if it has sent none.
     public var newestSample: Int64?

@@ -1,24 +1,25 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// The election of an HA cluster as one distributor knows it; decides which replica's samples are stored, without I/O.
+/// One distributor's view of the election of an HA cluster, which decides without I/O which replica's samples are
+/// stored.
 ///
 /// One replica is elected at a time. Another one replaces it only if both conditions hold:
 ///
 /// - *Silence*: nothing was received from the elected replica for longer than the failover timeout.
-/// - *Sample time*: the other replica's newest sample is newer than the elected one's newest by more than the sample
+/// - *Sample time*: the other replica's newest sample is ahead of the elected replica's by more than the sample
 ///   failover timeout.
 ///
 /// With the first condition alone, a replica that lags behind could be elected, and its samples would be older than
 /// those already stored. Also, if two servers scrape a counter at nearly the same time, the value that is stored second
-/// may be smaller, which `rate` would treat as a counter reset. An election would also follow each jump of this
-/// machine's clock, and each pause after which a client sends its backlog. Sample times are capped at the time of
-/// receipt, because a sample from the future must not keep its replica elected.
+/// may be smaller, which `rate` would treat as a counter reset. In addition, every jump of this machine's clock would
+/// trigger an election, and so would every pause after which a client sends its backlog. Sample times are capped at the
+/// time of receipt, because a sample from the future must not keep its replica elected.
 ///
-/// The store decides the election: if several distributors write a change, one of those that have seen the newest
-/// version wins. This type says what to write, and adopts what was written. The time of the elected replica's last
-/// request is written whenever the store's record is older than the update timeout. That way, other distributors learn
-/// that the replica is alive before the failover timeout ends.
+/// The store decides the election. If several distributors write a change, only a change that is based on the newest
+/// version can win, and only one of them does. This type says what to write, and adopts what was written. The time of
+/// the elected replica's last request is written whenever the store's record is older than the update timeout. That
+/// way, other distributors learn that the replica is alive before the failover timeout ends.
 ///
 /// Times are milliseconds by the caller's clock, which may jump; ages in rows are by the store's clock.
 struct HAElection: Sendable, Equatable {
@@ -85,8 +86,8 @@ struct HAElection: Sendable, Equatable {
 
     /// Records that samples of a replica are stored.
     ///
-    /// Call it only after the samples are stored. If storing fails and this replica goes away, the other replica must
-    /// still be allowed to deliver them.
+    /// Call it only after the samples are stored. Otherwise, if storing failed and this replica went away, the other
+    /// replica would not be allowed to deliver them.
     mutating func noteStored(from replica: String, newestSample: Int64) {
         guard let current = elected, ByteString(current.replica) == ByteString(replica) else {
             return
@@ -134,15 +135,15 @@ struct HAElection: Sendable, Equatable {
         )
     }
 
-    /// The change that records in the store when the elected replica last sent; nil if the store's record is new
+    /// The change that updates the stored time of the elected replica's last request; nil if the stored time is recent
     /// enough.
     func refresh(
         at now: Int64,
         jitter: Int64,
         by settings: HATrackerSettings
     ) -> HAElectionChange? {
-        // Ignore small differences between the two receive times. The time travels to and from the store as an age,
-        // which makes it slightly inexact.
+        // Ignore small differences between the two receive times. The stored time is slightly inexact, because it is
+        // sent to and from the store as an age rather than as a timestamp.
         guard let elected,
             elected.newestSample > elected.storedNewestSample
                 || Self.isMore(

@@ -2,7 +2,7 @@ public import ClusterInterface
 internal import MetricsModel
 internal import Synchronization
 
-/// The HA clusters that a distributor knows: which replica is elected, and the failover buffer.
+/// Tracks the elected replica of each HA cluster that a distributor knows, and holds the failover buffer.
 ///
 /// No method waits for the store; ``Distributor`` calls the store and replays the buffer. Only one task at a time does
 /// so for an HA cluster, and others wait for it.
@@ -31,7 +31,7 @@ public final class HATracker: Sendable {
     private struct Cluster {
         var election: HAElection
         var jitter: Int64
-        /// Whether a task writes an election or replays the buffer.
+        /// Whether a task is currently writing an election or replaying the buffer.
         var isBusy = false
         /// Whether the failover buffer has requests of the elected replica, which have to be stored before new
         /// requests.
@@ -99,8 +99,8 @@ public final class HATracker: Sendable {
 
     /// The number of bytes that the failover buffer has left for decoded requests.
     ///
-    /// It is nil if no failover can need a request whose newest sample is at `newestSample`, or if the buffer is turned
-    /// off.
+    /// It is nil if the buffer is turned off. It is also nil if `newestSample` is not newer than the elected replica's
+    /// newest sample, because then no failover needs the request.
     func roomForDecoded(upTo newestSample: Int64, of cluster: HAClusterID) -> Int? {
         guard settings.maximumKeptBytes > 0 else { return nil }
         return state.withLock { state in
@@ -222,8 +222,8 @@ public final class HATracker: Sendable {
 
     /// Adopts elections that were read from the store.
     ///
-    /// - Parameter areAll: Whether these are all that the store has. HA clusters that have been silent for long are
-    ///   then forgotten.
+    /// - Parameter areAll: Whether `rows` are all the elections in the store. If so, HA clusters that have been silent
+    ///   for a long time are forgotten.
     func adopt(_ rows: [HAElectionRow], areAll: Bool, at now: Int64) {
         state.withLock { state in
             var read: Set<HAClusterID> = []

@@ -7,7 +7,7 @@ public struct HATrackerSettings: Sendable, Equatable {
     ///
     /// If it is 0, an election requires only that the elected replica is silent.
     public var sampleFailoverTimeoutMilliseconds: Int64 = 30_000
-    /// How old the store's record of the last request of an elected replica may become.
+    /// The maximum age of the store's record of the elected replica's last request.
     public var updateTimeoutMilliseconds: Int64 = 15_000
     /// The maximum jitter that is added to the update timeout; the amount differs for each HA cluster.
     public var updateJitterMilliseconds: Int64 = 5_000

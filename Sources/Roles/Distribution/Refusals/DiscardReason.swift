@@ -30,7 +30,7 @@ public enum DiscardReason: String, Sendable, CaseIterable {
     case tooOld = "sample-too-old"
     case newValueForTimestamp = "new-value-for-timestamp"
     case invalidSeriesKey = "invalid-series-key"
-    /// The tenant has sent more than its rate; counts everything in the request.
+    /// The tenant has exceeded its rate limit; everything in the request is counted under this reason.
     case rateLimited = "rate_limited"
     // Reasons to refuse new series
     case perTenantSeriesLimit = "per_user_series_limit"

@@ -152,7 +152,9 @@ extension DiscardLog.Tenant {
 }
 
 extension DiscardLog.State {
-    /// Evicts the least recently refused tenants until the size is within `limit`; the most recent one always stays.
+    /// Evicts the tenants with the oldest refusals until the size is within `limit`.
+    ///
+    /// The tenant with the most recent refusal is never evicted.
     fileprivate mutating func makeRoom(below limit: Int) {
         let oldest = tenants.sorted { ($0.value.lastTime, $0.key) < ($1.value.lastTime, $1.key) }
         for (name, tenant) in oldest.dropLast() where size > limit {

@@ -1,6 +1,6 @@
 internal import ClusterInterface
 
-/// A limit of a tenant that has caused a refusal, as it is in the configuration.
+/// The name and the configured value of a tenant limit that has caused a refusal.
 public struct MetLimit: Sendable, Equatable {
     /// The name of the limit, such as `limits.maxLabelsSize`.
     public var name: String

@@ -1,6 +1,7 @@
 internal import MetricsModel
 
-/// Counts the refusals of a request, and describes the first one for the client and a few more for ``DiscardLog``.
+/// Counts the refusals of a request, describes the first refusal for the client, and keeps a few examples for
+/// ``DiscardLog``.
 struct RefusalTally: Sendable {
     /// A refused series.
     struct Example: Sendable {

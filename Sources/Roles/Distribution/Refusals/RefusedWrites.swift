@@ -7,13 +7,13 @@ public struct RefusedWrites: Sendable, Equatable {
     /// The reason, as in the labels `reason` and `outcome` of metrics.
     public internal(set) var reason: String
     public internal(set) var requests = 0
-    /// Samples and native histograms, as far as the requests could be decoded.
+    /// The number of samples and native histograms in those requests that could be decoded.
     public internal(set) var samples = 0
     /// The error message that the first client received.
     public internal(set) var error = ""
 }
 
-/// Collects refused writes for the log: one report for each tenant and reason in a minute.
+/// Collects refused writes for the log: at most one report per minute for each tenant and reason.
 final class RefusalReports: Sendable {
     private struct Key: Hashable {
         var tenant: String
@@ -54,7 +54,7 @@ final class RefusalReports: Sendable {
 
     /// Takes the reports that are due, by tenant and reason.
     ///
-    /// - Parameter now: Milliseconds of any clock that does not go back.
+    /// - Parameter now: The time of any monotonic clock, in milliseconds.
     func take(at now: Int64) -> [RefusedWrites] {
         let due = entries.withLock { entries in
             let due = entries.filter { now >= $0.value.quietUntil }

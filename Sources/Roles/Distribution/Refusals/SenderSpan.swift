@@ -27,7 +27,7 @@ struct SenderSpan: Sendable {
         (first, last) = (Int64(bitPattern: numbers[2]), Int64(bitPattern: numbers[3]))
     }
 
-    /// The span as a line of text, as `IngesterClient.exchangeSenders(_:of:)` takes it.
+    /// The span as a line of text, in the format that `IngesterClient.exchangeSenders(_:of:)` expects.
     var line: String {
         ([series, sender, UInt64(bitPattern: first), UInt64(bitPattern: last)] + attributes)
             .map { String($0, radix: 16) }.joined(separator: " ")
@@ -40,7 +40,7 @@ struct SenderSpan: Sendable {
 }
 
 extension SenderSample {
-    /// The name of an attribute that another sender lacks, or has with another value.
+    /// The name of an attribute that the other sender lacks, or for which it has a different value.
     func attribute(notIn other: SenderSpan, _ seed: TenantSeed) -> String? {
         var names: [String] = []
         forEachAttribute(seed) { name, hash in

@@ -83,7 +83,7 @@ final class SharedSeriesWatch: Sendable {
     private static let shownTime: Int64 = 900_000
     /// The milliseconds between two comparisons of a series.
     private static let comparisonInterval: Int64 = 20_000
-    /// The limits of the comparison queue; a series that finds it full tries again with its next sample.
+    /// The limits of the comparison queue; if it is full, a series is queued when its next sample arrives instead.
     private static let maximumQueued = (tenants: 1000, series: 50)
 
     private let histories: ShardedCache<Fingerprint, Entry>

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Short texts for messages, which have no room for whole label sets.
 enum ShortText {
-    /// The start of a text, cut between characters to a number of bytes and followed by `…`.
+    /// Truncates a text to at most `limit` bytes at a character boundary, and appends `…` if anything was cut off.
     static func prefix(of text: String, bytes limit: Int) -> String {
         guard text.utf8.count > limit else { return text }
         var short = ""

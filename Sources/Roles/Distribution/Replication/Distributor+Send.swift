@@ -71,9 +71,10 @@ extension Distributor {
             await deliver(0, of: plan, write, to: destinations, progress: progress)
         } else {
             for target in plan.targets.indices {
-                // The tasks are unstructured: the write to a slow replica may outlast the request, up to the limit of
-                // background writes, and all writes must continue if the client closes its connection. Each task begins
-                // on this thread, because encoding a batch takes less time than waking another thread.
+                // The tasks are unstructured for two reasons. The write to a slow replica may outlast the request
+                // (within the limit on background writes), and all writes must continue if the client closes its
+                // connection. Each task begins on this thread, because encoding a batch takes less time than waking
+                // another thread.
                 Task.immediate(executorPreference: shortWorkExecutors(write.tenant)) {
                     await self.deliver(
                         target,
@@ -240,7 +241,7 @@ extension Distributor {
     }
 }
 
-/// An invalid answer of an ingester, which then counts as not having stored anything.
+/// The error for an invalid response from an ingester; that ingester is treated as having stored nothing.
 enum AnswerError: Error, Equatable, CustomStringConvertible {
     /// The response names a row or sample that was not in the batch.
     case outOfRange

@@ -15,7 +15,7 @@ extension Distributor {
             groups: plan.groups,
             replies: replies
         )
-        // These tasks continue if the client closes its connection, as those of the write do.
+        // Like the tasks that write to the replicas, these tasks continue if the client closes its connection.
         var tasks: [Task<Bool, Never>] = []
         for case (let target, .stored(_, let receipt?)) in replies.enumerated()
         where !withdrawal.samples[target].isEmpty {

@@ -5,8 +5,8 @@ public import HashRing
 /// Rows with the same replicas form a group. The request succeeds once each group has acknowledgements from as many
 /// failure domains as its quorum needs. It fails as soon as one group cannot reach that number any more.
 ///
-/// Replicas may refuse a sample permanently. It counts as written once a quorum has stored it, and as refused once no
-/// quorum can store it any more. The request waits until one of the two outcomes is certain.
+/// Replicas may refuse a sample permanently. A sample counts as written once a quorum has stored it, and as refused
+/// once no quorum can store it any more. The request waits until one of the two outcomes is certain.
 ///
 /// Invariant: an outcome, once decided, never changes.
 public struct QuorumWrite: Sendable {
@@ -14,8 +14,9 @@ public struct QuorumWrite: Sendable {
     public struct Group: Sendable, Equatable {
         /// The replicas of the group, as positions in the request's list of targets.
         public var targets: ReplicaSet
-        /// The number of failure domains that have to acknowledge; at least 1, and at most the number that the targets
-        /// are in.
+        /// The number of failure domains that have to acknowledge.
+        ///
+        /// It is at least 1, and at most the number of failure domains that the targets span.
         public var required: Int
 
         public init(targets: ReplicaSet, required: Int) {

@@ -26,13 +26,15 @@ public final class TenantTargets: RingView {
     private let size: @Sendable (TenantID) -> Int
     private let state: Mutex<State>
 
-    /// Default limit on the tokens of all shards: 80 MB, or 2000 shards of four members.
+    /// The default limit on the total number of tokens in all shards, which corresponds to 80 MB, or to 2000 shards of
+    /// four members.
     public static let defaultMaximumTokens = 1 << 22
     /// A shard's fixed memory overhead, counted in tokens.
     private static let leastTokens = 32
 
     /// - Parameters:
-    ///   - maximumTokens: If the shards have more tokens than this, all are dropped and made again when needed.
+    ///   - maximumTokens: If the shards have more tokens than this, all shards are dropped, and each is rebuilt when it
+    ///     is needed.
     ///   - size: The size of a tenant's shard now; 0 is all members.
     public init(
         _ all: WriteTargets,

@@ -17,8 +17,9 @@ struct Withdrawal {
     /// Whether a replica may hold a conflicting value that it cannot be asked to withdraw.
     private(set) var isIncomplete = false
 
-    /// Whether a refused sample has to be withdrawn, because its reason shows that it could displace an acknowledged
-    /// sample.
+    /// Whether a refused sample has to be withdrawn.
+    ///
+    /// That is the case if the reason for the refusal shows that the sample could displace an acknowledged sample.
     static func concerns(_ sample: QuorumWrite.RefusedSample) -> Bool {
         switch sample.reason {
         case .newValueForTimestamp, .outOfOrder, .tooOld: true

@@ -134,7 +134,7 @@ struct WritePlan {
         self.groupOfRow = groupOfRow
     }
 
-    /// The number of the group with these replicas; new replicas become targets.
+    /// Returns the number of the group with these replicas, and adds any replica that is not yet in ``targets``.
     private mutating func group(
         of replicas: ReplicaSet,
         _ numbers: inout ReplicaSetNumbers,

@@ -13,8 +13,9 @@ final class WriteProgress: Sendable {
         /// Whether the outcome is certain and the request may be answered.
         var isReleased = false
         var waiter: CheckedContinuation<Void, Never>?
-        /// The error of the first replica that failed, unless a later replica reported that it lacks memory for the
-        /// tenant.
+        /// The error of the first replica that failed.
+        ///
+        /// If a later replica reports that it lacks memory for the tenant, that error replaces the first one.
         var cause = ""
         var isTooLarge = false
     }
@@ -68,8 +69,8 @@ final class WriteProgress: Sendable {
 
     /// Returns once the outcome is certain.
     ///
-    /// It also waits for the replicas that have not answered yet if they may have to withdraw refused samples, or if
-    /// the limit on background writes is reached.
+    /// In two cases it also waits for the replicas that have not answered yet: if they may have to withdraw refused
+    /// samples, and if the limit on background writes is reached.
     func waitForOutcome() async {
         await withCheckedContinuation { continuation in
             let isReleased = state.withLock { state in

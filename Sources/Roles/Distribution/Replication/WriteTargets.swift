@@ -2,7 +2,7 @@ public import ClusterInterface
 public import HashRing
 public import MetricsModel
 
-/// The ring as the distributor sees it; asked once for each request.
+/// The ring as the distributor sees it; it is read once for each request.
 public protocol RingView: Sendable {
     /// The newest ring; returns at once.
     func current() -> WriteTargets

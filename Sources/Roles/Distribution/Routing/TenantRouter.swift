@@ -10,8 +10,8 @@ package final class TenantRouter: Sendable {
     package struct Divided: Sendable {
         fileprivate let request: ReceivedRequest
         fileprivate let sender: TenantID
-        /// The parts with their destination tenants; one part, with the tenant nil, holds the series of all tenants
-        /// beyond the limit.
+        /// The parts with their destination tenants; the series of all tenants beyond the limit on routed tenants are
+        /// in one part whose tenant is nil.
         fileprivate let parts: [(tenant: TenantID?, part: RequestPart)]
         fileprivate let firstBeyondLimit: String
         fileprivate let now: Int64
@@ -80,8 +80,9 @@ package final class TenantRouter: Sendable {
     /// - Throws: Only errors after which the sender has to repeat the request.
     package func send(_ divided: Divided) async throws(PushError) -> PushOutcome {
         typealias Answer = (index: Int, result: Result<PushOutcome, PushError>)
-        // Relabelling may enlarge each part as much as a whole request. So the parts are prepared one after the other,
-        // and the next one waits while those in flight are larger than a request may be.
+        // Relabelling may add as many bytes to a single part as it may add to a whole request. So the parts are
+        // prepared one after the other, and the next part waits while the parts in flight exceed the maximum size of a
+        // request.
         let claim = divided.request.reservation
         let maximumSize = claim.size + distributor.settings.requestLimits.maximumBodySize
         let answers = await withTaskGroup(of: Answer.self) { group in

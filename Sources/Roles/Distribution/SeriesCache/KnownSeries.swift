@@ -15,8 +15,8 @@ final class KnownSeries: Sendable {
     static let slotCount = 63
     /// The bit that is set in the slot mask of every cached series.
     ///
-    /// A mask of 0 means that the series is not in the cache. Without this bit, a cached series whose labels no
-    /// ingester has would have that mask too.
+    /// A mask of 0 means that the series is not in the cache. Without this bit, the mask would also be 0 for a cached
+    /// series whose labels have not been sent to any ingester.
     static let presentMask: UInt64 = 1 << 63
 
     private let memory: StripedSeriesCache<UInt64>

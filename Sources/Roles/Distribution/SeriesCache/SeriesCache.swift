@@ -10,8 +10,8 @@ protocol RememberedValue: Equatable, Sendable {
 
 /// A bounded cache of series, in two generations.
 ///
-/// When the young generation is full, it replaces the old one, whose entries are dropped. A lookup copies an entry from
-/// the old generation to the young one, so entries that are in use survive.
+/// When the young generation is full, the old generation is dropped and the young one takes its place. A lookup copies
+/// an entry from the old generation to the young one, so entries that are in use survive.
 struct SeriesCache<Value: RememberedValue> {
     private var young = SeriesTable<Value>()
     private var old = SeriesTable<Value>()

@@ -86,7 +86,8 @@ extension Distributor {
     func requestLimits(of tenant: TenantID, _ limits: WriteLimits) -> WriteRequestLimits {
         var bounds = settings.requestLimits
         if !limits.keepsExemplars { bounds.maximumExemplars = 0 }
-        // HA deduplication and relabelling read or change labels before the series are looked up.
+        // The decoder may hash labels without parsing them only if HA deduplication and relabelling are off. Both read
+        // or change labels before the series are looked up.
         if limits.highAvailability == nil, limits.relabeling == nil {
             bounds.lookupSeed = TenantSeed(tenant)
         }

@@ -5,7 +5,7 @@ internal import Synchronization
 /// Enforces the ingestion rate limits with a token bucket for each tenant; called once for each request.
 ///
 /// Tenants are spread over stripes, each with a lock. The number of buckets is limited. When the limit is reached, the
-/// buckets that are full of tokens are removed first.
+/// buckets that have refilled completely are removed first.
 final class IngestionRates: Sendable {
     private static let stripeCount = 8
     /// Maximum number of buckets in one stripe.

@@ -1,5 +1,6 @@
 internal import MetricsModel
-// This import keeps the module's recorded API unchanged, which lists a conformance of `Optional` declared in PromQL.
+// The module's recorded API lists a conformance of `Optional` that PromQL declares. Without this import, that API would
+// change.
 internal import PromQL
 
 /// Caches the result of relabelling, so that the rules are applied to a series once instead of in every request.

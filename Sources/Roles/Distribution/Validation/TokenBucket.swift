@@ -30,8 +30,8 @@ struct TokenBucket {
     /// Takes tokens for a request.
     ///
     /// - Parameters:
-    ///   - rate: The refill rate from now on, in tokens per second; the time until now is refilled at the previous
-    ///     rate.
+    ///   - rate: The refill rate from now on, in tokens per second; tokens for the time since the last refill are added
+    ///     at the previous rate.
     ///   - now: The current time in milliseconds since the Unix epoch; if the clock was set back, no tokens are added.
     /// - Returns: nil if the request is accepted. Otherwise no tokens are taken, and the result is the number of
     ///   seconds until the request would be accepted.
@@ -49,7 +49,9 @@ struct TokenBucket {
         return (needed - tokens) / rate
     }
 
-    /// Whether the bucket is full of tokens, so that it may be removed: a new bucket starts full too.
+    /// Whether the bucket has refilled completely.
+    ///
+    /// A full bucket can be removed safely, because a new bucket also starts full.
     func isFull(now: Int64) -> Bool {
         var bucket = self
         bucket.refill(now)

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import RemoteWrite
 
-/// Exemplars and metadata; if they are refused, the samples are stored all the same.
+/// Checks exemplars and metadata; refusing them does not prevent the samples from being stored.
 extension WritePreparation {
     /// Counts the refused exemplars: all of them if the tenant stores no exemplars, otherwise those beyond the limit
     /// per request.
@@ -61,8 +61,9 @@ extension WritePreparation {
         }
     }
 
-    /// The refusal for the first of a metadata entry's name, help and unit that is too long; nil if all are within the
-    /// limit.
+    /// Checks the lengths of a metadata entry's name, help and unit, in that order.
+    ///
+    /// - Returns: The refusal for the first field that is too long; nil if all are within the limit.
     private func lengthFault(of entry: MetricMetadata) -> (reason: DiscardReason, text: String)? {
         let limit = limits.maxMetadataLength
         let parts: [(String, DiscardReason, String)] = [

@@ -12,7 +12,8 @@ public struct WriteValidation: Sendable {
 
     /// Checks a canonical series key; allocates nothing if the key is valid.
     ///
-    /// Faults of the whole series come first (no metric name, too many labels), then the first label that has a fault.
+    /// Faults of the whole series (no metric name, too many labels) are reported first. If there are none, the first
+    /// invalid label is reported.
     public func check(_ key: UnsafeRawBufferPointer) throws(SeriesFault) {
         var labelFault: SeriesFault?
         var hasMetricName = false

@@ -23,7 +23,7 @@ enum CheckpointRecord {
         case tenant, labels, series, interrupted, end
     }
 
-    /// The version of all records; a checkpoint with another one is not used.
+    /// The version of all records; a checkpoint with a different version is not used.
     private static let version: UInt64 = 1
 
     static func begin(_ start: LogPosition, newestCut: UInt64) -> [UInt8] {

@@ -22,8 +22,8 @@ struct CheckpointRestore {
     private var end = LogPosition(segment: 0, offset: 0)
     private(set) var newestCut: UInt64 = 0
     private var tenant: TenantHead?
-    /// Whether the current tenant's records are skipped, because its log was trimmed after the checkpoint had copied
-    /// it.
+    /// Whether the current tenant's records are skipped, because the tenant's log was trimmed after the tenant was
+    /// copied into the checkpoint.
     ///
     /// Such a tenant is rebuilt from the log alone.
     private var isSkipping = false
@@ -123,7 +123,8 @@ struct RestoredSeries {
     let start: LogPosition
     /// The slices in which the series were copied, in the order of series numbers.
     ///
-    /// `end` is one past the slice's last series number, and `position` is the end of the log when it was copied.
+    /// `end` is one past the slice's last series number, and `position` is the end of the log at the time when the
+    /// slice was copied.
     private var parts: [(end: UInt32, position: LogPosition)] = []
 
     init(start: LogPosition = LogPosition(segment: 0, offset: 0)) { self.start = start }

@@ -7,10 +7,11 @@ internal import Synchronization
 internal import WriteAheadLog
 
 extension Ingester {
-    /// Writes a checkpoint of the log if it has grown enough since the last one; call it several times a second.
+    /// Writes a checkpoint if the log has grown enough since the last checkpoint; call this several times a second.
     ///
-    /// A checkpoint has what all heads contain, so that a restart does not have to repeat every write since the last
-    /// flush. The heads are copied in slices while writes continue. Each slice says how much of the log it includes.
+    /// A checkpoint holds the contents of all heads, so that a restart does not have to repeat every write since the
+    /// last flush. The heads are copied in slices while writes continue. Each slice says how much of the log it
+    /// includes.
     ///
     /// - Returns: Whether there is a new checkpoint.
     /// - Throws: If it cannot be written. The previous checkpoint then stays in place.
@@ -18,7 +19,8 @@ extension Ingester {
         guard life.takesReads, log.failureReason == nil,
             journal.checkpoints.withLock({ $0.isDue(least: settings.minimumLogPerCheckpoint) })
         else { return false }
-        // Read the position before listing the heads, so that all records of a head created later come after it.
+        // Read the log position before listing the heads. If a head is created too late to be listed, all its records
+        // then come after that position.
         let start = log.end
         guard let writer = try log.beginCheckpoint(from: start) else { return false }
         journal.checkpoints.withLock { $0.begin() }
@@ -41,8 +43,8 @@ extension Ingester {
             CheckpointRecord.begin(start, newestCut: journal.newestCut.withLock { $0 })
         )
         for tenant in heads.all { try await copy(tenant, to: writer) }
-        // A checkpoint must not be ahead of the log. After a crash, the retry of a sample that only the checkpoint has
-        // would be acknowledged as a duplicate, and never be logged.
+        // A checkpoint must not be ahead of the log. Otherwise, after a crash, a sample could be in the checkpoint but
+        // not in the log. A retry of that sample would be acknowledged as a duplicate, and would never be logged.
         try await journal.waitForAll()
         try writer.append(CheckpointRecord.endBytes)
         return try writer.finish()

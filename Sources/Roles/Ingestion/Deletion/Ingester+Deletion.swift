@@ -37,7 +37,7 @@ extension Ingester {
             }
             if let rules { await removeDeleted(from: head, rules) }
         }
-        // Trim the log, or a replay could store the samples of this and earlier flushes again.
+        // Trim the log, because otherwise a replay could store the samples of this and earlier flushes again.
         try await flusher.trimmer.trim(tenant)
     }
 

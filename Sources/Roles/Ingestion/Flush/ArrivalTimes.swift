@@ -1,4 +1,4 @@
-/// Tracks the time before which every sample that a head received has been cut, that is, set aside for a flush.
+/// Tracks the arrival time up to which all of a head's samples have been cut, that is, set aside for a flush.
 ///
 /// A cut selects samples by timestamp, and timestamps may be ahead of the clock. So this arrival time cannot be derived
 /// from the end of a cut. All times are milliseconds since the Unix epoch.
@@ -17,7 +17,7 @@ struct ArrivalTimes {
         looks.append((end, now))
     }
 
-    /// Notes that all samples before a time now belong to a cut.
+    /// Records that all samples with timestamps before `end` have been cut.
     mutating func cut(before end: Int64) {
         guard let index = looks.lastIndex(where: { $0.windowEnd <= end }) else { return }
         cutThrough = max(cutThrough, looks[index].at)

@@ -4,10 +4,10 @@ internal import HeadStorage
 internal import MetricsModel
 
 extension CutPublisher {
-    /// The series in one window of a cut whose samples are already in stored blocks.
+    /// Finds the series whose samples in one window of a cut are already in stored blocks.
     ///
-    /// They are found by comparing digests; a block has a digest of each of its series. If other ingesters have stored
-    /// so many blocks that reading the digests would cost more than storing the series again, the result is empty.
+    /// They are found by comparing digests; a block has a digest of each of its series. The result is empty if other
+    /// ingesters have stored so many blocks that reading their digests would cost more than storing the series again.
     ///
     /// - Throws: `StoreError`. Blocks whose digests cannot be read are ignored.
     func storedSeries(

@@ -33,7 +33,7 @@ final class CutPublisher: Sendable {
     /// Specifies which series of a cut are stored.
     enum Part {
         case all
-        /// The series that this ingester has to store before other replicas.
+        /// The series for which this ingester is the first of the replicas to flush.
         case share(FlushShare.TenantShare)
         /// The series whose samples the store does not have yet.
         case missing

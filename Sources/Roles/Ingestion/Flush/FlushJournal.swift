@@ -3,10 +3,10 @@ internal import MetricsModel
 
 /// Tracks the blocks that an ingester has flushed, and which of them the database is known to have.
 ///
-/// At first a block is *kept*: the archive has a copy of its bytes. The next `StoreMark`, a point in the database's
-/// history, becomes the block's *receipt*: a database that has reached that mark contains the block. When the database
-/// has advanced far enough beyond the mark, the bytes are dropped and only a *trace* remains, which records the block's
-/// tenant and time range.
+/// At first a block is *kept*: the archive has a copy of its bytes. The next `StoreMark` (a point in the database's
+/// history) becomes the block's *receipt*. Any database that has reached that mark contains the block. When the
+/// database has advanced far enough beyond the mark, the bytes are dropped and only a *trace* remains, which records
+/// the block's tenant and time range.
 ///
 /// Invariant: blocks and receipts are sorted by number, so the blocks without a receipt are the last ones.
 struct FlushJournal {
@@ -16,7 +16,8 @@ struct FlushJournal {
         var record: BlockRecord
         /// Whether its bytes are in the archive.
         var isKept: Bool
-        /// The database term in which the block is known to have been stored; nil if there is no such term.
+        /// The database term (one run of the database server) in which the block is known to have been stored; nil if
+        /// there is no such term.
         var term: String?
     }
 
@@ -26,7 +27,8 @@ struct FlushJournal {
     static let maximumTraces = 256
     /// The maximum number of tenants in a trace; beyond it, the trace applies to all tenants.
     static let maximumTenantsPerTrace = 64
-    /// The maximum number of remembered deletion requests; the next constant limits the total bytes of their selectors.
+    /// The maximum number of remembered deletion requests; ``maximumDeletionsSize`` limits the total bytes of their
+    /// selectors.
     static let maximumDeletions = 1000
     static let maximumDeletionsSize = 4 << 20
 
@@ -176,7 +178,7 @@ struct FlushJournal {
             }.reversed()
     }
 
-    /// Those of the given deletion requests that the journal does not remember yet.
+    /// Filters `deletions` down to the requests that the journal has not recorded yet.
     func unknown(among deletions: [SeriesDeletion]) -> [SeriesDeletion] {
         deletions.filter { one in !notes.deletions.contains { Self.isSame($0, one) } }
     }
@@ -201,8 +203,9 @@ struct FlushJournal {
         return entries.lastIndex { $0.number <= through }.map { $0 + 1 } ?? 0
     }
 
-    /// Replaces blocks that have a receipt with traces, if the receipt is older than `horizon` or the block has no copy
-    /// in the archive.
+    /// Replaces blocks with traces.
+    ///
+    /// A block is replaced if its receipt is older than `horizon`, or if it has a receipt but no copy in the archive.
     private mutating func expire(before horizon: Int64, now: Int64) -> [UInt64] {
         let isAnyOld = notes.receipts.contains { $0.mark.progress < horizon }
         guard isAnyOld || entries.contains(where: { !$0.isKept }) else { return [] }

@@ -37,10 +37,10 @@ public final class FlushKeeper: BlockStore {
         var saved: FlushNotes
         /// See ``StoreStatus/deletionsSeen``.
         var deletionsSeen: Int64 = 0
-        /// The database term in which this process last completed ``FlushKeeper/check()``.
+        /// The database term (one run of the database server) in which this process last completed
+        /// ``FlushKeeper/check()``.
         var checkedTerm: String?
-        /// The work that checks have done since the last successful check; the next successful check returns this
-        /// report.
+        /// The report that accumulates across failed checks, and that the next successful check returns.
         var report = Report()
     }
 
@@ -72,10 +72,12 @@ public final class FlushKeeper: BlockStore {
 
     /// The maximum number of blocks in one request to the catalog.
     private static let pageSize = 1000
-    /// The number of lost blocks to store again between two notices that tell other processes that the recovery is
-    /// still running.
+    /// How many lost blocks are stored again between two notices.
+    ///
+    /// A notice tells other processes that the recovery is still running.
     private static let blocksPerNotice = 8
-    /// The overlap in milliseconds between successive reads of deletion requests, which may be committed late.
+    /// The overlap in milliseconds between successive reads of deletion requests, needed because a request may be
+    /// committed late.
     private static let deletionOverlap: Int64 = 60_000
     /// The minimum time in milliseconds between two saves of the notes, if only the latest database mark has changed.
     private static let saveInterval: Int64 = 10_000
@@ -120,8 +122,8 @@ public final class FlushKeeper: BlockStore {
         let (term, seen) = (history.currentTerm, state.withLock { $0.deletionsSeen })
         let isNew = try await store.publish(block)
         var kept = block
-        // The copy records the newest deletion that does not apply to it. If the block is stored again, all deletions
-        // with higher numbers are applied to it.
+        // The copy records the number of the newest deletion that does not apply to the block. If the block is stored
+        // again, all deletions with higher numbers are applied to it.
         kept.deletionsSeen = block.deletionsSeen ?? seen
         let (entry, evicted) = state.withLock { $0.journal.add(block.record, in: term) }
         notKept.increment(by: evicted.count)
@@ -220,8 +222,8 @@ public final class FlushKeeper: BlockStore {
 
     /// Records that this ingester has checked the term, so that queries stop waiting for it.
     ///
-    /// If the database had lost commits and the check is complete, nothing is recorded as long as the queriers' copy of
-    /// the ring may still lack this ingester.
+    /// If the database has lost commits, a completed check is recorded only once the queriers' copy of the ring is
+    /// known to include this ingester.
     private func endWait(
         in term: String,
         isComplete: Bool,
@@ -249,8 +251,8 @@ public final class FlushKeeper: BlockStore {
 
     /// Checks which of the blocks the database lacks, and stores these again.
     ///
-    /// - Parameter seen: The upper limit for the blocks' `deletionsSeen`, so that all of this database's deletion
-    ///   requests with higher numbers apply to them.
+    /// - Parameter seen: The upper limit for the blocks' `deletionsSeen`. All deletion requests in this database with
+    ///   higher numbers are applied to the blocks.
     private func storeAgain(
         _ entries: [FlushJournal.Entry],
         in term: String,
@@ -343,7 +345,8 @@ public final class FlushKeeper: BlockStore {
         }
     }
 
-    /// Tells the next process that the notes are incomplete: the disk has neither the bytes nor a trace of some block.
+    /// Marks the saved notes as incomplete, so that the next run knows that the disk has no record of some flushed
+    /// block.
     private func markNotesIncomplete() async {
         state.withLock { $0.saved.completeSince = nil }
         await useArchive { try $0.markNotesIncomplete() }

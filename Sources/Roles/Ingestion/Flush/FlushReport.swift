@@ -9,7 +9,9 @@ public struct FlushReport: Sendable, Equatable {
     ///
     /// Their samples stay in memory and in the log.
     public var failures: [(tenant: TenantID, cause: String)] = []
-    /// The trace span of the last (largest) tenant, used as the exemplar of the flush duration metric.
+    /// The trace span of the tenant that was flushed last, which is the largest tenant.
+    ///
+    /// The span is used as the exemplar of the flush duration metric.
     var span: TraceSpan?
 
     /// Adds the result of another flush.

@@ -33,7 +33,7 @@ struct FlushSchedule {
         return Int64(hash.high % UInt64(spread))
     }
 
-    /// The largest multiple of `step` that is not above `time`; also right for times before 1970.
+    /// The largest multiple of `step` that is not above `time`; the result is also correct for times before 1970.
     static func floor(_ time: Int64, to step: Int64) -> Int64 {
         let remainder = time % step
         return time - (remainder < 0 ? remainder + step : remainder)

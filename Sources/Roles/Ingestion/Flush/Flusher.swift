@@ -7,7 +7,7 @@ internal import Synchronization
 internal import Telemetry
 internal import WriteAheadLog
 
-/// Cuts samples from the heads, has them stored as blocks, and then removes them from memory and from the log.
+/// Cuts samples from the heads, stores them as blocks, and then removes them from memory and from the log.
 struct Flusher: Sendable {
     /// Lets one flush, log trim or removal run at a time.
     let gate = FlushGate()
@@ -198,8 +198,9 @@ struct Flusher: Sendable {
 
     /// The arrival time before which all samples that the tenant has sent are stored in blocks.
     ///
-    /// Samples that a flush did not cut have timestamps from `cutBefore` on. The tenant's limits say how far a
-    /// timestamp may be ahead of the clock, so these samples arrived at most that long before `cutBefore`.
+    /// The samples that a flush did not cut have timestamps at or after `cutBefore`. The tenant's limits bound how far
+    /// a timestamp may be ahead of the clock. So these samples cannot have arrived earlier than `cutBefore` minus that
+    /// bound.
     private func storedThrough(cutBefore: Int64, at now: Int64, of tenant: TenantID) -> Int64 {
         guard cutBefore < .max else { return now }
         let ahead = limits.limits(for: tenant).creationGracePeriodMilliseconds

@@ -10,7 +10,8 @@ public struct FailingFlushes: Sendable, Equatable {
 }
 
 extension Ingester {
-    /// The flushes that have failed for the longest time; nil if the last flush of every tenant succeeded.
+    /// The failures of the tenant whose flushes have been failing the longest; nil if the last flush of every tenant
+    /// succeeded.
     public var failingFlushes: FailingFlushes? {
         heads.all.compactMap { head in
             head.state.withReadLock { $0.backoff.failing }.map {

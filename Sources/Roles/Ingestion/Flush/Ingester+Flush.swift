@@ -3,8 +3,9 @@ internal import ClusterInterface
 extension Ingester {
     /// Stores the windows that have ended, and the cuts that earlier flushes have left pending.
     ///
-    /// The ingester stores its own share of a window at once, and later what no other replica has stored; normally each
-    /// sample is stored once. A tenant whose flush has failed is skipped for a while.
+    /// The ingester stores its own share of a window's series immediately. Later it stores any series that no other
+    /// replica has stored. So each sample is normally stored only once. A tenant whose flush has failed is skipped for
+    /// a while.
     public func flushDue() async -> FlushReport {
         guard life.takesReads else { return FlushReport() }
         let now = now()
@@ -25,7 +26,8 @@ extension Ingester {
     /// the age is not known.
     public var unstoredAge: Int64? {
         guard life.takesReads else { return nil }
-        // Read the time before listing the heads, so that a head created later has no older samples.
+        // Read the time before listing the heads. A head that is created too late to be listed then has no samples that
+        // arrived before this time.
         let now = now()
         let oldest = heads.unordered.map { $0.state.withReadLock { $0.storedThrough } }.min() ?? now
         guard oldest > .min else { return nil }

@@ -34,7 +34,8 @@ final class LogTrimmer: Sendable {
     ///
     /// Metadata in these segments is first appended to the log again.
     func trim() async {
-        // Read the segment before listing the heads, so that a head created later needs no older segment.
+        // Read the current segment number before listing the heads. A head that is created too late to be listed then
+        // has no records in an older segment.
         var needed = log.currentSegment
         let tenants = heads.all
         for tenant in tenants {
@@ -79,7 +80,8 @@ final class LogTrimmer: Sendable {
         // The gate keeps heads from being removed meanwhile.
         try await gate.exclusively {
             if heads.existing(tenant) == nil { log.rotate() }
-            // Read the segment before looking up the head, so that a head created later needs no older segment.
+            // Read the current segment number before looking up the head. A head that is created after the lookup then
+            // has no records in an older segment.
             let current = log.currentSegment
             let trim =
                 heads.existing(tenant).map(beginSegment(for:))

@@ -11,7 +11,7 @@ struct WindowWriter {
     private let maximumSeries: Int
     private let maximumMemory: Int
     private let maximumSeriesSize: Int
-    /// About how many bytes the current block takes until it is stored.
+    /// The approximate memory in bytes that the current block uses until it is stored.
     private var memory = 0
     /// The memory claim for the current block and series.
     private let claim: MemoryClaim
@@ -79,7 +79,7 @@ struct WindowWriter {
         _ samples: SampleColumns
     ) {
         let exemplars = takeExemplars(of: fingerprint, near: samples)
-        // Values that do not compress are in memory three times when the block is finished.
+        // Values that do not compress exist as three copies in memory while the block is being finalized.
         memory += 600 + 2 * labels.key.count + 12 * samples.timestamps.count
         noteNames(of: labels)
         let size = builder.size

@@ -44,8 +44,7 @@ final class HeadMemory: Sendable {
 extension IngesterError {
     /// The error for a write or read that is refused for lack of memory.
     ///
-    /// - Parameter suffix: Text for the end of the message that says which part of the request has to wait, if not all
-    ///   of it does.
+    /// - Parameter suffix: Text to append to the message if only a part of the request has to wait; it names that part.
     init(_ shortage: MemoryShortage, suffix: String = "") {
         let what =
             switch (shortage.use, shortage.refusal) {

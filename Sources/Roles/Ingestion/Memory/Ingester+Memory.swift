@@ -23,8 +23,8 @@ extension Ingester {
     public func watchMemory() async -> FlushReport? {
         metrics.memoryLimit.record(marks.limit)
         let isHigh = measureMemory() > marks.highMark
-        // Do nothing during a replay, because the replay refers to series by number. It calls `relieveReplay` itself at
-        // points where series can safely be removed.
+        // Do nothing during a replay, because the replay refers to series by number. The replay calls `relieveReplay`
+        // itself at points where series can safely be removed.
         guard isHigh, life.takesReads, relief.withLock({ $0.isDue(at: now()) }) else {
             return nil
         }
@@ -82,9 +82,9 @@ extension Ingester {
         return marks.largest(of: sizes).map { all[$0] }
     }
 
-    /// How much of a window each successive early flush keeps in memory, as a divisor: a half, then an eighth.
+    /// The divisors for successive early flushes: the first keeps half a window in memory, and the second an eighth.
     ///
-    /// 0 keeps nothing, not even samples with timestamps in the future.
+    /// The last value, 0, means that the flush keeps nothing, not even samples with timestamps in the future.
     private static let keptShares: [Int64] = [2, 8, 0]
 
     /// Stores the oldest samples of the largest tenants until memory is down to ``MemoryMarks/target``, everything is

@@ -5,13 +5,15 @@ struct MemoryMarks: Equatable {
 
     /// Above this size, windows are flushed before they end.
     ///
-    /// Four fifths of the limit, so that a flush can finish in time.
+    /// It is four fifths of the limit, so that a flush can finish before the limit is reached.
     var highMark: Int { limit / 5 * 4 }
 
     /// The total size from which new series are refused for tenants that use more than their share of the memory.
     var seriesMark: Int { limit / 10 * 9 }
 
-    /// The maximum size in bytes of a tenant's exemplars, and separately of its metadata; no flush frees either.
+    /// The size limit in bytes that applies separately to a tenant's exemplars and to its metadata.
+    ///
+    /// A flush frees neither exemplars nor metadata.
     var annotationSize: Int { max(limit / 8, 1 << 20) }
 
     /// The estimated growth in bytes after which a head is measured again.

@@ -6,8 +6,9 @@ internal import Telemetry
 
 /// One read of a head; every search begins here.
 ///
-/// Searches run in slices, so that a write waits for one slice at most. Costly matchers test their values beforehand,
-/// while the head is not locked. What a slice has found is charged to the ``AnswerMemory`` before the next one begins.
+/// Searches run in slices, so that a write waits for one slice at most. Costly matchers are tested against the label
+/// values beforehand, while the head is not locked. The results of each slice are charged to the ``AnswerMemory``
+/// before the next slice begins.
 struct HeadRead: Sendable {
     let head: TenantHead
     /// The request, with only matchers that are cheap to evaluate.
@@ -19,8 +20,9 @@ struct HeadRead: Sendable {
     static let seriesPerSlice = 512
     /// The approximate number of bytes that a slice copies before they are charged.
     static let sliceSize = 1 << 20
-    /// The number of series that justifies another task, chosen so that copying their chunks in the time range takes
-    /// about a millisecond.
+    /// The number of series for which it is worth starting another task.
+    ///
+    /// Copying the chunks of that many series in `range` takes about a millisecond.
     private static func seriesPerTask(in range: TimeRange) -> Int {
         let hours = Double(range.end) / 3_600_000 - Double(range.start) / 3_600_000
         return Int(256 * 3 / min(max(hours, 3), 48))
@@ -121,7 +123,7 @@ struct HeadRead: Sendable {
         }
     }
 
-    /// Begins the search, divided into as many parts as are worth a task of their own.
+    /// Begins the search, and splits it into parts that are each large enough to justify a separate task.
     func searchParts() -> [SeriesSearch] {
         let search = state.withReadLock { $0.head.search(request.matchers, request.range) }
         let count = min(concurrency, search.leftCount / Self.seriesPerTask(in: request.range))

@@ -47,7 +47,8 @@ extension Ingester {
         }.counts
     }
 
-    /// Merges equal groups and sorts them by first fingerprint, the order that aggregating the series would give.
+    /// Merges equal groups and sorts them by first fingerprint, which matches the order of an aggregation over the
+    /// series.
     private static func merged(_ parts: some Sequence<SeriesGroup>) -> [SeriesGroup] {
         var groups: [SeriesGroup] = []
         var indexes: [SeriesGroup.Values: Int] = [:]

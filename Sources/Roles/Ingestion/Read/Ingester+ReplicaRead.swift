@@ -79,7 +79,7 @@ extension Ingester {
         }
     }
 
-    /// For each series, the timestamp of its newest sample and the group that its values of `labels` put it in.
+    /// Returns the timestamp of each series' newest sample, and the series' group when grouping by `labels`.
     ///
     /// The result is nil if this information is not enough to count the series.
     private func newestSamples(

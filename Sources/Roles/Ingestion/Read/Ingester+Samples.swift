@@ -7,7 +7,7 @@ internal import Synchronization
 /// The older calls for reading samples, which convert the pages of ``Ingester/read(_:_:)``.
 extension Ingester {
     public func select(_ request: SelectRequest) async throws -> [SelectedSeries] {
-        // Deduplicate by fingerprint, because a series comes twice if the search had to restart.
+        // Deduplicate by fingerprint, because a series is returned twice if the search had to restart.
         var found: [Fingerprint: SelectedSeries] = [:]
         for page in try await pages(request)?.pages ?? [] {
             for index in 0..<page.count {

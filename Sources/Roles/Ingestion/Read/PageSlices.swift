@@ -28,7 +28,9 @@ struct PageSlices {
         return .progress(total - search.leftCount, of: total)
     }
 
-    /// Whether to yield now, which happens about once a millisecond because a yield takes as long as a small slice.
+    /// Whether to yield now.
+    ///
+    /// The task yields only about once a millisecond, because a yield takes as long as a small slice.
     private var isPause: Bool { sliceCount > 0 && sliceCount.isMultiple(of: 4) }
 
     /// Whether more series are left than a slice can have.
@@ -55,7 +57,7 @@ struct PageSlices {
 
     /// The pages of the next slice; nil after the last one.
     ///
-    /// If the label index was rebuilt, the search begins again, and series come twice.
+    /// If the label index was rebuilt, the search begins again, and some series are returned twice.
     mutating func next(in read: HeadRead) async throws -> [SeriesPage]? {
         guard !isFinished else { return nil }
         if isPause { await Task.yield() }

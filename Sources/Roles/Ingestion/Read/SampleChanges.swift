@@ -12,7 +12,7 @@ struct SampleChanges {
 
     /// The number of the latest change in each slot, by the start of the slot.
     private var numbers: [Int64: UInt64] = [:]
-    /// The end of the first slot, which covers all earlier timestamps.
+    /// The end of the first slot; that slot covers all timestamps before this time.
     private var firstEnd = slot(of: .min).end
 
     /// Records a change to a sample with this timestamp.

@@ -39,12 +39,13 @@ extension Ingester {
     /// Call it after the old segments were read, and again after reading the segments that it returns, until `isLast`
     /// is true. Writes wait during that last round.
     ///
-    /// - Returns: In `end`, the number after the last segment to read, or nil if there is nothing to read.
+    /// - Returns: A tuple whose `end` is one past the number of the last segment to read, or nil if there is nothing to
+    ///   read.
     public func endArrivals() async -> (end: UInt64?, isLast: Bool) {
         await replayer.endArrivals()
     }
 
-    /// Repeats what a record of the log describes.
+    /// Reapplies a log record to the heads.
     ///
     /// Call it for each record of the old log, in order, before the ingester accepts reads, and then for the segments
     /// of ``endArrivals()``. The heads become the same as before, including unfinished cuts, which the next flush

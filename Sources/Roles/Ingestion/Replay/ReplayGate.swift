@@ -30,7 +30,8 @@ final class ReplayGate: Sendable {
     /// The maximum number of new batches in the last round, low enough that writes wait only briefly while they are
     /// read.
     private static let fewBatches = 64
-    /// After this number of rounds writes wait in any case: the log may grow as fast as it is read.
+    /// The number of rounds after which writes are made to wait regardless, because the log may grow as fast as it is
+    /// read.
     private static let maximumRounds = 16
 
     /// One pass of the replay over the writes that have arrived since the previous pass.
@@ -54,7 +55,7 @@ final class ReplayGate: Sendable {
         }
     }
 
-    /// The heads that a write must go to; during the last round, this waits until the replay has ended.
+    /// Returns the heads that a write must go to; during the last round, the call waits until the replay has ended.
     ///
     /// - Parameter heads: The permanent heads.
     func heads(_ heads: HeadTable) async throws(IngesterError) -> HeadTable {

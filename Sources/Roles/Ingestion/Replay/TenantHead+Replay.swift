@@ -4,7 +4,7 @@ internal import MetricsModel
 internal import WriteAheadLog
 
 extension TenantHead {
-    /// Repeats what a record of the log describes, unless the checkpoint includes it.
+    /// Reapplies a log record, unless the checkpoint already includes that record.
     func replay(_ record: LogRecord, at position: LogPosition) {
         state.withLock { state in
             guard position >= state.restored.start else { return }
@@ -124,7 +124,8 @@ extension TenantHead.State {
     /// Finds or creates the series that a record defines.
     fileprivate mutating func define(_ samples: LoggedSamples, segment: UInt64) {
         guard !samples.definitions.isEmpty else { return }
-        // Each segment defines all its series, and most are known from earlier segments.
+        // Look the series up first. Each segment defines all its series again, so most already exist from earlier
+        // segments.
         var known: [SeriesReference?] = []
         head.lookUp(samples.definitions.map(\.fingerprint), into: &known)
         samples.keys.withUnsafeBufferPointer { keys in

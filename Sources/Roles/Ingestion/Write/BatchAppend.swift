@@ -71,7 +71,8 @@ struct BatchAppend {
             while !isFinished, budget > 0 { appendRow(to: nil, of: &head) }
             return
         }
-        // Look up all rows together, so that index and records can be prefetched: six times faster than row by row.
+        // Look up all rows together, so that the index and the records can be prefetched. This is six times faster than
+        // looking them up row by row.
         var known: [SeriesReference?] = []
         head.lookUp(batch.fingerprints, into: &known)
         head.prefetchFullChunks(of: known)
@@ -135,8 +136,8 @@ struct BatchAppend {
         next = part.count < rest.count ? (row, next.floats + part.count, 0) : (row + 1, 0, 0)
     }
 
-    /// Appends the floats and histograms of a row in order of time, so that samples of one kind do not put those of the
-    /// other kind out of order.
+    /// Appends the floats and histograms of a row in order of time, because appending one kind first could make the
+    /// samples of the other kind count as out of order.
     private mutating func appendAnyKind(
         ofRow row: Int,
         to series: SeriesReference,
@@ -231,7 +232,8 @@ struct BatchAppend {
         // An earlier row of the batch may have created it.
         if let known = head.reference(of: fingerprint) { return known }
         let range = batch.keyRange(ofRow: row)
-        // Check this before asking for the labels: if the limit refuses every new series, they need not be sent.
+        // Check the series limit before asking for the labels. If the limit refuses every new series, the distributor
+        // need not send the labels.
         if let refusal = limits.refusal(of: head) {
             refuseNew(row: row, refusal)
             return nil
@@ -290,7 +292,7 @@ extension WriteBatch {
     /// Whether each row is one plain float, as Prometheus sends them.
     fileprivate var hasOneFloatPerRow: Bool {
         guard isPlain, timestamps.count == rowCount else { return false }
-        // Without branches, so that the compiler can compare several rows at a time.
+        // The loop has no branches, so that the compiler can compare several rows at a time.
         var differences: UInt32 = 0
         for row in sampleEnds.indices {
             differences |= sampleEnds[row] ^ UInt32(truncatingIfNeeded: row &+ 1)

@@ -3,9 +3,9 @@ internal import MetricsModel
 /// Counts the writes that rely on an ingester's copy of a sample, so that the copy is removed only if all of them
 /// withdraw it.
 ///
-/// The write that stored the copy relies on it, and so does each later write that found it as a duplicate, because all
-/// of them count it towards their quorums. Memory for these counts is limited; if a count is lost, the copy is not
-/// removed.
+/// A write relies on the copy if it counts the copy towards its quorum. That is true of the write that stored the copy,
+/// and of each later write that found its sample to be a duplicate. Memory for these counts is limited; if a count is
+/// lost, the copy is not removed.
 struct RepeatedSamples {
     /// An index of the part of the ring buffer that one withdrawal has scanned, so that no position is scanned twice.
     struct Reading {
@@ -24,8 +24,8 @@ struct RepeatedSamples {
     private var position = UInt64.random(in: 0...UInt64.max / 2)
     /// The withdrawals of samples that stay stored because other writes still rely on them.
     ///
-    /// For each sample key and each receipt of a write, it holds how many occurrences of the sample that write has
-    /// withdrawn.
+    /// It is keyed by sample key and then by the receipt of a write. The value is the number of occurrences of the
+    /// sample that the write has withdrawn.
     private var releases: [UInt64: [UInt64: Int]] = [:]
     private var releaseCount = 0
 

@@ -4,7 +4,7 @@ internal import MetricsModel
 
 /// Limits on the series of one tenant in this ingester; checked for new series only.
 ///
-/// Each ingester of the tenant's shard has its share of a limit on the whole cluster.
+/// A cluster-wide limit is divided among the ingesters of the tenant's shard.
 struct SeriesLimits {
     /// The maximum number of series of the tenant; `Int.max` for no limit.
     private let ofTenant: Int

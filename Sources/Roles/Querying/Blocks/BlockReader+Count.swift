@@ -17,7 +17,9 @@ extension BlockReader {
         return count >= fewest
     }
 
-    /// Adds the newest sample of each matching series in some blocks, reading a few parts of them at a time.
+    /// Adds the newest sample of each matching series in `blocks` to `counts`.
+    ///
+    /// The blocks are split into parts, and only a few parts are read at a time.
     ///
     /// - Parameter labels: The names of the labels that series are grouped by.
     func count(

@@ -6,7 +6,7 @@ internal import PromQL
 extension BlockReader {
     /// Exemplars of the matching series, from all blocks that may have some in the range.
     ///
-    /// - Parameter limit: The maximum number of exemplars, including duplicates; more are an error.
+    /// - Parameter limit: The maximum number of exemplars, including duplicates; exceeding it is an error.
     func exemplars(
         _ request: SelectRequest,
         limit: Int,
@@ -87,7 +87,10 @@ extension BlockReader {
 }
 
 extension SelectRequest {
-    /// The request widened to all blocks that may hold its exemplars, which are stored with samples near their time.
+    /// The request with its range widened to cover all blocks that may hold its exemplars.
+    ///
+    /// An exemplar is stored in a block whose samples are close to it in time, so that block may lie outside the
+    /// original range.
     var nearExemplars: SelectRequest {
         guard !range.isEmpty else { return self }
         var near = self

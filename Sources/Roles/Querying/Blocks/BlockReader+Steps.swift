@@ -19,7 +19,8 @@ extension BlockReader {
 
     /// Calls `body` with the pages of each demand in order, even if a demand has no pages.
     ///
-    /// - Parameter memory: Accounts for the pages during their step; the body charges for what it keeps.
+    /// - Parameter memory: Accounts for the pages during their step; `body` itself must charge any memory that it keeps
+    ///   after the step.
     func forEachStep(
         of demands: [PageDemand],
         memory: MemoryAccount,

@@ -4,10 +4,10 @@ internal import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// Reads what a query needs from a tenant's blocks: the catalog, the directories, and only pages that match in labels
-/// and time.
+/// Reads what a query needs from a tenant's blocks: first the catalog, then the block directories, and then only the
+/// pages that match the query's labels and time range.
 ///
-/// Each of these steps reads all blocks at once, or a few groups of them if they are large.
+/// Each of these steps reads all blocks at once. If the blocks are large, they are read in a few groups instead.
 struct BlockReader: Sendable {
     var store: any BlockStore
     /// A local cache of the blocks' bytes; nil if there is none.
@@ -43,8 +43,8 @@ struct BlockReader: Sendable {
     /// The matching series of each block, oldest block first, ready to be decoded.
     ///
     /// - Parameters:
-    ///   - use: How the query can use summaries. If it can use those of any block, no samples are loaded yet; see
-    ///     ``FetchedSeries/summarizing(_:from:memory:check:)``.
+    ///   - use: How the query can use summaries. If the query can use the summaries of any block, no samples are loaded
+    ///     yet; see ``FetchedSeries/summarizing(_:from:memory:check:)``.
     ///   - memory: Accounts for the bytes of open pages.
     ///   - probe: Receives the size of the selection before samples are read.
     func select(

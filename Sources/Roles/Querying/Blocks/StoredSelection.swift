@@ -101,7 +101,8 @@ final class StoredSelection: Sendable {
     private static let samplesPerKept = 32
     /// The number of samples that a series needs for a summary to provide `.pairs`: most of a day at 30 s intervals.
     private static let fewestForPairs = 2000
-    /// The minimum ratio of a series' floats to the query's window boundaries at which omitting samples saves time.
+    /// The minimum number of floats that a series needs per window boundary of the query, for skipping samples to save
+    /// time.
     ///
     /// A histogram counts as two floats.
     private static let samplesPerEdge = 16
@@ -193,7 +194,7 @@ final class StoredSelection: Sendable {
     /// Appends the samples of a series.
     ///
     /// - Parameters:
-    ///   - windows: The query's windows, outside of which floats may be left out; nil keeps all.
+    ///   - windows: The query's windows. Floats outside them may be omitted; nil keeps all floats.
     ///   - range: The time range outside of which samples may be left out; nil keeps all.
     ///   - mayGrow: Called with the number of bytes that the columns grow by; returns false to cancel.
     ///   - kept: The times around which histograms are needed; nil if all histograms are needed.
@@ -249,7 +250,9 @@ final class StoredSelection: Sendable {
 }
 
 extension SampleColumns {
-    /// Removes those floats from index `start` on that are outside of a range; they must not have start timestamps yet.
+    /// Removes the floats that are outside `range`, starting at index `start`.
+    ///
+    /// These floats must not have start timestamps yet.
     ///
     /// - Returns: The number of floats that remain from index `start` on.
     fileprivate mutating func keepFloats(in range: TimeRange, from start: Int) -> Int {

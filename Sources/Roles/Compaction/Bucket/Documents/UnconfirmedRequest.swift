@@ -2,17 +2,18 @@ internal import ClusterInterface
 internal import JSONCoding
 internal import MetricsModel
 
-/// A request to delete series or to undo a deletion, made by a database that may be the next owner of the bucket or
-/// only a copy.
+/// A request to delete series or to undo a deletion, made by a database that is waiting to become the bucket's owner.
 ///
-/// It changes nothing by itself. If that database is lost before it becomes the owner, a recovery asks the operator.
+/// That database may turn out to be only a copy, so the request changes nothing by itself. If the database is lost
+/// before it becomes the owner, a recovery asks the operator whether to apply the request.
 struct UnconfirmedRequest: BucketDocument, Sendable, CustomStringConvertible {
     let deletion: SeriesDeletion
     /// Whether a restore has brought the deleted series back.
     let isUndone: Bool
     /// The term of the database that owned the bucket when the request was made.
     ///
-    /// If that term still owns the bucket, the request came from a copy of the database.
+    /// A term is one run of one database server. If that term still owns the bucket, the request came from a copy of
+    /// the database.
     let ownerTerm: String
 
     init(_ deletion: SeriesDeletion, isUndone: Bool, in state: BucketState) {

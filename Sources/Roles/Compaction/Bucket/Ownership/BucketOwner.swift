@@ -20,8 +20,8 @@ package struct BucketOwner: Sendable {
 
     /// Claims the bucket like ``claim()``, but skips the usual wait if the owner mark has the identity `owned`.
     ///
-    /// That is the case if this process worked for the owner, and has reconnected after a restart or a failover of the
-    /// database.
+    /// The identities match if this process was connected to the owning database, and has reconnected after a restart
+    /// or a failover of the database.
     ///
     /// - Parameter owned: The identity that the database had when the caller last found it to be the owner; it is
     ///   updated if the database is the owner now.

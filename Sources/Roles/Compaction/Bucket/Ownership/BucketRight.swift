@@ -10,8 +10,8 @@ package enum BucketRight: Sendable, Equatable {
     }
 
     case owner
-    /// The database has begun a new term, and waits this many milliseconds to see whether the previous term is still
-    /// active.
+    /// The database has begun a new term (a new run of its server), and waits this many milliseconds to see whether the
+    /// server of the previous term is still active.
     case waiting(milliseconds: Int64)
     case copy(Reason)
 }

@@ -3,8 +3,9 @@ internal import MetricsModel
 
 /// Adds the objects of a bucket to a catalog that lacks them; `docs/design/bucket.md` has the reasons.
 ///
-/// It can run beside servers, and can be stopped and repeated: no block becomes live with samples that the bucket or
-/// the database knows to be deleted, and none is retired before its successors are live or verified.
+/// It can run beside servers, and can safely be stopped and repeated. A block never becomes live if it contains samples
+/// that the bucket or the database records as deleted. A block is never retired before its successors are live or
+/// verified.
 package struct CatalogRecovery: Sendable {
     /// Receives the progress: a fraction from 0 to 1, and a description.
     package typealias Progress = @Sendable (Double, String) -> Void
@@ -168,11 +169,11 @@ package struct CatalogRecovery: Sendable {
         }
     }
 
-    /// Revokes the retirement marks of the objects that are live or were just entered, because their successors may
-    /// lack samples.
+    /// Revokes the retirement marks of the objects that are live or were just added to the catalog, because their
+    /// successors may lack samples.
     ///
-    /// Otherwise the next recovery would skip them. The new mark names the object as its own successor, since the
-    /// bucket may not allow deleting the old mark.
+    /// Otherwise the next recovery would skip these objects. The new mark names the object as its own successor, since
+    /// the bucket may not allow deleting the old mark.
     private func revokeMarks(of keys: [String], entered: Set<ByteString>) async throws {
         for key in keys where try await entered.contains(ByteString(key)) ? true : isLive(key) {
             let mark = RetirementMark(successors: [key])
@@ -180,7 +181,7 @@ package struct CatalogRecovery: Sendable {
         }
     }
 
-    /// Adds the retention policies that have removed series to the catalog, so that responses computed from the
+    /// Records in the catalog which retention policies have removed series, so that responses computed from the
     /// remaining series still carry a warning.
     private func recoverRetentions(
         _ survey: BucketSurvey,

@@ -4,7 +4,8 @@ internal import MetricsModel
 /// Finds the objects that may still have the samples of blocks that an operator has dropped.
 ///
 /// The catalog or a retirement mark may call such an object obsolete only because the dropped block had the same
-/// samples. So the search trusts neither, and returns each intact object of the same tenant and times.
+/// samples. So the search trusts neither, and returns each intact object that belongs to the same tenant and overlaps
+/// the dropped block in time.
 struct DroppedBlockSearch {
     private let recovery: CatalogRecovery
     private let losses: [DataLoss]

@@ -11,8 +11,8 @@ struct FoundBlock: Sendable {
     /// The size in bytes of the first read, which covers the whole directory of most blocks.
     private static let firstReadSize = 64 << 10
 
-    /// - Parameter tenants: The tenants to try if the object has no description, besides the tenant named in its key;
-    ///   nil not to guess the tenant at all.
+    /// - Parameter tenants: The tenants to try if the object has no description, besides the tenant named in its key.
+    ///   If nil, the tenant is not guessed at all.
     /// - Returns: nil if the object's tenant cannot be determined.
     /// - Throws: An error for which `concernsOneBlock` is true, if the object is lost or damaged.
     static func read(

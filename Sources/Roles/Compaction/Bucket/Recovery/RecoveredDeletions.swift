@@ -87,7 +87,7 @@ struct RecoveredDeletions: Sendable {
         )
     }
 
-    /// The requests in the bucket that overlap a block and that its description does not name.
+    /// The requests in the bucket that overlap a block but are not listed in the block's description.
     func unseen(by block: BlockRecord, _ description: ObjectDescription?) -> [Found] {
         let seen = Set((description?.seenDeletions ?? []).map { ByteString($0) })
         return byTenant[block.tenant, default: []].filter {

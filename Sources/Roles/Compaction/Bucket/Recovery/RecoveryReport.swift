@@ -16,7 +16,9 @@ package struct RecoveryOptions: Sendable {
     /// Selects the objects of other databases that are added to the catalog.
     package enum Source: Sendable, Equatable {
         case none
-        /// The objects of a database that is gone, if there is exactly one and this database has lost no blocks itself.
+        /// The objects of a database that no longer exists.
+        ///
+        /// They are added only if there is exactly one such database, and this database has lost no blocks itself.
         case predecessor
         case store(String)
     }
@@ -27,7 +29,7 @@ package struct RecoveryOptions: Sendable {
     package var undoesDeletions = false
     /// The operator's choice for unconfirmed requests; without one, a recovery that finds any is refused.
     package var unconfirmed: Unconfirmed?
-    /// The unconfirmed requests that get the opposite choice, by the names that the refusal lists.
+    /// The names of the requests that get the opposite of the ``unconfirmed`` choice, as a refused recovery lists them.
     package var exceptions: [String] = []
     package var undescribed = Undescribed.leave
     /// Tenants to try for undescribed objects whose keys do not contain the tenant's name.

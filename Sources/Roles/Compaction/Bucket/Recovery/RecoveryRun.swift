@@ -38,11 +38,11 @@ struct RecoveryRun {
 
     // MARK: Blocks of the catalog
 
-    /// Applies the deletion requests that a restored database has lost to the blocks of its catalog, and records all
-    /// requests that the database lacks.
+    /// Reapplies the deletion requests that a restored database has lost, and records all requests that the database
+    /// lacks.
     ///
-    /// Once a request is recorded, servers assume that it was applied to all live blocks. So no block may be left for
-    /// a later step.
+    /// The lost requests are applied to the blocks that are already in the catalog. No block may be left for a later
+    /// step, because servers assume that a recorded request has been applied to all live blocks.
     mutating func repeatDeletions(_ onProgress: CatalogRecovery.Progress) async throws {
         let lacking = deletions.all.filter { !$0.isKnown }
         report.deletionCount = lacking.count
@@ -224,7 +224,7 @@ struct RecoveryRun {
                 return .failure(error)
             }
         }
-        // Guessing the tenant reads an undescribed object in full, so read only one object at a time then.
+        // If tenants are guessed, read only one object at a time, because guessing reads an undescribed object in full.
         var results = guessed == nil ? try await listed.mapTogether(read)[...] : []
         for object in listed {
             do {
@@ -353,7 +353,8 @@ struct RecoveryRun {
 
     /// The requests in the bucket that may not have been applied to a block of the catalog.
     ///
-    /// These are all overlapping requests if the block is in the database, or if its description is lost or damaged.
+    /// If the block is stored in the database, or its description is lost or damaged, all requests that overlap it are
+    /// returned.
     private func unseen(by block: BlockRecord) async throws -> [RecoveredDeletions.Found] {
         guard let key = block.objectKey else { return deletions.unseen(by: block, nil) }
         do {

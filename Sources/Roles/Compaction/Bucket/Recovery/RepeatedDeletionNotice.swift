@@ -1,6 +1,6 @@
 internal import ClusterInterface
 
-/// Makes queries warn of the samples that a repeated deletion may remove, before a recovery removes them.
+/// Makes queries warn about possible data loss before a recovery reapplies a deletion that may remove samples.
 struct RepeatedDeletionNotice {
     private let recovery: CatalogRecovery
     /// The losses that all queriers are known to have read.
@@ -8,10 +8,10 @@ struct RepeatedDeletionNotice {
 
     init(_ recovery: CatalogRecovery) { self.recovery = recovery }
 
-    /// Records a possible loss for each deletion that overlaps blocks which were stored after it was requested, and
-    /// waits until queries warn of these losses.
+    /// Records the possible losses from reapplying deletions, and waits until queries warn of these losses.
     ///
-    /// It also waits for the losses of an interrupted recovery, which may have recorded them a moment ago.
+    /// A loss is recorded for each deletion that overlaps blocks stored after the deletion was requested. The wait also
+    /// covers losses that an interrupted recovery recorded, because it may have done so only a moment ago.
     mutating func announce(_ deletions: [SeriesDeletion]) async throws {
         guard !recovery.options.isDryRun, !deletions.isEmpty else { return }
         for deletion in deletions { try await recovery.bucket.catalog.noteRepeating(deletion) }

@@ -3,13 +3,14 @@ internal import MetricsModel
 
 /// Follows the retirement marks in the bucket, to decide whether a recovery can do without an object.
 ///
-/// An object is replaced if every path along the marks ends at a usable object that has no mark. A recovery never
-/// retires such an object, so the result does not depend on the order in which the recovery handles objects.
+/// An object counts as replaced if every path along the marks ends at a usable object that has no mark. A recovery
+/// never retires an object that has no mark, so the result does not depend on the order in which the recovery handles
+/// objects.
 struct RetirementMarks: Sendable {
     /// Tells whether the samples of the object with a key are available.
     typealias IsUsable = (String) async throws -> Bool
 
-    /// The successors of each object whose mark is intact and lists all of them.
+    /// The successors of each object, for the objects whose marks are intact and complete.
     ///
     /// A mark that lists the maximum number of successors may have omitted one, and that one could be damaged. So an
     /// object with such a mark counts as having no mark.

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Verifies the objects that have replaced others, before a recovery gives up the replaced objects for them.
+/// Verifies successor objects before a recovery gives up the objects that they replace.
 ///
 /// Each object is read whole, and only once.
 struct SuccessorCheck {

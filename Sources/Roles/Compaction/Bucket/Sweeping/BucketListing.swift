@@ -14,7 +14,7 @@ struct BucketListing {
         var isDescribed = false
         var isRetired = false
 
-        /// The keys in removal order, so that no step of a removal leaves a block that looks live.
+        /// The keys in the order in which to delete them, so that a partly deleted block never looks live.
         var keys: [String] {
             (size == nil ? [] : [key]) + (isDescribed ? [ObjectKeys.description(of: key)] : [])
                 + (isRetired ? [ObjectKeys.retirement(of: key)] : [])

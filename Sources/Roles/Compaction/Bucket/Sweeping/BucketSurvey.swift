@@ -152,8 +152,8 @@ package struct BucketSurvey {
 
     private var past: TimeRange { TimeRange(start: 0, end: state.now) }
 
-    /// The time range in which queries may still show series that a deletion request has deleted, because the catalog
-    /// lacks the request.
+    /// The time range of a deletion request that the catalog lacks; queries may still show the deleted series in this
+    /// range.
     private func times(ofDeletionAt key: String) async throws -> TimeRange? {
         do {
             return try await bucket.objects.document(SeriesDeletion.self, at: key).map {
@@ -167,7 +167,7 @@ package struct BucketSurvey {
         }
     }
 
-    /// Whether the catalog lists the block that the object at `key` holds, although it does not know this object.
+    /// Whether the object at `key`, which the catalog does not know, holds a block that the catalog does list.
     ///
     /// This happens if a block was moved to the bucket, and a failover of the database lost the record of the move.
     private func hasSameBlock(_ key: String) async throws -> Bool {

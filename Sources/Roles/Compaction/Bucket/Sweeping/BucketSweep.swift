@@ -53,7 +53,8 @@ package struct BucketSweep: Sendable {
             } catch let error as ObjectStoreError
                 where state.awaitsFirstSweep && !bucket.settings.isReadOnly
             {
-                // Queries warn until a sweep has finished, so retry read-only in case the bucket only refuses writes.
+                // Retry the sweep read-only, in case the bucket refuses only writes. This matters because queries carry
+                // a warning until a sweep has finished.
                 _ = try? await sweep(state, isReadOnly: true)
                 throw error
             }
@@ -70,7 +71,8 @@ package struct BucketSweep: Sendable {
             ? false : BucketOwner(bucket).right(in: state) == .owner
     }
 
-    /// Whether the last sweep found unknown objects too soon after this database was created to classify them.
+    /// Whether the last sweep found unknown objects, but ran too soon after this database's creation to tell whose they
+    /// are.
     ///
     /// They may belong to a lost database, or to a running one that uses the same bucket prefix.
     private func mayHaveMetNeighbour(_ state: BucketState) -> Bool {
@@ -157,7 +159,10 @@ package struct BucketSweep: Sendable {
         return due.count { $0.size != nil }
     }
 
-    /// Counts the lost objects; each one that the listing lacks is checked again, as it may have been uploaded since.
+    /// Counts the lost objects.
+    ///
+    /// Each object that is missing from the listing is checked again, because it may have been uploaded after the
+    /// listing.
     private func findMissing(_ sweep: String, _ result: inout SweepResult) async throws {
         for block in try await catalog.blocks(unseenBy: sweep, limit: ManagedBucket.pageSize) {
             guard let key = block.objectKey, try await !bucket.objects.has(key, size: block.size)
@@ -167,7 +172,8 @@ package struct BucketSweep: Sendable {
         }
     }
 
-    /// Removes the unconfirmed requests that a database copy made, or whose outcome is recorded in the bucket.
+    /// Removes each unconfirmed request if it came from a copy of the database, or if the bucket already records its
+    /// outcome.
     private func removeSettledRequests(_ survey: BucketSurvey, _ state: BucketState) async throws {
         let listed = survey.unconfirmed.filter { state.keys.owns(store: $0.store) }
         guard !listed.isEmpty else { return }

@@ -1,6 +1,6 @@
 package import ClusterInterface
 
-/// Reads the objects of all blocks over time, so that damage is found before a query needs their bytes.
+/// Gradually reads the objects of all blocks, so that damage is found before a query needs their bytes.
 package struct ObjectCheck: Sendable {
     /// A block whose object is lost or corrupt.
     package typealias Damage = (block: BlockRecord, cause: String)
@@ -11,8 +11,8 @@ package struct ObjectCheck: Sendable {
 
     /// Checks the objects that are due.
     ///
-    /// A round checks only about twice the bytes that an average round has to check, which spreads out the checks after
-    /// an import.
+    /// A round reads at most about twice as many bytes as an average round needs to read. This spreads out the checks
+    /// when many objects are due at once, as after an import.
     ///
     /// - Throws: `StoreError`, `ObjectStoreError`, `BlockElsewhere`.
     package func checkDueObjects() async throws -> [Damage] {
