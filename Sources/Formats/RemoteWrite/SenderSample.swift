@@ -9,7 +9,9 @@ package struct SenderSample: Sendable, Equatable {
     package var start: Int64
     /// The attributes of the resource in the form of a series key, but in the order sent.
     package var attributes: [UInt8] = []
-    /// The number of the sampling period in which the series was chosen; nil if it is chosen in every period.
+    /// The index of the sampling period in which this series was picked for the check; nil if it is always picked.
+    ///
+    /// Only a few series of a resource are checked for several senders, and half of them change with each period.
     package var period: Int64?
 
     package init(labels: Labels, time: Int64, start: Int64) {

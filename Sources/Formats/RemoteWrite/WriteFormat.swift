@@ -1,4 +1,4 @@
-/// A format in which clients write; it reads a message after ``BodyReader`` has decompressed it.
+/// The decoder of one write format, which reads a message after ``BodyReader`` has decompressed it.
 package protocol WriteFormat: Sendable {
     /// Adds what a message contains to `series`, which is empty.
     ///

@@ -12,7 +12,9 @@ public struct WriteRequestLimits: Sendable, Equatable {
     public var maximumExemplars = 1 << 16
     /// The maximum number of metadata entries; further ones are counted and dropped.
     public var maximumMetadata = 1 << 16
-    /// The maximum number of labels of a series whose key must be sorted or assembled; tenant limits are far lower.
+    /// The maximum number of labels of a series.
+    ///
+    /// It applies only if the decoder has to sort the labels or assemble the series key. Tenant limits are far lower.
     public var maximumLabels = 4096
     /// The maximum number of symbols in a 2.0 request; each takes 12 bytes of memory.
     public var maximumSymbols = 1 << 21
@@ -22,9 +24,9 @@ public struct WriteRequestLimits: Sendable, Equatable {
     /// histogram that becomes 20 series with 800 bytes of labels each.
     public var maximumKeyBytes = 128 << 20
 
-    /// The maximum total size in bytes of decoded native histograms; a one-byte bucket takes twelve in memory.
+    /// The maximum total size in bytes of decoded native histograms; a bucket sent as one byte needs 12 in memory.
     package var maximumHistogramSize = Int.max
-    /// The tenant's hash seed, if the caller looks up series by fingerprint before it needs their labels.
+    /// The tenant's hash seed; set it if the caller looks up series by fingerprint before it reads their labels.
     ///
     /// With a seed, the decoder may hash labels without parsing them, and leave checking them to
     /// ``DecodedSeries/confirmLabels(ofRows:limits:)``.

@@ -3,10 +3,12 @@ internal import MetricsModel
 /// Scans the decompressed body of a remote-write 1.0 request (`prometheus.WriteRequest`) in one pass.
 ///
 /// Only samples are copied. For native histograms, exemplars and metadata the position is recorded (see
-/// ``HistogramMessage``, ``ExemplarMessage``, ``MetadataMessage``). The labels of a series are skipped as one run of
-/// bytes. A run with the fingerprint of a known series is already a canonical key, so only the labels of unknown series
-/// have to be read, with ``DecodedWriteRequest/canonicalise(row:in:maximumLabels:)``. For the same reason the run can
-/// be hashed without finding its field boundaries if the series is a ``ScrapedSeries``; see
+/// ``HistogramMessage``, ``ExemplarMessage``, ``MetadataMessage``).
+///
+/// The labels of a series are skipped as one run of bytes. If the run's fingerprint matches an existing series, the run
+/// is already a canonical series key. So only the labels of unknown series have to be read, with
+/// ``DecodedWriteRequest/canonicalise(row:in:maximumLabels:)``. If a series has the layout that Prometheus sends
+/// (``ScrapedSeries``), the run can even be hashed without finding its field boundaries; see
 /// ``WriteRequestLimits/lookupSeed``.
 public enum WriteRequestScanner {
     private enum Field {

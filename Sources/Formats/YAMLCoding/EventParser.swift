@@ -74,8 +74,9 @@ final class EventParser {
         ByteString(String(cString: pointer))
     }
 
-    /// Converts a scalar event; only the tags `!!null` and `!!str` have an effect, as other scalars get their type
-    /// from their field.
+    /// Converts a scalar event; only the tags `!!null` and `!!str` have an effect.
+    ///
+    /// Any other scalar gets its type from the field that it is decoded into.
     private static func scalar(_ event: yaml_event_t) -> Event.Kind {
         let scalar = event.data.scalar
         let tag = scalar.tag.map(name)
@@ -112,7 +113,7 @@ final class EventParser {
     private var failure: YAMLError {
         let state = parser.pointee
         let reason = state.problem.map { String(cString: $0) } ?? "out of memory"
-        // For characters that YAML does not allow, libyaml knows only the offset.
+        // For characters that YAML does not allow, libyaml reports only the byte offset, not the line and column.
         guard state.error != YAML_READER_ERROR else {
             return YAMLError(.syntax(reason), at: position(ofByte: state.problem_offset))
         }

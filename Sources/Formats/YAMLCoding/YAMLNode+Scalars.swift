@@ -14,7 +14,7 @@ extension YAMLNode {
         }
     }
 
-    /// A scalar as it is written, and the empty text for null; nil for lists and mappings.
+    /// The text of a scalar as it is written; empty for null, and nil for lists and mappings.
     package var text: String? {
         guard case .scalar(let text, _) = content else { return nil }
         return isNull ? "" : text

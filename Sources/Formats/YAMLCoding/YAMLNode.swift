@@ -8,7 +8,7 @@ package struct YAMLNode: Sendable {
     package enum Content: Sendable {
         case scalar(String, Style)
         case sequence([YAMLNode])
-        /// No two entries have the same key. Entries that merge keys bring in come last.
+        /// No two entries have the same key. Entries that were added by a merge key (`<<`) come last.
         case mapping([Entry])
     }
 

@@ -37,7 +37,7 @@ package struct YAMLReader {
         return root
     }
 
-    /// Reads all documents of a text, except those that are empty or null; the limits are for all together.
+    /// Reads all documents of a text, except those that are empty or null; the limits apply to their total.
     package static func documents(
         in text: String,
         limits: YAMLLimits = .standard

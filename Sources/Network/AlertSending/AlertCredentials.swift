@@ -6,7 +6,7 @@ internal import Synchronization
 
 /// The trusted CAs, the client certificate and the bearer token for sending alerts.
 ///
-/// Their files are read again before each request. If changed files are invalid, the previous ones stay in use.
+/// Their files are read again before each request. If a changed file is invalid, the previous credentials stay in use.
 package final class AlertCredentials: Sendable {
     private struct Files: Equatable {
         var trustRoots: [UInt8] = []
@@ -175,7 +175,7 @@ package final class AlertCredentials: Sendable {
     }
 }
 
-/// A file for sending alerts cannot be used.
+/// The error for a CA, certificate, key or token file of the alert settings that cannot be used.
 package struct AlertFileError: Error, CustomStringConvertible {
     /// The configuration key.
     package var key: String

@@ -6,7 +6,9 @@ package import Ruling
 package import Scheduling
 internal import ServiceLifecycle
 
-/// Sends alerts to Alertmanagers and webhooks over HTTP; no receiver and no tenant waits for another.
+/// Sends alerts to Alertmanagers and webhooks over HTTP.
+///
+/// A slow receiver does not delay other receivers, and one tenant's alerts do not delay those of other tenants.
 package final class AlertSender: Service {
     private let alertmanagers: [AlertmanagerSet]
     private let choice: AlertmanagerChoice
@@ -75,8 +77,7 @@ package final class AlertSender: Service {
     /// The sink that passes alerts on to the Alertmanagers and webhooks.
     package var sink: any AlertSink { [choice] + webhooks.map(\.receiver) as [any AlertSink] }
 
-    /// The time since which some receiver has accepted no alerts, in milliseconds since the Unix epoch; nil if all
-    /// accept them.
+    /// When the longest-failing receiver began to fail, in milliseconds since the Unix epoch; nil if none is failing.
     var failingSince: Int64? {
         (alertmanagers.map(\.metrics) + webhooks.map(\.metrics)).compactMap(\.failingSince).min()
     }

@@ -6,7 +6,7 @@ internal import NIOHTTP1
 internal import OutgoingHTTP
 internal import Ruling
 
-/// Sends alerts as JSON, to the API of Alertmanager or in the form of its webhooks.
+/// Sends alerts as JSON, either to Alertmanager's API or to a webhook in Alertmanager's webhook format.
 struct AlertTransport: Sendable {
     let requests: OutgoingRequests
     let credentials: AlertCredentials

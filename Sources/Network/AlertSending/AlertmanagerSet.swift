@@ -96,7 +96,7 @@ final class AlertmanagerSet: AlertSink {
         }
     }
 
-    /// Resolves the host name, and removes the Alertmanagers that it no longer resolves to.
+    /// Resolves the host name, and removes the Alertmanagers that are missing from the result.
     ///
     /// - Returns: The newly found Alertmanagers.
     private func newMembers() async throws -> [Member] {
@@ -120,8 +120,8 @@ final class AlertmanagerSet: AlertSink {
 
     /// Returns the servers that the host name resolves to.
     ///
-    /// A proxy gets the name instead of an address, because it may allow only names, or be the only
-    /// host that can resolve them.
+    /// If a proxy is used, it receives the host name instead of an IP address. The proxy may allow only names, or it
+    /// may be the only host that can resolve them.
     private func servers() async throws -> [FoundServer] {
         let byName = FoundServer(host: url.host, port: url.port)
         guard url.lookup == .addresses, isProxied(byName) else {

@@ -3,7 +3,7 @@ internal import MetricsModel
 internal import PromQL
 internal import Ruling
 
-/// A message of Alertmanager's webhooks, version 4.
+/// A message in Alertmanager's webhook format, version 4.
 struct WebhookContent {
     let batch: AlertBatch
     let tenant: TenantID

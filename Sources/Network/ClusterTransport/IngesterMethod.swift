@@ -16,16 +16,16 @@ enum IngesterMethod: String, CaseIterable {
     case exemplars = "Exemplars"
     /// Takes a ``SelectMessage`` whose `label` field holds the metric name.
     case metadata = "Metadata"
-    /// Takes a ``SelectMessage`` without matchers; returns an empty list once everything is stored.
+    /// Takes a ``SelectMessage`` without matchers; returns an empty list once the tenant's samples are flushed.
     case storeSamples = "StoreSamples"
     /// Takes a ``SelectMessage`` and returns ``SeriesPieceMessage``s; the last one is marked.
     case streamSeries = "StreamSeries"
     case countedSeries = "CountedSeries"
-    /// Asks since when the ingester has all of a tenant's samples in memory; returns a list with at most one timestamp.
+    /// Asks for the timestamp from which onwards the ingester has all of a tenant's samples in memory.
     ///
     /// Takes a ``SelectMessage`` that carries the arguments of
     /// ``IngesterClient/wholeSince(_:departure:among:forQueryFrom:)``: its matchers name the known ingesters, and its
-    /// range starts at `departure` and ends at the start of the query.
+    /// range starts at `departure` and ends at the start of the query. Returns a list with at most one timestamp.
     case wholeSince = "WholeSince"
     /// Takes a ``SelectMessage`` without matchers; returns the list of changes to the tenant's samples in memory.
     case changes = "Changes"
@@ -67,7 +67,7 @@ enum IngesterMethod: String, CaseIterable {
     /// The name of the method's trace spans on client and server, following the gRPC convention.
     var spanName: String { String(path.dropFirst()) }
 
-    /// Whether a query relies on the response to have all samples that the ingester accepted.
+    /// Whether queries assume that the response covers all samples that the ingester has accepted.
     var readsSamples: Bool {
         switch self {
         case .select, .streamSeries, .series, .labelNames, .labelValues, .exemplars, .countedSeries,
@@ -85,8 +85,7 @@ enum IngesterMethod: String, CaseIterable {
     /// The header that carries ``SelectRequest/limit``; earlier versions ignore it.
     static let limitHeader = "engram-limit"
 
-    /// The header that marks a push stream whose samples Engram has produced itself, instead of receiving them from
-    /// clients.
+    /// The header that marks a push stream whose samples come from Engram itself, not from clients.
     static let ownWritesHeader = "engram-own-writes"
     /// The header that asks for a receipt in each push reply, with which the client can withdraw the write's samples.
     static let withdrawalsHeader = "engram-withdrawals"

@@ -2,8 +2,8 @@ internal import NIOCore
 
 /// The bytes of a message, as they are in the stream of a call.
 ///
-/// gRPC puts a prefix of five bytes before each message: 0, because ours are not compressed, and the size as a big-endian
-/// u32 (`PROTOCOL-HTTP2`, "Length-Prefixed-Message").
+/// gRPC puts a prefix of five bytes before each message. The first byte is the compression flag, which is always 0
+/// here. The other four are the size as a big-endian u32 (`PROTOCOL-HTTP2`, "Length-Prefixed-Message").
 struct Payload: Sendable {
     static let prefixSize = 5
 

@@ -73,7 +73,7 @@ struct PeerAddress: Equatable {
         return addresses
     }
 
-    /// Whether the address is certainly on this machine; of all names, only `localhost` is.
+    /// Whether the address is certainly on this machine; `localhost` is the only host name that counts as local.
     var isLoopback: Bool {
         switch kind {
         case .version4: host.hasPrefix("127.")

@@ -12,15 +12,15 @@ package enum TransportError: Error, Equatable, CustomStringConvertible {
     case timedOut(peer: String, after: Duration)
     /// The write was not sent, because older writes have been waiting too long for their response.
     case slow(peer: String, after: Duration)
-    /// The other process answered with an error that is not an ingester's.
+    /// The other process answered with an error that is not an ``IngesterError``.
     case peerFailed(peer: String, cause: String)
     /// The response is invalid.
     case invalidAnswer(peer: String, cause: String)
     /// The message or the response would exceed the limit, in bytes.
     case tooLarge(peer: String, limit: Int)
-    /// The address is on another machine, and calls without TLS are allowed on this machine only.
+    /// The address is on another machine, but the settings allow calls without TLS only to local addresses.
     case unprotected(peer: String)
-    /// The other process does not know the call, or not in this form, because it has another version.
+    /// The other process runs another version, which does not support this method or this form of the request.
     case notSupported(peer: String, cause: String)
     /// This client has been stopped.
     case stopped(peer: String)

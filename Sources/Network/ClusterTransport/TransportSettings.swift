@@ -18,7 +18,7 @@ package struct TransportSettings: Sendable, Equatable {
     /// The default is below a distributor's limit on background writes, so that the writes to one ingester cannot use
     /// up that limit.
     package var maximumPendingWrites = 512
-    /// Maximum size of all writes of one client that wait for a response, in bytes; others are refused at once.
+    /// Maximum total size in bytes of one client's writes that wait for a response; further writes are refused at once.
     ///
     /// It also limits the bytes of one stream that a server processes at the same time.
     package var maximumPendingBytes = 64 << 20
@@ -36,7 +36,7 @@ package struct TransportSettings: Sendable, Equatable {
     package var maximumConcurrentCalls = 256
     /// Maximum number of connections that a server has open; further clients wait.
     package var maximumConnections = Int.max
-    /// Maximum duration of an attempt to connect to one address, and then of the wait for its first response.
+    /// The timeout for connecting to one address; the same timeout then applies to the server's first response.
     var connectTimeout: Duration = .seconds(10)
     /// The wait before the first attempt to replace a broken connection; it doubles up to ``longestReconnectDelay``.
     package var shortestReconnectDelay: Duration = .milliseconds(50)
@@ -44,7 +44,7 @@ package struct TransportSettings: Sendable, Equatable {
     package var longestReconnectDelay: Duration = .milliseconds(500)
     /// The idle time after which a process checks whether its peer is alive.
     ///
-    /// If there is no response after half of this time, the connection counts as broken.
+    /// If the peer does not answer within a further `keepaliveTime / 2`, the connection counts as broken.
     package var keepaliveTime: Duration = .seconds(10)
     /// How long running calls may continue after a server was told to stop.
     package var drainTimeout: Duration = .seconds(30)
@@ -73,7 +73,7 @@ package struct TransportSettings: Sendable, Equatable {
     ///
     /// - Parameters:
     ///   - more: An additional setting that only this end sends.
-    ///   - window: The bytes that one call may receive before its task takes them.
+    ///   - window: The flow-control window: how many bytes one call may receive before its task has to read them.
     func http2(_ more: HTTP2Setting, window: Int = windowSize) -> NIOHTTP2Handler.Configuration {
         var configuration = NIOHTTP2Handler.Configuration()
         configuration.connection.initialSettings = [

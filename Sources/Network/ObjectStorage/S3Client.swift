@@ -6,8 +6,8 @@ package import MetricsModel
 
 /// A bucket of Amazon S3, or of a service with the same API.
 ///
-/// It uses only PutObject, GetObject, ListObjectsV2 and DeleteObject, which all such services have. Its connections
-/// close when the last copy of it is gone.
+/// It uses only PutObject, GetObject, ListObjectsV2 and DeleteObject, which all such services have. The connections
+/// close when the last copy of the client is released.
 package struct S3Client: ObjectStore {
     private let url: BucketURL
     /// The headers that all new objects get.
@@ -21,7 +21,7 @@ package struct S3Client: ObjectStore {
     /// The maximum number of DELETE requests in flight for one call of `delete`.
     private static let concurrentDeletions = 8
 
-    /// Checks the settings and their files, and sends nothing; nil if they name no bucket.
+    /// Validates the settings and the files that they name, without sending a request; nil if no bucket is configured.
     ///
     /// - Parameter environment: The environment, with the `AWS_…` variables, proxies and `SSL_CERT_FILE`.
     package init?(

@@ -4,7 +4,8 @@ extension HTTPClient.Configuration {
     /// The settings that all HTTP clients of Engram start from.
     package static func outgoing(timeout: Timeout, proxy: Proxy? = nil) -> Self {
         var configuration = HTTPClient.Configuration(
-            // A redirect could lead to an address that the user has not configured, and would drop a form's body.
+            // Do not follow redirects: they could lead to an address that the user has not configured, and they would
+            // drop the body of a form request.
             redirectConfiguration: .disallow,
             timeout: timeout,
             proxy: proxy

@@ -5,7 +5,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import NIOSSL
 
-/// The setup of all HTTP requests that a server sends: for key sets, to Alertmanagers and to webhooks.
+/// The HTTP client setup with which a server fetches token key sets and sends alerts to Alertmanagers and webhooks.
 ///
 /// Redirects are not followed, because they lead to addresses that the operator has not named.
 package struct OutgoingRequests: Sendable {
@@ -13,7 +13,7 @@ package struct OutgoingRequests: Sendable {
     package let environment: [String: String]
     /// Longest time without progress: while connecting, sending, and reading the head or the body of the response.
     let silenceLimit: Duration
-    /// Longest time for a request with its whole response, which may come a byte at a time.
+    /// The timeout for a request and its whole response; it also ends a response that arrives a byte at a time.
     let timeLimit: Duration
 
     package init(

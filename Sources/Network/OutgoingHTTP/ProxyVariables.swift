@@ -9,7 +9,7 @@ package struct ProxyVariables {
 
     package init(_ environment: [String: String]) { variables = environment }
 
-    /// The proxy for a server; nil for a direct connection, which a server on this machine always gets.
+    /// The proxy for a server; nil for a direct connection, which is always used for servers on this machine.
     ///
     /// - Parameter address: The IP address of the server if it is known; `no_proxy` may name it instead of the host.
     package func proxy(

@@ -2,8 +2,8 @@ internal import MetricsModel
 
 /// The labels of one series in a response.
 ///
-/// `JSONDecoder` keeps the members of an object under keys of type `String`, so it would lose one of two names that are
-/// canonically equivalent in Unicode. Therefore the objects are turned into lists before they are decoded.
+/// `JSONDecoder` stores the members of an object under `String` keys. If two label names are canonically equivalent in
+/// Unicode, it would lose one of them. Therefore the objects are turned into lists before they are decoded.
 struct AnswerLabels: Decodable {
     let labels: Labels
 

@@ -4,7 +4,7 @@ internal import NIOCore
 internal import NIOHTTP1
 package import OutgoingHTTP
 
-/// A request for a page of a process that is meant for operators, such as `/metrics`.
+/// A request for one of the pages that a process serves to operators, such as `/metrics`.
 package struct PageRequest: Sendable {
     package var server: ServerURL
     /// Sent as bearer token.

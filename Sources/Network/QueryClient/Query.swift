@@ -5,7 +5,7 @@ package import OutgoingHTTP
 
 /// A PromQL query to a server.
 package struct Query: Sendable, Equatable {
-    /// The evaluation time or range of the query, as text that only the server validates.
+    /// The evaluation time or range of the query, as text; the client leaves its validation to the server.
     package enum Time: Sendable, Equatable {
         /// An instant query at the given time; nil means now.
         case instant(String?)

@@ -22,7 +22,8 @@ enum RefusalText {
         .replacing(#/^invalid parameter "query": /#, with: "")
     }
 
-    /// Returns the query line with `^` under the `LINE:COLUMN` that `message` begins with; empty if it has no position.
+    /// Returns the query line with `^` under the `LINE:COLUMN` that `message` begins with; empty if the message has no
+    /// position.
     static func mark(in query: String, for message: String) -> String {
         let lines = query.utf8.split(
             separator: UInt8(ascii: "\n"),

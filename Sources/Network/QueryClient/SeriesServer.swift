@@ -62,7 +62,7 @@ package struct SeriesServer: Sendable {
     ///
     /// - Parameters:
     ///   - reading: The server that receives queries.
-    ///   - writing: The server that receives samples; it is reached with the proxy settings for `reading`.
+    ///   - writing: The server that receives samples; it is reached through the same proxy as `reading`, if any.
     ///   - environment: The environment variables that name proxies, such as `https_proxy`, and trusted certificate
     ///     authorities (`SSL_CERT_FILE`).
     package static func connect(

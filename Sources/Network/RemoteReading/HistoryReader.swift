@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Reads all samples of some series from a server, in as many requests as its limits need.
+/// Reads all samples of some series from a server, using as many requests as the server's limits require.
 ///
 /// A request that is too large is divided by time or by labels. Series that were delivered before a request failed are
 /// skipped when they arrive again. So each sample is delivered once, and the parts of a series come in order of time.
@@ -98,7 +98,8 @@ package final class HistoryReader {
         } catch var failure as ReadFailure
             where hasRead && failure.status == 400 && failure.kind == .final
         {
-            // Retry, because Cortex returns 400 for all failures, and the server has accepted such a request before.
+            // Treat this 400 as transient: an earlier request of the same kind succeeded, and Cortex returns 400 for
+            // all failures.
             failure.kind = .transient
             throw failure
         }

@@ -81,8 +81,8 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
             "limit", "exceed", "too many", "too large", "larger than", "timed out", "timeout",
             "memory", "ask for", "shorter", "at most",
         ]
-        // An error about unreachable ingesters is not a limit error, although it may match the words above by saying
-        // how many ingesters may be missing.
+        // An error about unreachable ingesters says how many of them may be missing, so it may contain one of the words
+        // above. But it is not a limit error.
         guard !text.contains("did not answer") || text.contains("ask for") else { return nil }
         return others.contains(where: text.contains) ? .tooMuch : nil
     }

@@ -11,7 +11,7 @@ struct ReadPace: Equatable {
     static let minimumLength = ReadServer.dayLength >> 10
     /// The target number of samples per response, which a server can return within seconds.
     private static let usualSampleCount = 16_000_000
-    /// The number of responses within the limits after which a longer time range is tried again.
+    /// How many responses must arrive without hitting a limit before a longer time range is tried again.
     private static let patience = 16
 
     /// Returns the beginning of `range`, up to the next multiple of `length`.

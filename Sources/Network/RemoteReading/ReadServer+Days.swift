@@ -98,7 +98,8 @@ extension ReadServer {
 
     /// Whether there are series up to the end of a day.
     ///
-    /// If the server refuses the range since 1970, only the last 28 days, 6 days or 1 day are checked.
+    /// The check starts with the range since 1970. If the server refuses it, the last 28 days are tried, then the last
+    /// 6 days, and finally the last day.
     private func hasSeries(through day: Int64) async throws -> Bool {
         let end = (day + 1) * Self.dayLength
         var starts = [0, day - 27, day - 5, day][...]

@@ -5,7 +5,9 @@ internal import RemoteWrite
 
 /// Single requests for samples, exemplars and metadata.
 extension ReadServer {
-    /// The maximum size in bytes of a response with samples, which is in memory as a whole, before and after decompression.
+    /// The maximum size in bytes of a response with samples, both before and after decompression.
+    ///
+    /// Such a response is held in memory as a whole.
     private static let maximumAnswerSize = 256 << 20
 
     /// Reads the samples of a selection without retrying, and passes each series to `take` once it is complete.

@@ -6,7 +6,7 @@ internal import YAMLCoding
 
 /// A server that answers remote read: Engram, Prometheus, Cortex, Mimir or the like.
 package struct ReadServer {
-    /// Waits for the given time before the next attempt; the failure is that of the last attempt.
+    /// Waits for the given time before the next attempt; it receives the failure of the last attempt.
     package typealias Pause = (Duration, ReadFailure) async throws -> Void
 
     private let transport: any ReadTransport
@@ -15,7 +15,7 @@ package struct ReadServer {
     private var prefix = ""
     private(set) var forms: [ReadRequest.Form] = [.streamedChunks, .samples]
     package private(set) var isEngram = false
-    /// The labels that a Prometheus adds to each series of remote read, unless the series has them.
+    /// The labels that Prometheus adds to each series in a remote read response, unless the series already has them.
     package private(set) var externalLabels = Labels.empty
 
     /// The maximum number of attempts after transient failures; the pauses between them add up to a minute.

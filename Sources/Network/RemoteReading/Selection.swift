@@ -10,7 +10,9 @@ struct Selection {
 
     /// The maximum number of matchers; each split by series adds one.
     private static let maximumMatcherCount = 100
-    /// The maximum number of characters of a label value that a split compares, because each adds a nested regex group.
+    /// The maximum number of characters of a label value that a split compares.
+    ///
+    /// The limit is needed because each character adds a nested group to the regular expression.
     private static let maximumPivotLength = 300
 
     /// The matchers, plus `__name__!=""` if all of them match the empty value, which a selector must not do.

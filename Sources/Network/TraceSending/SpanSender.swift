@@ -33,7 +33,7 @@ package final class SpanSender: Service {
 
     /// The approximate size in bytes of the spans in one request.
     private static let batchSize = 512 << 10
-    /// The number of queue check intervals to wait between requests, unless ``enoughSpans`` spans are queued sooner.
+    /// How many times the queue is checked between two requests, unless it reaches ``enoughSpans`` spans sooner.
     ///
     /// Waiting avoids the overhead of a request for just a few spans.
     private static let patience = 5
@@ -84,7 +84,8 @@ package final class SpanSender: Service {
         )
         let (ticks, tick) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         let (ended, end) = AsyncStream<Void>.makeStream()
-        // The task is detached so that shutdown need not wait: cancellation interrupts neither DNS nor connecting.
+        // Use a detached task, so that shutdown need not wait for it. Cancelling it would not interrupt a DNS lookup or
+        // a connection attempt.
         let sending = Task.detached {
             await self.transport.withClient { client in
                 for await _ in ticks { await self.sendAll(with: client) }

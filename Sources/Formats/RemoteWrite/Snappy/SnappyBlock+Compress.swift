@@ -9,7 +9,7 @@ extension SnappyBlock {
             var written = bound
             bytes.withUnsafeBytes { source in
                 guard let from = source.baseAddress, let to = target.baseAddress else {
-                    // An empty block has only its length.
+                    // An empty block consists only of its length prefix.
                     target[0] = 0
                     written = 1
                     return

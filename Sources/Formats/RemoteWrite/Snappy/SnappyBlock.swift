@@ -33,7 +33,7 @@ public enum SnappyBlock {
         guard size / maximumExpansion <= compressed.count else {
             throw .implausibleSize(declared: size, compressed: compressed.count)
         }
-        // An empty block has only its length.
+        // An empty block consists only of its length prefix.
         guard size > 0 else {
             _ = buffer.prepare(count: 0)
             guard compressed.count == 1 else { throw .corrupt }

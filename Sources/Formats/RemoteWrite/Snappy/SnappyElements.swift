@@ -1,7 +1,7 @@
 /// Decompresses the elements of a snappy block: literal bytes, and copies of earlier ones.
 ///
-/// Debian's libsnappy takes twice as long for a write request, because it calls a function for each copy. Here an
-/// element moves 16 or 64 bytes, whatever its length; the next element overwrites the excess bytes.
+/// Debian's libsnappy takes twice as long for a write request, because it calls a function for each copy. The fast path
+/// here always copies 16 or 64 bytes, even if the element is shorter; the next element overwrites the excess bytes.
 enum SnappyElements {
     /// The number of bytes after the end of the decompressed data that may be overwritten.
     static let slack = 64
@@ -27,7 +27,8 @@ enum SnappyElements {
         return to == target.upperBound
     }
 
-    /// Decompresses elements on the fast path, until one needs the slow path or is near the end of the source.
+    /// Decompresses elements on the fast path, up to the first element that needs the slow path or is near the end of
+    /// the source.
     ///
     /// - Returns: The source and target positions of that element; the target position may be in the slack.
     @inline(never)

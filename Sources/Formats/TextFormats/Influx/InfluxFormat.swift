@@ -57,7 +57,7 @@ package final class InfluxFormat: WriteFormat {
 
     /// The string fields skipped in the body that was read; nil if it had none.
     ///
-    /// They are not refused, because the usual inputs of Telegraf have some in every batch.
+    /// They are not refused, because the usual inputs of Telegraf produce string fields in every batch.
     package var skippedStrings: SkippedStrings? { skipped.withLock { $0 } }
 
     package func read(
@@ -131,8 +131,7 @@ package final class InfluxFormat: WriteFormat {
                 name.withUnsafeBufferPointer {
                     SeriesKey.copy(parser.key, setting: LabelList.metricName, to: $0, behind: &key)
                 }
-                // The limit on a request's label bytes also bounds the expansion from repeating all tags for each
-                // field.
+                // Each field repeats all tags of its line. The limit on a request's label bytes bounds this expansion.
                 try key.withUnsafeBufferPointer { key throws(WriteRequestError) in
                     try series.append(
                         key: UnsafeRawBufferPointer(key),

@@ -5,10 +5,10 @@ struct InfluxLineParser: ~Copyable {
     /// The maximum number of fields of one line.
     static let maximumFields = 1 << 16
 
-    /// The fields of the last line; the value of a string is nil.
+    /// The fields of the last line; a string field has the value nil.
     private(set) var fields: [(name: TextBytes, value: Double?)] = []
     private(set) var measurement = TextBytes.empty
-    /// A series key with the tags, and with the measurement as the name.
+    /// The series key of the last line: its tags are the labels, and its measurement is the metric name.
     private(set) var key = TextBytes.empty
     /// The timestamp of the last line, in milliseconds since the Unix epoch; nil if the line has none.
     private(set) var timestamp: Int64?
@@ -151,7 +151,7 @@ struct InfluxLineParser: ~Copyable {
         }
     }
 
-    /// Reads up to a comma or a space; a backslash escapes these and `=`, and is an ordinary character elsewhere.
+    /// Reads up to a comma or a space; a backslash is an escape only before a comma, a space or `=`.
     @inline(__always)
     private mutating func takeText(
         _ cursor: inout TextCursor,

@@ -1,7 +1,7 @@
 package import MetricsModel
 package import RemoteWrite
 
-/// The body of one request with the lines that ``JSONLineParser`` reads.
+/// A request body that consists of JSON lines, in the format that ``JSONLineParser`` describes.
 package struct JSONLinesFormat: WriteFormat {
     private let extraLabels: Labels
 
@@ -23,7 +23,8 @@ package struct JSONLinesFormat: WriteFormat {
         limits: WriteRequestLimits,
         into series: inout DecodedSeries
     ) throws(WriteRequestError) {
-        // Only the first piece is read: it holds one sample more than the limit, so a longer line is refused anyway.
+        // The parser returns the floats of a line in pieces, and only the first piece is read. A full piece already
+        // exceeds the sample limit by one, so a line with more pieces is refused anyway.
         var parser = JSONLineParser(
             maximumLabels: limits.maximumLabels,
             pieceSize: limits.maximumSamples + 1,

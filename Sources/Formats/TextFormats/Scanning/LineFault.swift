@@ -15,7 +15,7 @@ package struct LineFault: Error {
     /// Returns the error message: line, column, reason and the surrounding text.
     ///
     /// - Parameters:
-    ///   - number: The number of the line that has the position, from 1.
+    ///   - number: The number of the line that contains the fault, starting at 1.
     ///   - text: The text that was being read.
     package func message(line number: Int, in text: TextBytes) -> String {
         let start = text[..<position].lastIndex(of: .lineFeed).map { $0 + 1 } ?? 0

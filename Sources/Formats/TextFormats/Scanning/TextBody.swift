@@ -43,8 +43,9 @@ package enum TextBody {
             : " (if these were several lines: `curl -d` removes line ends, `--data-binary` does not)"
     }
 
-    /// Refuses a body that is a single comment, which happens if a file that starts with a comment loses its line
-    /// breaks.
+    /// Refuses a body that consists of a single comment.
+    ///
+    /// A file that starts with a comment turns into such a body when it loses its line breaks.
     static func refuseLoneComment(_ text: TextBytes, in series: inout DecodedSeries) {
         var cursor = TextCursor(text)
         cursor.skipIndentation()

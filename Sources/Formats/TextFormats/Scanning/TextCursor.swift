@@ -52,7 +52,7 @@ struct TextCursor {
 
     mutating func take(word: StaticString) -> Bool { take(TextBytes(word)) }
 
-    /// Skips the bytes that pass a test, which must fail for a line feed.
+    /// Skips bytes as long as they match a predicate; the predicate must return false for a line feed.
     @inline(__always) @discardableResult
     mutating func take(while test: (UInt8) -> Bool) -> TextBytes {
         let start = position

@@ -1,7 +1,7 @@
 package import MetricsModel
 
 extension Histogram {
-    /// The upper bounds of the buckets, +Inf last, each with the number of observations up to it.
+    /// The upper bound and the cumulative count of each bucket, ending with the +Inf bucket.
     ///
     /// Only for histograms with custom bounds.
     package var cumulativeCounts: [(bound: Double, count: Double)] {

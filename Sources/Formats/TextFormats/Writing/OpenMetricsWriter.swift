@@ -3,7 +3,7 @@ package import MetricsModel
 /// Writes series as OpenMetrics with timestamps, from which `promtool` can create blocks.
 ///
 /// Histograms with custom bounds become classic ones. As the specification says, a line has at most one exemplar, and
-/// only if its name ends in `_total` or `_bucket`.
+/// only metrics whose names end in `_total` or `_bucket` have exemplars.
 package struct OpenMetricsWriter: SeriesTextWriter {
     package var bytes: [UInt8] = []
     package private(set) var omitted = OmittedData()

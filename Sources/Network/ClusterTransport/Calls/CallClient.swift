@@ -1,7 +1,7 @@
 internal import NIOHPACK
 internal import Synchronization
 
-/// Makes calls to one server, over a connection that it replaces whenever it is lost.
+/// Makes calls to one server over a single connection, and reconnects whenever the connection is lost.
 final class CallClient: Sendable {
     private struct State {
         var connection = ConnectionState<ClientConnection>()
@@ -55,7 +55,7 @@ final class CallClient: Sendable {
     /// The error of the last connection attempt; nil if no attempt has failed since the last successful connection.
     var failure: CallError? { state.withLock { $0.connection.failure } }
 
-    /// Begins no more calls; running ones continue.
+    /// Stops starting new calls; running calls continue.
     func shutdown() {
         stopped.set()
         change { $0.stop() }

@@ -1,6 +1,6 @@
 /// Why a call has failed: the status that the server sent, or the error that prevented a status from arriving.
 struct CallError: Error {
-    /// The status codes of gRPC that our processes send or distinguish, with their numbers.
+    /// The gRPC status codes that Engram sends or handles; the raw values are the numbers that gRPC assigns.
     enum Code: Int {
         case cancelled = 1
         /// Any code that is not in this list.

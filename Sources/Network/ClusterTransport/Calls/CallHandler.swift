@@ -115,7 +115,7 @@ final class CallHandler: ChannelDuplexHandler {
             if frame.endStream { end() }
         case .client where frame.endStream:
             if let error = CallHeaders.error(in: frame.headers) { return call.end(error) }
-            // A response without messages may have only these headers.
+            // A response without messages may send its headers and trailers in this one frame ("Trailers-Only").
             if frame.headers.contains(name: ":status") { call.receive(.headers(frame.headers)) }
             end()
         case .client:

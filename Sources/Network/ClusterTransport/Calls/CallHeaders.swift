@@ -39,7 +39,7 @@ enum CallHeaders {
         request.first(name: "grpc-timeout").flatMap(HeaderEncoding.duration(timeout:))
     }
 
-    /// Whether headers begin a request or a response of gRPC.
+    /// Whether the headers belong to a gRPC request or response.
     ///
     /// A server answers any other request with the HTTP status 415.
     static func areOfGRPC(_ headers: HPACKHeaders) -> Bool {

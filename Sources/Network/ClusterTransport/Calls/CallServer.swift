@@ -24,7 +24,7 @@ final class CallServer: Sendable {
     /// Set when the server has stopped accepting connections, all connections are closed and all tasks have ended.
     private let ended = StopSignal()
 
-    /// - Parameter answer: Called for each call in a task of its own, which is cancelled if its client has gone.
+    /// - Parameter answer: Called for each call in a task of its own, which is cancelled when the call's stream closes.
     init(settings: TransportSettings, _ answer: @escaping @Sendable (RPCCall) async -> Void) {
         self.settings = settings
         self.answer = answer
@@ -32,7 +32,7 @@ final class CallServer: Sendable {
 
     /// Starts to listen.
     ///
-    /// - Returns: The address, with the port that was chosen if it was 0.
+    /// - Returns: The bound address; if port 0 was requested, it has the port that the system chose.
     func listen(on address: SocketAddress) async throws -> SocketAddress? {
         let limit = ConnectionLimit(
             settings.maximumConnections,
@@ -73,7 +73,7 @@ final class CallServer: Sendable {
         try? await state.withLock { $0.listener }?.closeFuture.get()
     }
 
-    /// Accepts no more connections, and asks clients to close theirs after the calls that they have begun.
+    /// Accepts no more connections, and asks clients to close their connections once their running calls have ended.
     func leave() {
         for connection in stopAccepting() {
             connection.pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent())

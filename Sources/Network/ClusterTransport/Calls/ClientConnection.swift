@@ -6,7 +6,7 @@ internal import Synchronization
 
 /// A connection to a server.
 ///
-/// It closes itself when no more calls can begin on it and all have ended.
+/// It closes itself once it accepts no new calls and all running calls have ended.
 final class ClientConnection: Sendable {
     private struct State {
         var channel: (any Channel)?
@@ -28,7 +28,8 @@ final class ClientConnection: Sendable {
 
     /// Connects, and waits until the server has answered in HTTP/2; call it only once.
     ///
-    /// - Parameter host: The name that the server's certificate must have; nil for its IP address.
+    /// - Parameter host: The name that the server's certificate must have; if nil, the certificate must have the
+    ///   server's IP address.
     func open(to address: SocketAddress, host: String?) async throws {
         await withTaskCancellationHandler {
             await connect(to: address, host)

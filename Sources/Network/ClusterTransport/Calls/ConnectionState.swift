@@ -13,7 +13,7 @@ struct ConnectionState<Connection> {
         /// Calls wait for the result of a connection attempt: the first one, or the first after a lost connection.
         case connecting
         case connected(Connection)
-        /// The last attempt has failed, and others follow.
+        /// The last connection attempt has failed, and the client keeps retrying.
         case failed(CallError)
         case stopped
     }

@@ -2,7 +2,9 @@ internal import NIOCore
 
 /// The headers and messages that were received for a call, and that its task has not taken yet.
 struct Inbox<Reader> {
-    /// The number of buffered message bytes at which reading from the stream stops, so that flow control stops the sender.
+    /// The maximum number of buffered message bytes.
+    ///
+    /// At this size, reading from the stream pauses, so that flow control holds back the sender.
     private let capacity: Int
 
     private var parts = CircularBuffer<RPCCall.Part>()

@@ -23,7 +23,7 @@ struct Keepalive {
         isAsked = false
     }
 
-    /// Returns the next step; call it at the time that the last step named.
+    /// Returns the next step; call it again at the `until` time of that step.
     mutating func next(at now: NIODeadline) -> Step {
         if isAsked { return .giveUp }
         guard lastHeard + time <= now else { return .wait(until: lastHeard + time) }

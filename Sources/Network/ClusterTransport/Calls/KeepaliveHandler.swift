@@ -66,8 +66,8 @@ enum RawFrame {
     /// A GOAWAY frame, which asks the client to begin no more calls and to close the connection once its calls have
     /// ended.
     ///
-    /// The frame names the highest possible stream ID, so it excludes no stream. The client may begin more streams
-    /// before it receives the frame. If these were excluded, the HTTP/2 handler would refuse them, and close the whole
+    /// The frame gives the highest possible ID as the last stream ID, because the client may begin more streams before
+    /// it receives the frame. With a lower ID, the HTTP/2 handler would refuse those streams, and close the whole
     /// connection when their DATA frames arrive.
     static let goAway = ByteBuffer(
         bytes: [0, 0, 8, 7, 0, 0, 0, 0, 0] + [0x7f, 0xff, 0xff, 0xff] + [0, 0, 0, 0]

@@ -2,8 +2,8 @@ internal import NIOCore
 
 /// Finds the messages in the bytes of a stream, which arrive in pieces of any size.
 ///
-/// A message that arrives in one piece is not copied, and any other message is copied once. A size over the limit is an
-/// error before memory is allocated for it.
+/// A message that arrives in one piece is not copied, and any other message is copied once. A message over the size
+/// limit is refused before memory is allocated for it.
 struct PayloadReader {
     /// The maximum size of a message in bytes, without its prefix.
     let limit: Int

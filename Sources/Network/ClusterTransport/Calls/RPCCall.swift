@@ -3,10 +3,10 @@ internal import NIOHPACK
 internal import NIOHTTP2
 internal import Synchronization
 
-/// One call: a stream of an HTTP/2 connection, as the task that makes or answers the call sees it.
+/// One call on an HTTP/2 stream, used by the task that makes or answers the call.
 ///
-/// Waiting methods ignore task cancellation, but return when the stream ends. The owner of the task must therefore call
-/// ``abandon()`` when the task is cancelled.
+/// Methods that wait ignore task cancellation, but return when the stream ends. The owner of the task must therefore
+/// call ``abandon()`` when the task is cancelled.
 final class RPCCall: Sendable {
     /// Something that the other end has sent.
     enum Part: Sendable {

@@ -5,7 +5,7 @@ internal import MetricsModel
 struct BatchPart {
     private(set) var batch: WriteBatch
     private let firstRow: Int
-    /// The sample numbers that this part's floats, histograms, exemplars and metadata have in the whole batch.
+    /// The index ranges of this part's floats, histograms, exemplars and metadata within the whole batch.
     ///
     /// A batch numbers these four kinds of items consecutively, in this order.
     private let numbers: [Range<Int>]
@@ -54,8 +54,8 @@ struct BatchPart {
     /// Merges this part's response into the response for the whole batch, translating row and sample numbers.
     func add(_ answer: WriteAnswer, to whole: inout WriteAnswer) {
         whole.unknownRows += answer.unknownRows.map { $0 &+ UInt32(firstRow) }
-        // Keep the receipt of the first part. Parts are sent in order, and withdrawing with the earliest receipt covers
-        // all parts.
+        // The receipt lets the caller withdraw the samples of the write. Keep only the first part's receipt: parts are
+        // sent in order, and a withdrawal with the earliest receipt covers all parts.
         if firstRow == 0 { whole.receipt = answer.receipt }
         for var refusal in answer.refusals {
             if refusal.row != WriteAnswer.Refusal.noRow { refusal.row &+= UInt32(firstRow) }

@@ -17,7 +17,7 @@ package final class IngesterClientPool: Sendable {
         let address: String
         let identity: IngesterIdentity?
 
-        /// - Parameter identity: The ingester that has to answer; nil for whichever ingester has the address.
+        /// - Parameter identity: The ingester that has to answer; nil accepts any ingester at the address.
         package init(_ address: String, identity: IngesterIdentity? = nil) {
             self.address = address
             self.identity = identity

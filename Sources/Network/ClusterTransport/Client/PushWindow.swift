@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Decides which writes of a client are accepted, sent, answered and given up.
+/// Tracks a client's writes, and decides when each is admitted, sent, completed or failed.
 ///
 /// Sequence numbers only grow, and every write has the same timeout, so that writes are sent and expire in the order of
 /// their numbers. Invariant: each waiter that was admitted is returned exactly once.
@@ -11,13 +11,13 @@ struct PushWindow<Waiter> {
         /// The stream was never open, or was just lost and is being opened again: writes wait.
         case connecting
         case connected
-        /// The server is leaving: it still answers what was sent, and nothing else is accepted.
+        /// The server is shutting down: it still answers the writes that were sent, but no new writes are accepted.
         case closing
         /// The stream is lost, and writes fail at once.
         case down(cause: String, wasOpen: Bool)
         /// The stream is being opened again after a failed attempt; writes fail at once until it is open.
         case retrying(cause: String)
-        /// The client has been stopped: admitted writes are still sent and answered, and nothing else is accepted.
+        /// The client has been stopped: admitted writes are still sent and answered, but no new writes are accepted.
         case stopped
     }
 

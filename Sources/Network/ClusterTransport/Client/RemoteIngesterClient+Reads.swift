@@ -4,7 +4,7 @@ internal import NIOHPACK
 internal import Telemetry
 
 extension RemoteIngesterClient {
-    /// Calls a method that returns a list, and joins its pieces.
+    /// Calls a method that returns a list in pieces, and joins the pieces.
     func read<Item: ListItem>(
         _ method: IngesterMethod,
         _ message: SelectMessage

@@ -7,8 +7,8 @@ internal import Telemetry
 
 /// An ingester in another process.
 ///
-/// All writes share one stream, which stays open; each read is a call of its own. Nothing is sent before ``run()`` is
-/// called, and earlier calls wait for it. Besides ``IngesterError``, every call may throw ``TransportError``, and
+/// All writes share one stream, which stays open; each read is a call of its own. Calls that are made before ``run()``
+/// wait until it has started. Besides ``IngesterError``, every call may throw ``TransportError``, and
 /// `CancellationError` if its task is cancelled.
 package final class RemoteIngesterClient: IngesterClient {
     /// `host:port` of the ingester.
@@ -26,7 +26,7 @@ package final class RemoteIngesterClient: IngesterClient {
     private let takesTraces = Atomic(false)
 
     /// - Parameters:
-    ///   - identity: The ingester that has to answer; nil for whichever has the address.
+    ///   - identity: The ingester that has to answer; nil accepts any ingester at the address.
     ///   - positions: Receives the database position that a response reports, before the caller gets the response.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
     package init(
@@ -182,8 +182,8 @@ package final class RemoteIngesterClient: IngesterClient {
 
     private func report(_ mismatch: String) {
         pushes.lose(cause: mismatch)
-        // Log the mismatch only once: it recurs, because the client keeps reconnecting in case the ingester is
-        // replaced.
+        // The client keeps reconnecting in case the ingester is replaced, so the same mismatch recurs. Log it only
+        // once.
         let isTold = toldMismatch.withLock { told in
             defer { told = true }
             return told

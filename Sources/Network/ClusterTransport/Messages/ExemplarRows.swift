@@ -30,7 +30,7 @@ struct ExemplarRows {
         writer.bytes(bytes)
     }
 
-    /// Reads the exemplars into a batch whose rows are known.
+    /// Reads the exemplars into a batch whose rows have already been read.
     static func read(
         from reader: inout RPCReader,
         into batch: inout WriteBatch

@@ -39,7 +39,7 @@ struct HistogramRows {
         writer.bytes(bytes)
     }
 
-    /// Reads the histograms into a batch whose rows are known.
+    /// Reads the histograms into a batch whose rows have already been read.
     static func read(
         from reader: inout RPCReader,
         hasStarts: Bool,

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import NIOHPACK
 
-/// The headers by which a call names the ingester that it is for.
+/// The headers that identify the target ingester of a call.
 extension IngesterIdentity {
     private static let clusterHeader = "engram-cluster"
     /// The header for the instance name; it is binary, because a name may contain any characters.

@@ -2,8 +2,8 @@ internal import NIOHPACK
 
 /// The version of the messages, which client and server tell each other at the start of a call.
 ///
-/// Each message has its version, too. With this header, a call between incompatible versions fails before any message
-/// is sent.
+/// Each message also carries a version, but the call header makes a call between incompatible versions fail before any
+/// message is sent.
 enum ProtocolVersion {
     /// Header of requests and responses.
     static let header = "engram-rpc-version"
@@ -13,8 +13,8 @@ enum ProtocolVersion {
 
     /// Why two processes cannot communicate; nil if they can.
     ///
-    /// - Parameter peer: The headers of the other process. A missing version header means version 1, whose first builds
-    ///   did not send it.
+    /// - Parameter peer: The headers of the other process. A missing version header means version 1, because early
+    ///   builds of that version do not send the header.
     static func mismatch(_ peer: HPACKHeaders) -> String? {
         guard let said = peer.first(name: header) else { return nil }
         guard let version = Int(said), WireHeader.readable.contains(version) else {

@@ -6,7 +6,7 @@ enum PushReply: WireMessage, Equatable {
     case answer(sequence: UInt64, WriteAnswer)
     /// The batch with this sequence number failed, and might not have been stored.
     case failure(sequence: UInt64, RemoteFailure)
-    /// The server is leaving: the client must send no more on this stream and close it. Everything that was sent is
+    /// The server is leaving: the client must stop sending on this stream and close it. Everything that was sent is
     /// still answered.
     case goodbye
 

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Reads the fields of a message in order, and checks before each how many bytes are left.
+/// Reads the fields of a message in order, and checks before each field that enough bytes are left.
 ///
 /// Unlike `ByteReader` it has no varints: fields have a fixed size, and whole columns are copied at once.
 struct RPCReader {
@@ -25,7 +25,7 @@ struct RPCReader {
 
     /// Reads a count of items that take at least `minimumSize` bytes each.
     ///
-    /// A count that cannot fit into the rest of the message is an error, before any memory is allocated for it.
+    /// Throws if that many items cannot fit into the rest of the message, so that no memory is allocated for them.
     mutating func count(itemsOfAtLeast minimumSize: Int) throws(RPCMessageError) -> Int {
         let count = Int(try integer(UInt32.self))
         try check(count, itemsOfAtLeast: minimumSize)
@@ -58,7 +58,7 @@ struct RPCReader {
 
     /// Reads what ``RPCWriter/column(_:from:as:)`` has written.
     ///
-    /// An overflow wraps around, so that an invalid message gives a wrong time and no crash.
+    /// An overflow wraps around, so that an invalid message produces a wrong timestamp instead of a crash.
     mutating func column<Narrow: FixedWidthInteger & BitwiseCopyable>(
         _ count: Int,
         from base: Int64,

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// A piece of a response with series in order of their fingerprints.
+/// One piece of a response that lists series, sorted by fingerprint.
 struct SeriesPieceMessage: WireMessage, Equatable {
     static let kind: UInt8 = 11
 

@@ -1,13 +1,14 @@
 internal import NIOCore
 
-/// Detects from its first byte whether an accepted connection has TLS, and then adds TLS to it.
+/// Detects from the first byte whether an accepted connection uses TLS, and adds the TLS handler if it does.
 ///
 /// It holds back `channelActive` until that byte arrives, because the HTTP/2 handler would otherwise start writing
 /// before TLS is added.
 final class FirstByteHandler: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
 
-    /// The first byte of a TLS connection, which is that of a handshake record; HTTP/2 starts with a letter.
+    /// The record type of a TLS handshake, and so the first byte of a TLS connection; plain HTTP/2 starts with a
+    /// letter.
     private static let handshakeRecord: UInt8 = 22
 
     private let protect: (ChannelHandlerContext) throws -> Void

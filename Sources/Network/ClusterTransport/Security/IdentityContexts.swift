@@ -1,6 +1,6 @@
 internal import NIOSSL
 
-/// An identity in the form that the TLS library needs for servers and clients.
+/// The TLS contexts for servers and clients, built from this process's certificate, key and trusted authorities.
 struct IdentityContexts: Sendable {
     let server: NIOSSLContext
     let client: NIOSSLContext

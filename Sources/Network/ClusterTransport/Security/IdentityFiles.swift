@@ -23,7 +23,7 @@ package struct IdentityFiles: Sendable, Equatable {
         case trustRoots
     }
 
-    /// Maximum size of a file in bytes; a chain of certificates has a few thousand.
+    /// Maximum size of a file in bytes; a typical certificate chain is a few kilobytes.
     static let maximumSize = 1 << 20
 
     /// The path of a file; empty if there is none.

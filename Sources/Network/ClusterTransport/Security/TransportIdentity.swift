@@ -4,10 +4,10 @@ internal import Synchronization
 
 /// The certificate and key of this process and the trusted authorities; changed files are read again.
 ///
-/// A connection keeps the certificates that were valid when it began. If changed files are invalid, the previous ones
-/// stay in use.
+/// A connection keeps the certificates that were valid when it began. If the changed files are invalid, the previous
+/// certificates stay in use.
 package final class TransportIdentity: Sendable {
-    /// The port that the identity protects, as in the names of configuration keys and metrics.
+    /// The port that the identity protects; the raw value appears in the names of configuration keys and metrics.
     package enum Purpose: String, Sendable {
         /// Calls between processes, with TLS 1.3 and certificates on both sides.
         case rpc
@@ -34,7 +34,7 @@ package final class TransportIdentity: Sendable {
 
     private struct State {
         var contexts: IdentityContexts
-        /// The file contents or the error from the last check that accepted the files or reported them as invalid.
+        /// The file contents or read error that was last accepted or reported; a check compares the files with it.
         var last: Result<IdentityBytes, IdentityError>
         /// File contents whose key and certificate did not match at the last check.
         ///
@@ -80,7 +80,8 @@ package final class TransportIdentity: Sendable {
     /// Checks the files for changes; called repeatedly by one task.
     ///
     /// Compares the whole content, so that it also detects changes behind a symbolic link or within a tick of the file
-    /// system's clock. If key and certificate do not match, this is reported at the second check.
+    /// system's clock. A key that does not match the certificate is reported only if the next check finds the same
+    /// files.
     package func look(now: Int64) -> Look {
         let found = Result { () throws(IdentityError) in try files.read() }
         guard state.withLock({ $0.last != found }) else { return .unchanged }

@@ -10,8 +10,7 @@ package enum TransportSecurity: Sendable, Equatable {
     case plaintext
     /// TLS 1.3 with certificates on both sides.
     case mutual(TransportIdentity)
-    /// Makes calls like ``mutual(_:)``, and also accepts calls without TLS, for the time in which a cluster changes to
-    /// TLS.
+    /// Like ``mutual(_:)``, but also accepts incoming calls without TLS; for use while a cluster migrates to TLS.
     case mutualOrPlaintext(TransportIdentity)
 
     /// Whether calls of this process have TLS.

@@ -12,7 +12,7 @@ package final class IngesterServer: Sendable {
     ///   - positions: Provides the position of the database, which is sent with each response.
     ///   - executors: Returns the executor for a tenant's calls, so that they do not hold up other tenants; nil for the
     ///     default executor.
-    ///   - shortWorkExecutors: Returns the executor for a tenant's small writes; nil for the thread of their
+    ///   - shortWorkExecutors: Returns the executor for a tenant's small writes; nil runs them on the thread of their
     ///     connection.
     ///   - accounts: Makes the memory account for one response, which lasts until the response has been sent.
     ///   - address: `host:port`. The host is an address of this machine, or empty for all; port 0 chooses a free port.
@@ -41,7 +41,7 @@ package final class IngesterServer: Sendable {
         }
     }
 
-    /// The address that the server listens on; waits until it does.
+    /// The address that the server listens on; reading it waits until the server is listening.
     ///
     /// - Throws: If the server cannot listen or has stopped.
     package var listeningAddress: String {

@@ -52,7 +52,7 @@ struct IngesterService: CallService {
             return try await receiver.serve(call)
         }
         let payload = try await call.onlyMessage()
-        // Decoding compiles regular expressions, so it runs on the threads of the tenant too.
+        // Decode the request on the tenant's executor too, because decoding compiles regular expressions.
         let named = headers.first(name: IngesterMethod.tenantHeader).flatMap { try? TenantID($0) }
         try await withTaskExecutorPreference(executors(named ?? .anonymous)) {
             try await answer(method, payload, headers, start, call)

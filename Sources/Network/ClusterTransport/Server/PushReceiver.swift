@@ -13,9 +13,11 @@ struct PushReceiver: Sendable {
     let sendsReceipts: Bool
     /// Returns the executor that processes a tenant's large batches.
     let executors: @Sendable (TenantID) -> (any TaskExecutor)?
-    /// The executors for small batches; nil for the thread of the connection, which saves waking two other threads.
+    /// Returns the executor for a tenant's small batches.
+    ///
+    /// If it returns nil, the batch runs on the thread of the connection, which avoids waking two other threads.
     let shortWorkExecutors: @Sendable (TenantID) -> (any TaskExecutor)?
-    /// Maximum number of batches of this stream that are processed at the same time; no more are read meanwhile.
+    /// Maximum number of batches of this stream that are processed at the same time; reading pauses at this limit.
     let maximumConcurrentWrites: Int
     /// The maximum total size in bytes of the batches being processed; a single batch may be larger.
     let maximumSize: Int

@@ -5,7 +5,7 @@ internal import Telemetry
 
 /// Passes the calls of other queriers on to the local querier.
 struct QuerierService: CallService {
-    /// The path of the only method, which accepts one ``QueryPartMessage`` and returns the result in several.
+    /// The path of the only method, which takes one ``QueryPartMessage`` and responds with several such messages.
     static let path = "/engram.Querier/Compute"
     /// The name of the method's trace spans on client and server.
     static let spanName = String(path.dropFirst())

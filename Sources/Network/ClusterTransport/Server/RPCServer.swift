@@ -29,7 +29,7 @@ package final class RPCServer: Sendable {
         server = CallServer(settings: settings) { await service.answer($0) }
     }
 
-    /// The address that the server listens on; waits until it does.
+    /// The address that the server listens on; reading it waits until the server is listening.
     ///
     /// - Throws: If the server cannot listen or has stopped.
     package var listeningAddress: String {

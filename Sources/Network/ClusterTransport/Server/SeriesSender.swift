@@ -3,7 +3,7 @@ internal import Synchronization
 
 /// Sends pieces of series.
 ///
-/// Each piece is sent when the next one is known, so that the last one can be marked.
+/// Each piece is held back until the next one is ready, so that the final piece can be marked as the last.
 final class SeriesSender: Sendable {
     private struct State {
         /// Number of items in all pieces sent.

@@ -1,6 +1,6 @@
 internal import Logging
 
-/// Keeps the credentials of a source fresh; a request waits only if there are no valid ones.
+/// Caches and renews the credentials of a source; a request waits only if there are no valid credentials.
 actor CredentialCache {
     private let fetcher: CredentialFetcher
     private let clock: SigningClock
@@ -17,7 +17,8 @@ actor CredentialCache {
         self.logger = logger
     }
 
-    /// - Parameter refused: Credentials that the bucket has just refused; they are returned if there are no others.
+    /// - Parameter refused: Credentials that the bucket has just refused; they are returned again only if no other
+    ///   valid credentials are available.
     func credentials(refused: S3Credentials? = nil) async throws -> S3Credentials {
         if fetch == nil, renewal.isDue(at: clock.now, refused: refused) {
             fetch = Task { await renew() }
@@ -43,7 +44,8 @@ actor CredentialCache {
                 return renewal.record(.success(fresh), at: clock.now)
             } catch {
                 let failure = error as? AttemptFailure ?? AttemptFailure(.refusal, "\(error)")
-                // Retry only faults. A timeout is not retried, because the service has already had enough time.
+                // Retry only server and connection errors. A timeout is not retried, because the service has already
+                // had enough time.
                 if failure.reason == .fault,
                     case .retry(let wait) = retries.step(
                         after: .fault,

@@ -4,7 +4,7 @@ internal import JSONCoding
 internal import NIOHTTP1
 internal import OutgoingHTTP
 
-/// Gets the credentials that a source has now; files are read anew each time.
+/// Fetches the current credentials from a source; files are read again for each fetch.
 struct CredentialFetcher: Sendable {
     /// - Throws: ``S3SetupError`` or ``AttemptFailure``.
     let fetch: @Sendable () async throws -> S3Credentials

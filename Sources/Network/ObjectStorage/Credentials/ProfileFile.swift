@@ -1,4 +1,4 @@
-/// Reads the shared credentials file of the tools of AWS: `[profile]`, and below it `name = value` or `name: value`.
+/// Reads the AWS shared credentials file, which has `[profile]` sections with `name = value` or `name: value` lines.
 enum ProfileFile {
     static func credentials(
         of profile: String,
@@ -20,7 +20,8 @@ enum ProfileFile {
         }
         guard let fields else { throw file.error("it has no profile [\(profile)]") }
         func value(_ name: String) -> String? { fields.last { $0.name == name }?.value }
-        // Refuse such a profile, because its static keys would have different permissions than its author expects.
+        // These two settings are not supported. Refuse a profile that has one, because falling back to its static keys
+        // would give different permissions than its author expects.
         for name in ["role_arn", "credential_process"] where value(name) != nil {
             throw file.error("\(name) in the profile [\(profile)] is not supported")
         }

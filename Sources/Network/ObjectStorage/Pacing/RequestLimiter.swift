@@ -2,7 +2,7 @@ internal import CoreMetrics
 internal import MetricsModel
 internal import Synchronization
 
-/// Lets requests wait in a ``RequestQueue``.
+/// Enforces the in-flight limit by making requests wait in a ``RequestQueue``.
 final class RequestLimiter: Sendable {
     private struct Waiter {
         let id: Int

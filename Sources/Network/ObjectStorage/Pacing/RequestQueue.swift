@@ -36,8 +36,8 @@ struct RequestQueue<Request> {
     mutating func end(for tenant: TenantID?) -> Request? {
         count(-1, for: tenant)
         guard let index = order.firstIndex(where: mayRun) else { return nil }
-        // Only background work can be skipped, when it is at its own limit. The swap keeps it at the front of the
-        // order.
+        // The search passes over an entry only if it is background work at its own in-flight limit. The swap keeps that
+        // entry at the front of the order.
         order.swapAt(index, order.startIndex)
         let next = order.removeFirst()
         let request = waiting[next]?.popFirst()

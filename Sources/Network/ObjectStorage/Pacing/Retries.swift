@@ -8,7 +8,7 @@ struct Retries {
         case follow(location: String)
         /// Retry, and from now on sign with the server's time, which is given in milliseconds since the Unix epoch.
         case setClock(Int64)
-        /// Renew the credentials, and retry if that gives different ones.
+        /// Renew the credentials, and retry if they have changed.
         case renewCredentials
     }
 
@@ -51,7 +51,7 @@ struct Retries {
     }
 }
 
-/// The retries that all requests share, so that an outage does not multiply the traffic.
+/// A budget of retries that all requests share, so that an outage does not multiply the traffic.
 ///
 /// The budget grows by one retry per second, and by one retry for every five successful requests.
 struct RetryBudget {

@@ -9,7 +9,7 @@ struct S3Response {
     let response: HTTPClientResponse
 
     private static let maximumErrorSize = 64 << 10
-    /// The maximum size of a list response, enough for 1000 of the longest keys, each byte of them escaped.
+    /// The maximum size of a list response, enough for 1000 keys of maximum length with every byte escaped.
     private static let maximumListSize = 4 << 20
     private static let maximumObjectSize = 16 << 20
 
@@ -93,7 +93,7 @@ struct S3Response {
                 let size = entry["Size"].flatMap({ Int($0.text.trimmed) }), size >= 0
             else { throw AttemptFailure(.fault, "the list has an entry that is not valid") }
             let name = String(decoding: key.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
-            // Skip the empty object that web consoles create for the prefix as a folder.
+            // Skip the empty object that web consoles create to show the prefix as a folder.
             if !name.isEmpty { page.objects.append(ObjectPage.Object(key: name, size: size)) }
         }
         guard list["IsTruncated"]?.text.trimmed.lowercased() == "true" else { return page }

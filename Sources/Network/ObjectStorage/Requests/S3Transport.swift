@@ -9,7 +9,7 @@ internal import NIOSSL
 internal import OutgoingHTTP
 internal import Synchronization
 
-/// Sends single requests to one service over connections that stay open, within time limits.
+/// Sends individual requests to one service over persistent connections, and enforces their timeouts.
 final class S3Transport: Sendable {
     /// An HTTP client that closes its connections when the last request that uses it has ended.
     private final class Pool: Sendable {
@@ -59,10 +59,10 @@ final class S3Transport: Sendable {
         } catch {
             throw S3SetupError("\(error)")
         }
-        // With HTTP/2, all transfers would share one connection.
+        // Use HTTP/1 only, because with HTTP/2 all transfers would share one connection.
         configuration.httpVersion = .http1Only
         configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = connections
-        // Close idle connections before S3 does after 20 s, because a request that races with that close fails.
+        // S3 closes idle connections after 20 s, and a request that races with that close fails. So close them earlier.
         configuration.connectionPool.idleTimeout = .seconds(15)
         self.origin = origin
         self.limits = limits

@@ -18,7 +18,8 @@ package struct BucketURL: Sendable, Equatable, CustomStringConvertible {
         else { return nil }
         self.bucket = bucket
         prefix = parts.dropFirst().map { $0 + "/" }.joined()
-        // Refuse URL syntax in the prefix: other programs read `?` as the start of options and `@` as a password's end.
+        // Refuse URL syntax in the prefix, because other programs read `?` as the start of options and `@` as the end
+        // of a password.
         guard prefix.utf8.count <= Self.maximumPrefixSize,
             prefix.utf8.allSatisfy({ $0 >= 0x20 && !"?#@".utf8.contains($0) })
         else { return nil }

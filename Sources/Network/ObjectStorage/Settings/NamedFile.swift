@@ -1,7 +1,7 @@
 internal import Foundation
 internal import MetricsModel
 
-/// A small text file, and the key or variable that names it.
+/// A small text file, and the configuration key or environment variable that names it.
 struct NamedFile: Sendable, Equatable {
     let path: String
     let namedBy: String

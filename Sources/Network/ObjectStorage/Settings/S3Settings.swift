@@ -26,7 +26,7 @@ package struct S3Settings: Sendable, Equatable {
     package init() {}
 }
 
-/// The settings or the environment do not allow any request to the bucket.
+/// An error in the settings or the environment that makes every request to the bucket impossible.
 package struct S3SetupError: Error, Equatable, CustomStringConvertible {
     /// The error message, which names the configuration key or environment variable.
     package let description: String

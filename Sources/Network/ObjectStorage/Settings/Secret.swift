@@ -1,4 +1,4 @@
-/// A text that is masked when it is printed, also as a part of another value.
+/// A text that is masked when it is printed, even if it is printed as part of another value.
 package struct Secret: Sendable, Equatable, CustomStringConvertible, CustomReflectable {
     let revealed: String
 

@@ -14,7 +14,7 @@ package enum Authentication: Sendable {
 
     static let field = HTTPField.Name("X-Scope-OrgID")
 
-    /// The tenants of a request without a token; nil if its route needs none.
+    /// The tenants of a request that has no token; nil if its route needs no tenant.
     func tenants(of request: Request, for access: Route.Access) throws(TenantError) -> TenantSet? {
         if access == .anyone || access == .operators { return nil }
         if case .none(let tenant) = self { return TenantSet(tenant) }

@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The header `Authorization`.
 enum AuthorizationHeader {
-    /// The bearer token, or the password of basic authentication, whose user name is ignored.
+    /// The bearer token, or the password of basic authentication; the user name is ignored.
     ///
     /// - Returns: nil if the header has neither.
     static func token(_ value: String) -> String? {

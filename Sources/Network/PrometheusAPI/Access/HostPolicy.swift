@@ -3,7 +3,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
 
-/// Protects against DNS rebinding, by which a foreign web page could read a server that only this machine can reach.
+/// Protects against DNS rebinding, which lets a foreign web page read from a server that listens only locally.
 ///
 /// The page's host name first resolves to the attacker's server and then to Engram. The browser treats both as the same
 /// origin, so the page could read every response. But the browser still sends the page's host name in `Host`.

@@ -28,7 +28,7 @@ enum SitePolicy {
 
     /// Whether a GET request comes from a script or tool, rather than from a browser or a link checker.
     ///
-    /// Browsers also send GET without the user's intent, for example to prefetch links and load images. They are
+    /// Browsers also send GET without the user's intent, for example to prefetch links and load images. A browser is
     /// recognised by a user agent that begins with `Mozilla/`. Link checkers send HEAD.
     static func isDeliberate(_ request: HTTPRequest) -> Bool {
         request.method == .get && request.headerFields[.userAgent]?.hasPrefix("Mozilla/") != true

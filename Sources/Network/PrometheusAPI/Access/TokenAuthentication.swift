@@ -68,8 +68,8 @@ package final class TokenAuthentication: Sendable {
 
     /// Refuses a wrong token only after a pause.
     ///
-    /// This slows down clients that try again and again. It also gives a new token time to become known: the token is
-    /// looked up again after the pause.
+    /// This slows down clients that try again and again. It also gives this process time to learn of a newly created
+    /// token, because the token is looked up again after the pause.
     private func caller(presenting token: String) async throws -> Caller {
         do throws(AccessRefusal) {
             return try directory.caller(presenting: token)

@@ -22,7 +22,7 @@ package struct CompactorAPI: Sendable {
         ]
     }
 
-    /// Writes the status as JSON, with times in seconds since the Unix epoch or null.
+    /// Writes the status as JSON, where each time is either null or in seconds since the Unix epoch.
     static func json(_ status: CompactionStatus) -> JSONBuffer {
         let jobs = status.jobs.map { job -> JSON in
             [

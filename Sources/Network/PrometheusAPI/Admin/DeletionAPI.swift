@@ -124,7 +124,7 @@ package struct DeletionAPI: Sendable {
             )
         }
         var range = try parameters.range()
-        // Samples that are written later are not deleted.
+        // End the range at the current time, so that samples with later timestamps are not deleted.
         range.end = min(range.end, parameters.now + 1)
         guard !range.isEmpty else {
             throw APIError.badParameter("start", "the range begins in the future")
@@ -172,7 +172,7 @@ package struct DeletionAPI: Sendable {
         return deletion
     }
 
-    /// Counts the rows that the store still has of a tenant, by table.
+    /// Counts a tenant's remaining rows in each table of the store.
     @Sendable private func tenantStatus(
         _ tenant: TenantID,
         _ parameters: QueryParameterReader

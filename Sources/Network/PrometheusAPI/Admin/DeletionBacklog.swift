@@ -4,7 +4,8 @@ internal import PromQL
 internal import Querying
 internal import Synchronization
 
-/// Limits a tenant's unprocessed deletion requests, because queries, ingesters and compactors hold all of them at once.
+/// Limits a tenant's unprocessed deletion requests, because queries, ingesters and compactors keep all of them in
+/// memory.
 final class DeletionBacklog: Sendable {
     /// The maximum total size in bytes of a tenant's unprocessed deletion requests; see ``SeriesDeletion/size``.
     static let maximumSize = 4 << 20

@@ -4,7 +4,7 @@ internal import Hummingbird
 internal import JSONCoding
 internal import MetricsModel
 
-/// Shows the clusters of HA replicas, and elects replicas by hand.
+/// Shows the clusters of HA replicas, and lets an operator elect a replica manually.
 package struct HATrackerAPI: Sendable {
     private let distributor: Distributor
     /// Returns the current time in milliseconds since the Unix epoch.
@@ -118,7 +118,7 @@ package struct HATrackerAPI: Sendable {
         return text
     }
 
-    /// Writes the clusters as JSON, with times in seconds since the Unix epoch or null.
+    /// Writes the clusters as JSON, where each time is either null or in seconds since the Unix epoch.
     static func json(_ clusters: [HAClusterStatus]) -> JSONBuffer {
         JSONBuffer(["clusters": clusters.map(json(of:))])
     }

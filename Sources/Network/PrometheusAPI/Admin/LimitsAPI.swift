@@ -44,7 +44,7 @@ package struct LimitsAPI: Sendable {
 
     private let limits: @Sendable (TenantID, _ onlyOverrides: Bool) -> Shown
 
-    /// - Parameter limits: Returns the limits in force for a tenant: all, or only its overrides.
+    /// - Parameter limits: Returns either all limits in force for a tenant, or only the tenant's overrides.
     package init(
         limits: @escaping @Sendable (TenantID, _ onlyOverrides: Bool) -> Shown
     ) {

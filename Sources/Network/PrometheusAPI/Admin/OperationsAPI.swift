@@ -115,7 +115,7 @@ package struct OperationsAPI: Sendable {
     }
 
     private func metrics(accepting fields: [String]) -> Response {
-        // A client that prefers protobuf gets the text format that it ranks highest.
+        // Protobuf is not offered, so a client that prefers it gets its highest-ranked text format instead.
         let types: [Substring] = fields.joined(separator: ",").split(separator: ",")
         let texts = types.filter { !$0.contains("protobuf") }
         let format = ExpositionFormat(accept: texts.map(String.init))

@@ -115,7 +115,7 @@ extension ShownMember {
 
     /// The member as Cortex shows it.
     fileprivate func shard(now: Int64) -> JSON {
-        // As Go writes times: 2026-12-24 06:30:00 +0000 UTC.
+        // Use Go's time format: 2026-12-24 06:30:00 +0000 UTC.
         let heartbeat = RingAPI.date(now - max(0, member.heartbeatAge)).formatted(.iso8601)
             .replacing("T", with: " ").replacing("Z", with: " +0000 UTC")
         return [

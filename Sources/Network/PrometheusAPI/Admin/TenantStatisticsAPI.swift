@@ -4,7 +4,7 @@ internal import Hummingbird
 internal import JSONCoding
 package import MetricsModel
 
-/// How many series each tenant has in memory and how much it sends, under the paths and names of Cortex.
+/// Reports each tenant's in-memory series and ingestion rate, with the same paths and field names as Cortex.
 package struct TenantStatisticsAPI: Sendable {
     private let replicationFactor: Int
     let statistics: @Sendable (TenantID?) async -> ClusterStatistics

@@ -23,7 +23,7 @@ enum ContentCoding: String {
         return zstd >= gzip ? .zstd : .gzip
     }
 
-    /// Bytes that are compressed between two checks for cancellation; gzip takes about 10 ms for them.
+    /// The number of bytes to compress between two checks for cancellation; gzip needs about 10 ms for this many.
     static let partSize = 1 << 20
 
     /// Compresses at the fastest level, because each response is sent only once.
@@ -36,7 +36,7 @@ enum ContentCoding: String {
         }
     }
 
-    /// Weights from 0 to 1 by the lower-case name of the coding; a weight that is not a number is 0.
+    /// Maps each coding's lower-case name to its weight from 0 to 1; a weight that is not a number counts as 0.
     private static func weights(in fields: [String]) -> [String: Double] {
         var weights: [String: Double] = [:]
         for element in fields.flatMap({ $0.split(separator: ",") }) {

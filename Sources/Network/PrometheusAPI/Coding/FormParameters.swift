@@ -21,7 +21,7 @@ struct FormParameters {
     ///
     /// An invalid percent escape is kept as literal text.
     mutating func add(urlEncoded text: some StringProtocol) {
-        // Split by bytes: a combining mark after a separator would hide it from a split by characters.
+        // Split by bytes, because a split by characters would miss a separator that is followed by a combining mark.
         for pair in text.utf8.split(separator: UInt8(ascii: "&")) {
             let end = pair.firstIndex(of: UInt8(ascii: "=")) ?? pair.endIndex
             pairs.append((Self.decode(pair[..<end]), Self.decode(pair[end...].dropFirst())))
@@ -52,7 +52,7 @@ struct FormParameters {
         declared?.contains { $0.name == name } ?? true
     }
 
-    /// Decodes one part of a URL's path, where a plus stands for itself.
+    /// Decodes one part of a URL's path, in which `+` does not mean a space.
     static func decode(pathPart text: String) -> String { decode(text.utf8, plusIsSpace: false) }
 
     private static func decode(

@@ -5,9 +5,10 @@ internal import TextFormats
 /// Writes JSON text straight into a byte buffer; the caller places commas and brackets.
 package struct JSONBuffer {
     package private(set) var bytes: ByteBuffer
-    /// The bytes that escaping has added and that are not charged to the request yet; nil once a charge was refused.
+    /// The number of bytes added by escaping that are not yet charged to the request's memory.
     ///
-    /// Callers charge only for the unescaped strings, which escaping can make six times as long.
+    /// Callers charge only for the unescaped strings, but escaping can make a string six times as long. The value is
+    /// nil once a charge has been refused.
     private var escapeSize: Int? = 0
 
     private static let escapeStep = 256 << 10

@@ -20,7 +20,7 @@ enum MultipartForm {
         return fields
     }
 
-    /// Removes everything up to the separator and the separator itself, and returns what was before it.
+    /// Consumes the bytes up to and including the first separator, and returns the bytes before the separator.
     private static func split(
         _ bytes: inout ArraySlice<UInt8>,
         at separator: [UInt8]

@@ -57,7 +57,7 @@ enum PlainText {
         var count = 0
         var offset = 0
         while offset < text.count {
-            // Without branches, and with a sum that fits into a byte, the compiler tests 16 bytes at a time.
+            // The inner loop has no branches and its sum fits into a byte, so the compiler can test 16 bytes at a time.
             let end = min(offset + 224, text.count)
             var sum: UInt8 = 0
             for index in offset..<end { sum &+= isSpecial(text[index]) }

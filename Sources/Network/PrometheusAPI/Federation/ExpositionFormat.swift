@@ -3,7 +3,7 @@ struct ExpositionFormat: Equatable {
     enum Kind {
         case text
         case openMetrics
-        /// Protobuf messages, which alone can hold native histograms.
+        /// Protobuf messages, the only format that can hold native histograms.
         case messages
     }
 

@@ -88,7 +88,8 @@ struct ExpositionMessages: ExpositionWriter {
         message.double(8, histogram.zeroCount)
         write(histogram.negative, spans: 9, counts: 11, to: &message)
         write(histogram.positive, spans: 12, counts: 14, to: &message)
-        // An empty span tells a native histogram without buckets from a classic one.
+        // Write an empty span, so that clients can distinguish a native histogram without buckets from a classic
+        // histogram.
         if histogram.positive.isEmpty { message.message(12) { _ in } }
     }
 

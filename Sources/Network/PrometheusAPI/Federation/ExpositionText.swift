@@ -14,7 +14,9 @@ struct ExpositionText: ExpositionWriter {
     private let format: ExpositionFormat
     /// The name of the metric whose samples were written last.
     private var metric: ByteString?
-    /// The names of written histograms whose `_bucket`, `_count` or `_sum` name may still follow as a separate metric.
+    /// The names of histograms that have been written and whose `# TYPE` line may also cover a later metric.
+    ///
+    /// Such a metric has the histogram's name plus `_bucket`, `_count` or `_sum`.
     private var histograms: [String] = []
 
     init(_ format: ExpositionFormat) { self.format = format }

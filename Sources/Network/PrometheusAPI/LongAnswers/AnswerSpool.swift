@@ -108,7 +108,8 @@ struct AnswerSpool: Sendable {
         }
     }
 
-    /// The data that is kept until the client has read the body, and so outlives the memory of the request.
+    /// The data of a response body; it outlives the request's memory, because it is needed until the client has read
+    /// it.
     private struct Contents {
         let file: SpoolFile?
         let stored: Int

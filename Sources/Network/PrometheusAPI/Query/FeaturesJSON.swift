@@ -2,7 +2,7 @@ internal import JSONCoding
 internal import PromQL
 internal import Querying
 
-/// The response that lists features, by the categories and names of Prometheus 3.14.
+/// The response that lists the supported features, using the categories and names of Prometheus 3.14.
 enum FeaturesJSON {
     private typealias Category = (name: String, features: [(String, Bool)])
 

@@ -17,7 +17,7 @@ extension QueryAPI {
         )
     }
 
-    /// - Throws: An error with the text of Prometheus if a range query has too many steps.
+    /// - Throws: An error with the same message as in Prometheus if a range query has too many steps.
     func checkPoints(
         _ start: Int64,
         _ end: Int64,
@@ -41,7 +41,7 @@ extension QueryAPI {
         return grouped(number / 1000) + "," + String(repeating: "0", count: 3 - rest.count) + rest
     }
 
-    /// The time range of a request for series or labels, with its start moved forward if it exceeds `max_query_length`.
+    /// The time range of a request for series or labels; a range longer than `max_query_length` gets a later start.
     func range(_ parameters: QueryParameterReader, _ context: APIContext) throws -> TimeRange {
         var range = try parameters.range()
         let tenants = try context.tenants

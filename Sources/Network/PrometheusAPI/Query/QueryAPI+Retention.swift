@@ -5,7 +5,7 @@ internal import Limits
 internal import MetricsModel
 internal import Querying
 
-/// Routes that report a tenant's retained data, and preview the effect of another retention.
+/// Routes that report a tenant's retained data, and preview the effect of a different retention period.
 extension QueryAPI {
     var retentionRoutes: [Route] {
         [

@@ -3,7 +3,7 @@ internal import JSONCoding
 
 /// Targets as Prometheus shows them.
 extension QueryAPI {
-    /// Routes that return empty lists, because Prometheus clients ask for targets and some would stop at an error.
+    /// Routes that return empty lists, because Prometheus clients ask for targets and some would fail on an error.
     var targetRoutes: [Route] {
         [
             empty(

@@ -115,7 +115,7 @@ package struct QueryAPI: Sendable {
             try context.memory.keepText(bytes.readableBytes)
         }
         var response = Response(status: .ok, headers: [.contentType: text.type])
-        // Caches have to store each coding separately.
+        // Tell caches to store a separate copy of the response for each content coding.
         response.headers[.vary] = "Accept-Encoding"
         guard bytes.readableBytes >= ContentCoding.threshold,
             let coding = ContentCoding.preferred(in: request.headers[values: .acceptEncoding])
@@ -277,7 +277,7 @@ package struct QueryAPI: Sendable {
 }
 
 extension QueryOrigin {
-    /// Identifies the client that sent the request, with the dashboard that Grafana names.
+    /// Reads the origin of a query from the request headers: the user agent, and Grafana's dashboard and panel IDs.
     fileprivate init(_ request: Request) {
         self.init()
         userAgent = request.headers[.userAgent] ?? ""

@@ -17,7 +17,7 @@ struct QueryParameterReader {
         self.now = now
     }
 
-    /// Parses a selector, and charges the request for it.
+    /// Parses a selector, and charges the parser's memory to the request.
     ///
     /// - Parameter name: The name of the request parameter that `text` came from.
     func selector(_ text: String, of name: String) throws -> VectorSelector {

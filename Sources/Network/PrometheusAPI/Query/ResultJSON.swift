@@ -148,7 +148,7 @@ enum ResultJSON {
         json.raw("]")
     }
 
-    /// About how many bytes the response has: 27 for a float, and 60 for each bucket of a histogram.
+    /// Estimates the size of the response: 27 bytes for each float, and 60 bytes for each bucket of a histogram.
     static func capacity(_ result: QueryResult, limit: Int) -> Int {
         func size(of histogram: Histogram) -> Int {
             80 + 60 * (histogram.positive.counts.count + histogram.negative.counts.count)

@@ -9,7 +9,7 @@ struct SyntaxTreeJSON {
     var json = JSONBuffer()
 
     mutating func node(_ expression: Expression) {
-        // A function for each kind keeps the stack frames small.
+        // Each kind of node has its own function, which keeps the stack frames of the recursion small.
         switch expression {
         case .number, .string: literal(expression)
         case .vectorSelector, .matrixSelector: selector(expression)

@@ -9,7 +9,8 @@ extension HistogramColumns {
     mutating func exposeResets() {
         for index in values.indices.dropFirst() {
             let (last, next) = (values[index - 1], values[index])
-            // Skip gauges and stale markers, and also a higher schema or changed bounds, which already signal a reset.
+            // Skip gauges and stale markers. Also skip a histogram with a higher schema or different bounds than the
+            // previous one, because such a change already signals a reset.
             guard next.resetHint != .gauge, !next.isStaleMarker, next.schema <= last.schema,
                 next.usesCustomBounds == last.usesCustomBounds,
                 next.customBounds == last.customBounds

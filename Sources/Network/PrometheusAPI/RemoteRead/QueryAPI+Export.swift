@@ -37,7 +37,8 @@ extension QueryAPI {
                 "expected 1 to \(Self.maximumExportSelectors) selectors"
             )
         }
-        // VictoriaMetrics accepts more parameters, so silently ignoring them would mislead the client.
+        // Refuse unknown parameters. VictoriaMetrics supports more parameters than this route, and silently ignoring
+        // one would mislead the client.
         if let name = parameters.firstUndeclared {
             throw APIError(
                 .badData,

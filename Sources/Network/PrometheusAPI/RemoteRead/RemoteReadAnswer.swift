@@ -33,8 +33,8 @@ final class RemoteReadAnswer: Sendable {
     private static let partSize = 256 << 10
     /// The maximum size in bytes of the chunks in a message, unless a single chunk is larger.
     ///
-    /// Prometheus treats each message as a separate series, so nearly every series should fit into one message. It
-    /// accepts messages of at most 50 MB.
+    /// Prometheus treats each message as a separate series, so the limit is high enough for nearly every series to fit
+    /// into one message. Prometheus accepts messages of at most 50 MB.
     private static let maximumFrameSize = 16 << 20
 
     /// - Parameters:

@@ -87,7 +87,7 @@ final class RequestMemory: Sendable {
         return body
     }
 
-    /// Charges for queries and selectors while they are parsed, and stops the parser when the client has gone.
+    /// Charges for the memory used to parse queries and selectors, and stops the parser if the client disconnects.
     var parserControl: EvaluationControl {
         let memory = parsed.withLock { parsed in
             let account =

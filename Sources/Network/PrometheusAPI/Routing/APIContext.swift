@@ -47,7 +47,7 @@ package struct APIContext: RequestContext {
 
     /// The tenants whose data the request reads.
     ///
-    /// Reading this property always throws if the route does not declare that it is for tenants.
+    /// Reading this property always throws if the route's ``Route/Access`` does not involve tenants.
     var tenants: TenantSet {
         get throws(TenantError) {
             guard let tenants = requestedTenants else { throw .empty }

@@ -2,7 +2,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import MetricsModel
 
-/// The routes as an OpenAPI 3.1 document, from which programs make clients.
+/// The routes as an OpenAPI 3.1 document, from which tools can generate API clients.
 enum OpenAPIDocument {
     static func route(_ title: String, _ sections: [RouteSection]) -> Route {
         let text = yaml(title, sections)
@@ -16,7 +16,7 @@ enum OpenAPIDocument {
     }
 
     private static func yaml(_ title: String, _ sections: [RouteSection]) -> String {
-        // Some paths have a route for each method.
+        // Collect the operations by path, because a path may have a separate route for each method.
         var operations: [String: String] = [:]
         var paths: [String] = []
         for section in sections {

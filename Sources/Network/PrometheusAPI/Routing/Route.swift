@@ -4,8 +4,8 @@ internal import Hummingbird
 
 /// One entry of the HTTP API.
 ///
-/// The router, the start page, the response 405 and `docs/reference/api.md` come from these entries. To add a route,
-/// add an entry to the `routes` of its API and run `make docs`.
+/// The router, the start page, the 405 responses and `docs/reference/api.md` are all generated from these entries. To
+/// add a route, add an entry to the `routes` of its API and run `make docs`.
 struct Route: Sendable {
     typealias Handler = @Sendable (Request, APIContext) async throws -> Response
 

@@ -73,7 +73,8 @@ extension Router where Context == APIContext {
                 }
             }
         }
-        // These are added last so that they see only unmatched requests: middleware does not apply to earlier routes.
+        // Middleware does not apply to routes that were added before it. So add these two last, where they see only
+        // unmatched requests.
         add(middleware: OtherMethods(routes: routes))
         add(middleware: UnknownPaths())
     }

@@ -3,10 +3,10 @@ internal import Hummingbird
 internal import Querying
 internal import Telemetry
 
-/// Makes the span of a sampled request.
+/// Creates the trace span of a sampled request.
 ///
-/// It follows ``CallerMiddleware``, so that only admitted callers can ask for a trace. The span has no URL, which may
-/// hold secrets.
+/// It runs after ``CallerMiddleware``, so that only admitted callers can ask for a trace. The span omits the URL,
+/// because a URL may hold secrets.
 struct TraceMiddleware: RouterMiddleware {
     let tracer: ProcessTracer
     let route: Route

@@ -1,7 +1,7 @@
 internal import HTTPTypes
 internal import Hummingbird
 
-/// Responds with 404 to unknown paths, with advice on the replacement if the path exists in Cortex or Mimir.
+/// Responds with 404 to unknown paths, and suggests what to use instead if the path exists in Cortex or Mimir.
 struct UnknownPaths: RouterMiddleware {
     typealias Context = APIContext
 

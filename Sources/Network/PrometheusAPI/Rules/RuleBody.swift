@@ -4,7 +4,7 @@ internal import NIOCore
 internal import Ruling
 internal import Scheduling
 
-/// Receives and parses the rule documents of a request within the memory of its tenant.
+/// Receives and parses the rule documents of a request, and charges the memory for this to the tenant.
 enum RuleBody {
     /// The maximum number of bytes of a body.
     static let maximumSize = 4 << 20

@@ -195,7 +195,7 @@ package struct RuleConfigurationAPI: Sendable {
             answers: methods == [.get]
                 ? [200: "YAML", 404: "there is no such group"]
                 : [202: "the change is stored; it takes effect within some seconds"],
-            // Tools show the whole body of an error, so it is plain text.
+            // Send errors as plain text, because tools show the whole response body to the user.
             failure: { error, _ in .text(failure: error) },
             handler: { try await handler(Call(request: $0, context: $1, tenant: try $1.tenant)) }
         )
@@ -220,7 +220,8 @@ package struct RuleConfigurationAPI: Sendable {
         in namespace: String?,
         hasFolder: Bool = true
     ) async throws -> Response {
-        // Objectives are listed only on request: a client that knows only rule groups would refuse or delete them.
+        // List service level objectives only if the client asks for them, because a client that knows only rule groups
+        // would refuse or delete them.
         let hasObjectives =
             FormParameters(urlOf: call.request, call.context).first("objectives") == "true"
         let found = try await documents(of: call.tenant, hasFolder: hasFolder)
@@ -231,7 +232,7 @@ package struct RuleConfigurationAPI: Sendable {
                 let sorted = groups.sorted { ByteString($0.key.name) < ByteString($1.key.name) }
                 return (namespace: namespace.string, groups: sorted.map(\.value))
             }
-        // Omit the labels of groups for Grafana, which refuses the whole list if a group has labels.
+        // If the client is Grafana, omit group labels, because Grafana refuses the whole list if any group has labels.
         return Self.yaml(
             try RuleGroupDocument.yaml(namespaces, hasGroupLabels: !call.request.isFromGrafana)
         )

@@ -74,7 +74,8 @@ extension QueryAPI {
                 let request = try SearchRequest(parameters)
                 let wantsMetadata =
                     try name == "metric_names" && parameters.flag("include_metadata")
-                // Refuse callers with a restricted view: metadata has no labels, so it could reveal hidden series.
+                // Refuse metadata to a caller that may see only some series. Metadata has no labels to filter by, so it
+                // could reveal hidden series.
                 guard !wantsMetadata || tenants.visible.isEmpty else {
                     throw AccessRefusal.partialView
                 }
@@ -121,7 +122,7 @@ private enum SearchJSON {
     ) -> AnswerText {
         var json = JSONBuffer()
         var rest = results
-        // The first line comes even without results.
+        // Write the first line even if there are no results.
         repeat {
             json.raw("{\"results\":")
             json.list(rest.prefix(request.batchSize)) { json, result in

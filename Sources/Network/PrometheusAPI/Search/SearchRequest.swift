@@ -124,7 +124,7 @@ struct SearchRequest {
         switch order {
         case .ascending: return found
         case .descending: return found.reversed()
-        // Equal scores stay in the order of the texts.
+        // Results with equal scores keep the order that they have in `texts`.
         case .score:
             return found.enumerated()
                 .sorted { ($1.element.score, $0.offset) < ($0.element.score, $1.offset) }

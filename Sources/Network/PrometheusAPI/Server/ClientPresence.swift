@@ -1,14 +1,14 @@
 internal import NIOCore
 internal import Synchronization
 
-/// Whether the client of a connection, or of a stream of HTTP/2, still waits for responses.
+/// Tracks whether the client of a connection or of an HTTP/2 stream still waits for responses.
 ///
-/// It changes only once, because a client cannot come back on the same connection or stream.
+/// The state changes only once, because a client cannot come back on the same connection or stream.
 final class ClientPresence: Sendable {
     private struct State {
         var isGone = false
         var nextID = 0
-        /// Closures that end the running work for the client.
+        /// The closures that cancel the client's running work when it goes away.
         var waiting: [Int: @Sendable () -> Void] = [:]
     }
 

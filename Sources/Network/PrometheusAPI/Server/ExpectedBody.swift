@@ -5,8 +5,8 @@ internal import NIOHTTPTypes
 
 /// The body of a request with `Expect: 100-continue`, whose client waits for permission to send it.
 ///
-/// `100 Continue` is sent when a handler begins to read. So a request that is refused by its head
-/// alone does not send its body.
+/// `100 Continue` is sent when a handler begins to read. So if a request is refused because of its URL or headers, the
+/// client does not send the body.
 struct ExpectedBody: AsyncSequence, Sendable {
     struct Iterator: AsyncIteratorProtocol {
         fileprivate var body: RequestBody.AsyncIterator

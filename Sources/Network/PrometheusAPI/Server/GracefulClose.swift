@@ -25,7 +25,7 @@ final class GracefulClose: ChannelDuplexHandler {
         case open
         /// A close was asked for, and responses are still being sent.
         case sending
-        /// Everything is sent; what the client still sends is read and dropped until it closes its end.
+        /// All responses have been sent; further data from the client is read and dropped until it closes its end.
         ///
         /// Closing a socket with unread bytes resets the connection, and the client loses the response.
         case lingering
@@ -130,7 +130,7 @@ final class GracefulClose: ChannelDuplexHandler {
         }
     }
 
-    /// Whether the client of the next response does not know HTTP/1.1.
+    /// Whether the next response goes to a client that does not speak HTTP/1.1.
     private var isOldClient: Bool { requests.first.map { $0.version != .http1_1 } ?? false }
 
     /// Adapts the response head to the client's HTTP version, and sets its `Connection` header.
@@ -153,9 +153,10 @@ final class GracefulClose: ChannelDuplexHandler {
         }
     }
 
-    /// Whether the client of the only request still withholds its body, which the response makes unnecessary.
+    /// Whether the client still waits for `100 Continue`, and so has not sent the body of its request.
     ///
-    /// Some clients then skip the body and send their next request, which would be misread as that body.
+    /// If the final response arrives instead, some clients skip the body and send their next request. The server would
+    /// misread that request as the body.
     private var isBodyWithheld: Bool {
         isReceivingRequest && requests.first?.awaitsPermission == true
     }

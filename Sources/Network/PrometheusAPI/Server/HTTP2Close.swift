@@ -1,6 +1,8 @@
 internal import NIOCore
 
-/// Closes a connection of HTTP/2 after its client has received every response, and in bounded time.
+/// Delays the close of an HTTP/2 connection so that the client can receive every response.
+///
+/// If the client takes too long, the connection is closed anyway.
 ///
 /// Hummingbird sends GOAWAY with a ping, and closes when the ping is answered and the last stream has ended. On its
 /// own, it would wait forever for a silent client, and drop data that a slow client has not received. This handler
@@ -14,7 +16,8 @@ final class HTTP2Close: ChannelDuplexHandler {
     static let goAwayTimeout = TimeAmount.seconds(2)
     /// How long the client may take to close its end.
     ///
-    /// The client sends window updates while it reads, and sending them to a closed socket would reset the connection.
+    /// The client sends window updates while it reads, and if one reached a closed socket, the connection would be
+    /// reset.
     static let lingerTimeout = TimeAmount.seconds(5)
 
     /// Whether connections have to end with their next request, because the process stops.
@@ -25,7 +28,7 @@ final class HTTP2Close: ChannelDuplexHandler {
     /// Whether the graceful shutdown with GOAWAY has begun.
     private var isQuiescing = false
     private var isInputClosed = false
-    /// Whether a close was asked for; what the client still sends is dropped.
+    /// Whether a close has been requested; any further data from the client is then dropped.
     private var isClosing = false
     private var timer: Scheduled<Void>?
 

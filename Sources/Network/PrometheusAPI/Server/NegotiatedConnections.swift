@@ -71,7 +71,7 @@ struct NegotiatedConnections: ServerChildChannel {
 }
 
 extension HTTPServerBuilder {
-    /// Makes connections of HTTP/1 and of HTTP/2.
+    /// Sets up the server for both HTTP/1 and HTTP/2 connections.
     ///
     /// - Parameters:
     ///   - protect: Adds TLS to an accepted connection; nil for connections without TLS.
@@ -108,7 +108,9 @@ extension HTTPServerBuilder {
 }
 
 extension Request {
-    /// The request, with a method unknown to the router (such as PROPFIND) replaced by TRACE, which no route accepts.
+    /// The request with a method that the router knows.
+    ///
+    /// An unknown method, such as PROPFIND, is replaced by TRACE, which no route accepts.
     fileprivate var withKnownMethod: Request {
         guard !Router<APIContext>.methods.contains(method) else { return self }
         var head = head

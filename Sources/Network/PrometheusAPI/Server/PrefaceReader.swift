@@ -10,7 +10,7 @@ final class PrefaceReader: ChannelInboundHandler, RemovableChannelHandler {
 
     private static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
 
-    /// The bytes received so far, while they are an incomplete HTTP/2 preface.
+    /// The bytes received so far, kept as long as they match the beginning of the HTTP/2 preface.
     private var received: ByteBuffer?
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {

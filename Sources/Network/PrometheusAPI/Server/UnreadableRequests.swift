@@ -4,9 +4,9 @@ internal import NIOHTTP1
 internal import NIOHTTPTypes
 internal import Scheduling
 
-/// Answers requests that cannot be read with a JSON error.
+/// Responds with a JSON error if a request cannot be read.
 ///
-/// The framework answers them with status 400 and an empty body, which this handler replaces.
+/// The framework answers such requests with status 400 and an empty body, which this handler replaces.
 final class UnreadableRequests: ChannelDuplexHandler, RemovableChannelHandler {
     typealias InboundIn = HTTPRequestPart
     typealias InboundOut = HTTPRequestPart

@@ -8,7 +8,9 @@ extension QueryAPI {
     /// The approximate number of bytes of memory that one byte of JSON takes after parsing.
     private static let parsedSize = 6
 
-    /// The trace search route; it refuses tokens with a selector, because traces have no labels to match against.
+    /// The trace search route.
+    ///
+    /// It refuses access tokens that are restricted by a selector, because traces have no labels to match against.
     var traceRoutes: [Route] {
         [
             route(

@@ -2,8 +2,8 @@
 ///
 /// Each module becomes a function that runs once and returns what it exports. Only the syntax that our files use is
 /// supported: `import { a, b as c } from "…";`, `await import("…")`, and `export` before a function, a constant or a
-/// class. The bundler relies on how the code formatter lays these out. Imports must have no cycles, and the text of a
-/// template literal must not span lines.
+/// class. The bundler relies on the layout that the code formatter gives these statements. Imports must have no cycles,
+/// and the text of a template literal must not span lines.
 struct ModuleBundle {
     /// All modules by their paths.
     private let texts: [String: String]
@@ -52,7 +52,7 @@ struct ModuleBundle {
             "const m\(number) = (() => {\n\(body)return { \(exports.joined(separator: ", ")) };\n})();\n"
     }
 
-    /// The lines without indentation and without the comments that begin a line, which a browser does not need.
+    /// Returns the lines without their indentation and without comments that begin a line; a browser needs neither.
     private static func code(of text: String) -> [Substring] {
         var isInComment = false
         return text.split(separator: "\n").compactMap { indented in

@@ -48,8 +48,8 @@ package struct WebAPI: Sendable {
     private let directory: String
 
     /// - Parameters:
-    ///   - directory: A folder with the files, read again for each request; if it is empty, the files come from the
-    ///     executable.
+    ///   - directory: The path of a folder whose files are read again for each request. An empty path selects the files
+    ///     that are embedded in the executable.
     ///   - ignoredTenants: See ``IgnoredTenants``.
     package init(
         facts: Facts,

@@ -7,7 +7,7 @@ internal import WebInterface
 struct WebFiles: Sendable {
     struct File: Sendable {
         let text: String
-        /// The gzip-compressed text; nil for files from a folder, which change.
+        /// The gzip-compressed text; nil for a file from a folder, because such a file may change.
         let compressed: ByteBuffer?
     }
 

@@ -28,7 +28,8 @@ enum WebRedirect {
     /// Returns the target page with its parameters in the URL fragment, where no proxy sees them.
     private static func place(_ name: String, query: String) -> String {
         let parameters = query.split(separator: "&")
-        // An alert's `generatorURL` has this form. If no rule has the expression, the Alerts page forwards to Explore.
+        // A URL of this form is an alert's `generatorURL`, so open the Alerts page. That page forwards to Explore if no
+        // rule has the expression.
         if name == "graph", parameters.count == 2, parameters[0].hasPrefix("g0.expr="),
             parameters[1] == "g0.tab=1"
         {

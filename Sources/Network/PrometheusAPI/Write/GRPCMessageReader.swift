@@ -1,6 +1,6 @@
 internal import RemoteWrite
 
-/// Reads the one message of a unary gRPC call: a byte that says whether it is compressed, its size, and the message.
+/// Reads the single message of a unary gRPC call, which is prefixed with a compression flag and its size.
 struct GRPCMessageReader<Format: WriteFormat>: WriteRequestReader {
     let format: Format
     /// The compression that `grpc-encoding` names.

@@ -16,8 +16,10 @@ enum GRPCResponse {
         return response(body, trailers: fields(["grpc-status": "0"]))
     }
 
-    /// An error response, which has the failure's HTTP status for metrics and traces, until
-    /// ``GRPCStatusMiddleware`` replaces it.
+    /// Makes an error response.
+    ///
+    /// The response carries the failure's HTTP status, so that metrics and traces record it. ``GRPCStatusMiddleware``
+    /// then replaces that status with 200.
     ///
     /// - Parameter details: A `google.rpc.Status`.
     static func failure(_ failure: WriteFailure, details: [UInt8]) -> Response {
@@ -70,7 +72,8 @@ struct GRPCStatusMiddleware: RouterMiddleware {
         next: (Request, APIContext) async throws -> Response
     ) async throws -> Response {
         var response = try await next(request, context)
-        // Other responses, such as a cross-origin refusal, keep their status: without trailers, 200 looks like success.
+        // Responses that are not gRPC, such as a cross-origin refusal, keep their status. They have no trailers, so a
+        // 200 would look like success.
         if response.headers[.contentType] == GRPCResponse.contentType { response.status = .ok }
         return response
     }

@@ -4,7 +4,7 @@ internal import MetricsModel
 
 /// The labels that clients of a Pushgateway put into the path: `job/NAME/LABEL/VALUE/…`.
 enum GroupingKey {
-    /// The suffix of a label name whose value is base64url-encoded, because it is empty or contains a slash.
+    /// The label name suffix that marks a base64url-encoded value; it is needed if a value is empty or has a slash.
     private static let encodedSuffix = "@base64"
 
     /// - Parameter parts: The parts of the path after `/metrics`, with their percent escapes.

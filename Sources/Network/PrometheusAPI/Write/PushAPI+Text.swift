@@ -121,7 +121,7 @@ extension PushAPI {
         var response = WriteResponse.response(
             to: try await endpoint.store(request, context, with: reader)
         )
-        // A Pushgateway answers 200, and some of its clients take 204 for a failure.
+        // Answer 200 as a Pushgateway does, because some of its clients treat 204 as a failure.
         if !groupingKey.isEmpty, response.status == .noContent { response.status = .ok }
         return response
     }

@@ -4,7 +4,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import RemoteWrite
 
-/// Writes over HTTP: remote write here, and the other protocols in the files beside it.
+/// The HTTP routes for writes; this file handles remote write, and the `PushAPI+…` files handle the other protocols.
 package struct PushAPI: Sendable {
     let endpoint: WriteEndpoint
 
@@ -37,11 +37,11 @@ package struct PushAPI: Sendable {
                 with: reader,
                 mayExpand: false
             )
-            // A remote write 2.0 client checks the written counts, so refused exemplars have to come with an error. No
-            // client checks counts of metadata, or of exemplars in 1.0.
+            // A remote write 2.0 client checks the written counts, so refused exemplars have to come with an error.
+            // Refused metadata needs no error, nor do refused exemplars in 1.0, because no client checks their counts.
             var response = WriteResponse.response(to: outcome, needsAllExemplars: version == .two)
-            // Successful 1.0 responses omit the counts. Prometheus reads them in 1.0 too, and would report any data
-            // that is missing from the counts as failed.
+            // Successful 1.0 responses omit the counts, because Prometheus reads them even in 1.0 and would report any
+            // data that they do not include as failed.
             if version == .two || response.status.kind != .successful {
                 Self.setCounts(of: outcome, on: &response)
             }

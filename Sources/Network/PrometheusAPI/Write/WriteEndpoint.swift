@@ -11,7 +11,7 @@ internal import Telemetry
 
 /// The entry point for writes over HTTP, whatever their format: admission, receiving, decompression and storing.
 ///
-/// A process has one, so that all its routes share the limit on the bytes that are being received.
+/// A process has only one endpoint, so that all its routes share the limit on the bytes that are being received.
 package struct WriteEndpoint: Sendable {
     let distributor: Distributor
     private let router: TenantRouter

@@ -7,7 +7,8 @@ package struct ComparedQuery: Sendable, Equatable {
     package var time: Query.Time?
     /// For a selector with a range: samples up to this time, in milliseconds, are not compared.
     ///
-    /// Prometheus 2 and servers with its engine include a sample exactly at the start of the range; others do not.
+    /// This is needed because Prometheus 2 and servers that use its engine include a sample exactly at the start of the
+    /// range, whereas other servers do not.
     package var rangeStart: Int64?
     /// The tolerance for this query; nil to use ``ServerComparison/tolerance``.
     package var tolerance: Double?
@@ -104,7 +105,7 @@ package struct ComparedQuery: Sendable, Equatable {
     private struct Moment: Decodable {
         let text: String
 
-        /// Whether the text, if it stands for a duration, is not the number 0.
+        /// Whether the text is anything other than the number 0; meaningful only for a duration.
         var isSomeTime: Bool { Double(text) != 0 }
 
         init(from decoder: any Decoder) throws {

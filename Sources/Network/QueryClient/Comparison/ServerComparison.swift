@@ -84,8 +84,8 @@ package struct ServerComparison: Sendable {
         try await with(first, environment) { first in
             try await with(second, environment) { second in
                 for (index, query) in queries.enumerated() {
-                    // Alternate which server is asked first, because the server that is asked second may benefit from a
-                    // cache that both use.
+                    // Alternate which server is asked first, because the second request may benefit from a cache that
+                    // both servers use.
                     let isFirstFirst = index.isMultiple(of: 2)
                     let early = await ask(query, isFirstFirst ? first : second)
                     let late = await ask(query, isFirstFirst ? second : first)
@@ -190,7 +190,7 @@ package struct ServerComparison: Sendable {
 
     /// Detects the path prefix of the server's query API, and returns the URL with that prefix.
     ///
-    /// A Prometheus usually has its API at the root, and everything else has it below `/prometheus`.
+    /// Prometheus usually serves its API at the root, and other servers serve it below `/prometheus`.
     private func found(_ client: Client) async throws -> ServerURL {
         // Every server is probed, so that an unreachable one is noticed at once.
         guard try await lacksQueries(client), let root = client.side.server.atRoot else {

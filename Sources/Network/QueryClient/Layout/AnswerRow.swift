@@ -14,7 +14,8 @@ struct AnswerRow {
         var date: String {
             guard -62_135_596_800...253_402_300_799 ~= time else { return "\(time)" }
             let style = Date.ISO8601FormatStyle(includingFractionalSeconds: time != time.rounded())
-            // Add 0.4 ms, because the format truncates the fraction and a `Double` may be just below its millisecond.
+            // Add 0.4 ms, because the format truncates the fraction, and the `Double` may be slightly less than the
+            // exact millisecond.
             return Date(timeIntervalSince1970: time + 0.0004).formatted(style)
         }
     }

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Lays a response out to be read in a terminal.
+/// Formats a response for display in a terminal.
 enum TerminalAnswer {
     static func output(status: Int, body: [UInt8], to query: Query) -> QueryOutput {
         var output = QueryOutput()
@@ -115,7 +115,7 @@ enum TerminalAnswer {
         return result + "\""
     }
 
-    /// Columns under their titles, two spaces apart.
+    /// Formats a table with a row of titles, and with two spaces between the columns.
     static func table(_ titles: [String], _ rows: [[String]]) -> String {
         var widths = titles.map(\.count)
         for row in rows {

@@ -7,9 +7,9 @@ internal import ServiceLifecycle
 internal import StorageSchema
 internal import Telemetry
 
-/// Shows in metrics whether this process can read moved blocks, and whether moves and sweeps keep up.
+/// Reports in metrics whether this process can read blocks in the bucket, and whether block moves and sweeps keep up.
 ///
-/// A store that has never used a bucket has none of these metrics. The readiness does not depend on them.
+/// A store that has never used a bucket has none of these metrics. They do not affect the readiness of the process.
 struct BucketWatch: Service {
     let store: any RoleStore
     let bucket: (any ObjectStore)?

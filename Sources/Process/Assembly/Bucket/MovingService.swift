@@ -50,7 +50,7 @@ struct MovingService: Service {
                     }
                 }
             }
-            // These two jobs share one loop, because each holds a whole block in memory.
+            // These two jobs share one loop so that they never run at once, because each holds a whole block in memory.
             group.addTask {
                 await PeriodicJob(every: interval, jitter: 0.75...1.25, on: clock).run {
                     await attempt(failure: "moving blocks failed, trying again later") {
@@ -66,6 +66,8 @@ struct MovingService: Service {
     }
 
     /// Runs a job at the start, after each interval, and as soon as the database has begun a new term.
+    ///
+    /// A term is one run of a PostgreSQL server on one copy of the data; see `docs/design/failover.md`.
     private func inEachTerm(
         failure: Logger.Message,
         _ work: @escaping () async throws -> Void

@@ -2,8 +2,7 @@ internal import BackgroundWork
 internal import Distribution
 internal import ServiceLifecycle
 
-/// Before the process stops, waits for the replica writes that are still in progress after their requests were
-/// answered.
+/// Delays shutdown until the writes to replicas have finished, which may be after their requests were answered.
 struct DrainService: Service {
     let distributor: Distributor
 

@@ -19,7 +19,7 @@ struct HATrackerService: Service {
     private static let pollsForAll = 12
     /// The maximum time between two rounds of this service's loop.
     private static let longestTick = Duration.seconds(1)
-    /// Average time between two removals of HA clusters that send nothing.
+    /// The average interval at which HA clusters that have stopped sending are removed.
     private static let forgetInterval = Duration.seconds(300)
 
     func run() async throws {
@@ -86,7 +86,7 @@ struct HATrackerService: Service {
 
     private var pollInterval: Duration { .milliseconds(settings.pollMilliseconds) }
 
-    /// Spreads the polls of processes that started together.
+    /// Adds jitter to an interval, so that processes that started together do not poll at the same time.
     private func jittered(_ interval: Duration) -> Duration {
         interval * clock.random(in: 0.8...1.2)
     }

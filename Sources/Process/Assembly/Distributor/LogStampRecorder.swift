@@ -16,7 +16,8 @@ package final class LogStampRecorder: Service {
         var stamps: [String: Int64]
         /// The log IDs of the ingesters to which a call is in flight.
         var asked: Set<String> = []
-        /// The uptime until which all ingesters are asked for their stamps; each failed read of the ring extends it.
+        /// The process uptime at which polling all ingesters for their stamps stops; each failed ring read postpones
+        /// it.
         var watchesUntil = Int64.min
     }
 
@@ -34,9 +35,9 @@ package final class LogStampRecorder: Service {
         state = Mutex(
             State(stamps: builder.copies?.load([String: Int64].self, from: .stamps) ?? [:])
         )
-        // Collect stamps for one heartbeat timeout after a failed read of the ring. By then, either the next read has
-        // failed too and extended this time, or the store is back and the ingesters save their stamps there again with
-        // each heartbeat.
+        // Collect stamps for one heartbeat timeout after a failed read of the ring. If the next read fails too, it
+        // extends this time. Otherwise the store is back, and the ingesters again save their stamps there with each
+        // heartbeat.
         let time = builder.settings.membership.heartbeatTimeout.milliseconds
         watch.observe { [weak self] event in
             guard let self, case .readingFailed = event else { return }

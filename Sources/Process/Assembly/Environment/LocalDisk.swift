@@ -6,7 +6,7 @@ package import WriteAheadLog
 
 /// The data directory of a real process.
 struct LocalDisk: ProcessDisk {
-    /// A small file cannot be written or removed.
+    /// The error for a small file that cannot be written or removed.
     struct Failure: Error, CustomStringConvertible {
         let path: String
         let code: Int32

@@ -2,7 +2,7 @@ package import ClusterInterface
 package import LocalFiles
 package import WriteAheadLog
 
-/// The files of one process, which outlive it.
+/// The files that a process keeps across restarts.
 package protocol ProcessDisk: Sendable {
     /// Opens the write-ahead log, and locks the disk for this process.
     ///

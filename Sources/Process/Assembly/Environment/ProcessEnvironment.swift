@@ -3,7 +3,8 @@ internal import Machine
 
 /// The resources that the roles of a process get from its machine: time, random numbers, a disk and threads.
 ///
-/// The assembly reaches the machine in no other way, so the simulation can run it on virtual time.
+/// The code in `Assembly` accesses the machine only through this type, so the simulation can run that code on virtual
+/// time.
 package struct ProcessEnvironment: Sendable {
     package let clock: any ProcessClock
     /// The uptime of ``clock`` as a Swift clock, for roles that measure fractions of a millisecond.

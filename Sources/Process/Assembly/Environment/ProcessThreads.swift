@@ -16,7 +16,7 @@ package protocol ProcessThreads: Sendable {
 
     /// Starts the threads that the requests of all tenants share.
     ///
-    /// - Returns: The executors for any work, and those for writes of ordinary size.
+    /// - Returns: Two sets of executors: `any` is for work of any length, and `shortWork` is for small writes.
     func startForTenants(cores: Int, use: TenantUse) -> (any: Executors, shortWork: Executors)
 
     /// Stops all threads, and returns when their current work has finished.

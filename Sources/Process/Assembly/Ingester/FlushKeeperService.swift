@@ -22,8 +22,8 @@ struct FlushKeeperService: Service {
         var reminder = Reminder(every: Self.reminderInterval, on: clock)
         let job = PeriodicJob(every: Self.interval, jitter: 0.7...1, startsAtOnce: true, on: clock)
         await job.run { await check(&reminder) }
-        // A final check records the receipt of the last flush. The receipt is the point in the database's history that
-        // includes that flush.
+        // Check once more before stopping, to record the receipt of the last flush. A receipt is a position in the
+        // database's history at which the flush is committed.
         reminder = Reminder(every: Self.reminderInterval, on: clock)
         await check(&reminder)
     }

@@ -2,7 +2,7 @@ internal import Ingestion
 internal import MetricsModel
 internal import Telemetry
 
-/// Shows since when flushes fail, and why.
+/// The metrics that show how long flushes have been failing, and why.
 enum FlushMetrics {
     /// The maximum number of characters in the `error` label.
     private static let maximumErrorLength = 300

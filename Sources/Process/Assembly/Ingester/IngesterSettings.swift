@@ -25,6 +25,8 @@ package struct IngesterSettings: Sendable {
     /// The limits on the age and the total size of the flushed blocks that are kept on the local disk.
     package var keeping = FlushKeeper.Settings()
 
-    /// Tenants' flushes are spread over the block duration divided by this value, or over 5 min if that is shorter.
+    /// The divisor of the block duration that gives the period over which the tenants' flushes are spread.
+    ///
+    /// The period is at most 5 min.
     package static let flushSpreadDivisor: Int64 = 24
 }

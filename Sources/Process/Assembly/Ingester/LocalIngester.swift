@@ -4,7 +4,7 @@ internal import HashRing
 internal import Ingestion
 internal import Querying
 
-/// The ring of a single process, whose own ingester holds all series.
+/// The ring of a single-process server, in which the local ingester holds all series.
 struct LocalIngester: RingView, IngesterDirectory {
     private let ingester: Ingester
     /// The only member of the ring.

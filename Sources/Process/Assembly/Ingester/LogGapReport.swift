@@ -7,8 +7,9 @@ internal import Logging
 internal import MetricsModel
 internal import Telemetry
 
-/// Uses the log's identity file, log messages and a metric to report that an ingester's write-ahead log has lost
-/// samples.
+/// Reports that an ingester's write-ahead log has lost samples.
+///
+/// It records the loss in the identity file of the write-ahead log, in log messages and in a metric.
 struct LogGapReport: Sendable {
     private let file: any LogIdentity
     private let keeper: FlushKeeper?

@@ -4,9 +4,9 @@ internal import LocalFiles
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Replays the write-ahead log when a single process starts.
+/// Replays the write-ahead log when a single-process server starts.
 ///
-/// The process accepts writes during the replay, and reads after it.
+/// The process accepts writes during the replay, but serves reads only after the replay has finished.
 struct ReplayService: Service {
     let node: IngesterNode
     let record: SingleLogRecord

@@ -8,7 +8,7 @@ internal import Telemetry
 
 /// Keeps an ingester on the ring.
 ///
-/// When the process has to stop, the ingester stores everything and leaves.
+/// When the process has to stop, the ingester flushes all samples and leaves the ring.
 struct RingMemberService: Service {
     let lifecycle: MemberLifecycle
     let control: MemberControl
@@ -40,7 +40,7 @@ struct RingMemberService: Service {
                 "this ingester stays on the ring as missing: others have not stored the samples that its log has lost"
             )
         }
-        // A failure is harmless: the next run then only has to use the same instance name.
+        // Ignore a failure to remove the file. Its only effect is that the next run has to use the same instance name.
         try? name.remove()
         guard control.wantsStop else { return }
         // Wait for the operator to stop the process. If the process exited by itself, a supervisor would restart it.

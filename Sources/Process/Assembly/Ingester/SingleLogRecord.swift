@@ -8,7 +8,7 @@ internal import StorageSchema
 internal import Synchronization
 internal import Telemetry
 
-/// Records the progress of a single `engram`'s log in the store, and the store's progress in the log.
+/// Makes the write-ahead log and the store of a single-process server record each other's progress.
 ///
 /// By comparing the two records, the next run notices if the log or the store is new or an older copy, and can tell the
 /// time range of the lost samples.
@@ -71,7 +71,7 @@ final class SingleLogRecord: Sendable {
             }
         }
         guard isBegun else { return }
-        // This removes the damaged segments, so that the next start does not find them again.
+        // Flushing everything removes the damaged log segments, so that the next start does not find them again.
         if isDamaged { _ = await node.ingester.flushAll() }
         var told: (stamp: Int64, unstoredSince: Int64?, at: Int64) = (0, nil, 0)
         await job.run { [self] in

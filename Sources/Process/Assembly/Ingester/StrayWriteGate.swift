@@ -4,19 +4,18 @@ internal import HashRing
 internal import MetricsModel
 internal import Synchronization
 
-/// Refuses the writes of a tenant whose shard does not include this ingester, until queriers know that they must ask
-/// all ingesters.
+/// Refuses a tenant's writes as long as queries of that tenant may skip this ingester.
 ///
-/// The gate tells queriers to ask all ingesters by holding a lease, and allows them time to see that lease. Times are
-/// the process uptime in milliseconds.
+/// Queries skip an ingester that is outside the tenant's shard. When such a tenant writes here, the gate acquires a
+/// lease that tells queriers to ask all ingesters. It admits the writes once queriers have had time to see the lease.
+/// Times are the process uptime in milliseconds.
 final class StrayWriteGate: Sendable {
     private struct State {
         /// Whether the last read of the ring has succeeded.
         var hasStore = false
         /// The tenants whose queries are known to include this ingester; cleared at each read of the ring.
         var asking: Set<TenantID> = []
-        /// The times of the first and the latest announcement since the gate began to hold the lease without
-        /// interruption.
+        /// The times at which the lease was acquired and last renewed; the range starts anew after any interruption.
         var announced: ClosedRange<Int64>?
         var refusedAt: Int64?
     }

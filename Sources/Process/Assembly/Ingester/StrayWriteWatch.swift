@@ -31,11 +31,12 @@ package struct StrayWriteWatch: Service {
         await PeriodicJob(every: interval, on: clock).run {
             guard node.ingester.life.takesReads else { return }
             let began = clock.wallClock
-            // Other services report a store that does not answer, and the next round checks these writes again.
+            // Ignore a failure: other services report an unavailable store, and the next round checks these writes
+            // again.
             guard let tenants = try? await announceStrays(since: checkedThrough) else { return }
             let isAfterReplay = checkedThrough == .min
-            // Start the next check one interval earlier. A write reads its arrival time from the clock before it
-            // reaches the head, so this check may have missed a write with a time before `began`.
+            // Make the next check reach back one interval before `began`. A write reads its arrival time from the clock
+            // before it reaches the head, so this check may have missed a write with a time before `began`.
             checkedThrough = began - interval.milliseconds
             guard let tenant = tenants.first else { return }
             if isAfterReplay {
@@ -59,7 +60,8 @@ package struct StrayWriteWatch: Service {
         let written = node.ingester.tenants(writtenSince: time)
         guard let suspects = watch.strayTenants(among: written, on: instance) else { return nil }
         guard !suspects.isEmpty else { return [] }
-        // The writer may have a newer ring, in which this ingester has replaced a member of the shard.
+        // Read the ring again, because the writer may have a newer ring, in which this ingester has replaced a member
+        // of the shard.
         try await watch.refreshNow()
         let strays = watch.strayTenants(among: suspects, on: instance)
         if strays?.isEmpty == false { try await gate.announce() }

@@ -10,8 +10,8 @@ package struct QuerierSettings: Sendable {
     package var diskCacheSize = 0
     /// How long a querier in a cluster caches the catalog.
     ///
-    /// A single `engram` does not use this value, but it also takes up to 100 ms to notice changes that other processes
-    /// make in SQLite.
+    /// A single-process server ignores this value. It needs up to 100 ms to notice changes that other processes make in
+    /// SQLite.
     package var catalogCacheTime = Duration.milliseconds(100)
     /// Queries that take at least this long are logged; zero logs none.
     package var slowQuery = Duration.seconds(10)

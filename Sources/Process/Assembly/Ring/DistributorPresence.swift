@@ -8,7 +8,7 @@ internal import Telemetry
 
 /// Sends heartbeats of this distributor to the store, and learns how many distributors are alive.
 ///
-/// While the store is unavailable, the last count stays.
+/// While the store is unavailable, the last known count stays in use.
 package struct DistributorPresence: Service {
     let store: any DistributorStore
     let settings: MembershipSettings
@@ -48,7 +48,7 @@ package struct DistributorPresence: Service {
             on: clock
         )
         await job.run { isKnown = await beat() }
-        // If the store is unavailable, the process does not wait for it; the row expires by itself.
+        // Skip the removal if the store is unavailable, so that shutdown is not delayed; the row expires by itself.
         if isKnown { try? await store.forget(distributor: name) }
     }
 

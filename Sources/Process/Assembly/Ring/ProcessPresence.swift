@@ -45,11 +45,11 @@ package struct ProcessPresence: Service {
             } catch {
                 if Task.isCancelled { return }
                 isStoreUp = false
-                // Other services warn that the store is unavailable.
+                // Log only at debug level, because other services warn that the store is unavailable.
                 logger.debug("presence is not renewed", metadata: ["error": "\(error)"])
             }
         }
-        // If the store is unavailable, the process does not wait for it; the lease ends by itself.
+        // Skip the release if the store is unavailable, so that shutdown is not delayed; the lease expires by itself.
         if isStoreUp, let lease { try? await store.releaseLease(lease) }
     }
 

@@ -45,6 +45,8 @@ final class RingMemory: Sendable {
     }
 
     /// Calls ``compare()``, unless it has already succeeded in this term of the database.
+    ///
+    /// A term is one run of a PostgreSQL server on one copy of the data.
     func compare(in term: String) async throws {
         guard state.withLock({ $0.comparedTerm }) != term else { return }
         try await compare()

@@ -35,7 +35,7 @@ package struct RingReport: Sendable {
                 ]
             )
         case .notForgotten(_, let error):
-            // The ingester may be alive again, or the store unavailable; the next read of the ring shows which.
+            // Either the ingester is alive again or the store is unavailable. The next read of the ring shows which.
             logger.debug("dead ingester not removed from the ring", metadata: ["error": "\(error)"])
         }
     }
