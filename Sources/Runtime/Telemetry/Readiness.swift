@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Tracks whether the process is ready, which it is when all of its named conditions are ready.
+/// Tracks a set of named conditions; the process is ready when all of them are met.
 package final class Readiness: Sendable {
     /// The state of one condition.
     package enum Condition: Sendable, Equatable {

@@ -5,12 +5,13 @@ import Synchronization
 
 /// Keeps catalog rows and deletions in memory, and reads them again only after the file has changed.
 ///
-/// It uses SQLite's `data_version` on its own connection, which never writes. This number changes whenever another
-/// connection commits, in this or another process, and within a transaction it identifies the snapshot that the
-/// transaction reads. So cached rows are valid as long as the number has not changed. Reading the number costs as much
-/// as beginning a transaction (a twentieth of a small query), and never waits for a writer. If
-/// ``EmbeddedSettings/foreignChangesWithin`` is above zero, the number is read again only after a commit of this
-/// process, or when that duration has passed.
+/// To detect changes, it checks SQLite's `data_version` on a dedicated read-only connection. This number changes
+/// whenever another connection commits, in this or another process, and within a transaction it identifies the snapshot
+/// that the transaction reads. So cached rows are valid as long as the number has not changed.
+///
+/// Reading the number costs as much as beginning a transaction (about 5 % of the time of a small query), and never
+/// waits for a writer. If ``EmbeddedSettings/foreignChangesWithin`` is above zero, the number is read again only after
+/// a commit of this process, or when that duration has passed.
 final class CatalogReader: Sendable {
     /// The read-only connection; nil once the store is closed.
     private let connection: Mutex<SQLiteConnection?>
@@ -19,7 +20,7 @@ final class CatalogReader: Sendable {
     private let rows = Mutex(CatalogRows())
     private let deletions = Mutex(KeptDeletions())
     private let latest = Mutex<SeenVersion?>(nil)
-    /// The number of commits of this process.
+    /// The number of commits that this process has made.
     private let ownCommits = Atomic<UInt64>(0)
     private let foreignChangesWithin: Duration
 
@@ -58,7 +59,7 @@ final class CatalogReader: Sendable {
 
     /// Returns each tenant's unprocessed deletions and its newest processed deletion, sorted by number.
     ///
-    /// - Parameter read: Reads all of them from the file.
+    /// - Parameter read: Reads these deletions for all tenants from the file.
     func latestDeletions(
         _ read: @escaping @Sendable (SQLiteConnection) throws -> [SeriesDeletion]
     ) async throws -> [TenantID: [SeriesDeletion]] {

@@ -14,9 +14,9 @@ extension EmbeddedStore {
         )
     }
 
-    /// Copies a consistent snapshot of a file that another process may be changing; it blocks its thread.
+    /// Copies a consistent snapshot of a file that another process may be changing.
     ///
-    /// Unlike SQLite's backup, this does not begin again after each change.
+    /// The call blocks its thread. Unlike SQLite's backup API, it does not restart whenever the file changes.
     package static func copy(_ path: String, to target: String) throws {
         try SQLiteConnection.reader(of: path, EmbeddedSettings()).execute("vacuum into \(target)")
     }
@@ -62,7 +62,9 @@ extension EmbeddedStore {
         .filter { $0 != "ok" }
     }
 
-    /// The number of deletion requests that are flushed or processed, so that the log no longer holds their samples.
+    /// The number of deletion requests that are flushed or processed.
+    ///
+    /// The ingester's write-ahead log no longer holds the samples that these requests delete.
     package func flushedDeletionCount() async throws -> Int {
         try await read(.allTenants) {
             try $0.query("select count(*) from deletions where phase <> 'ordered'") {
@@ -73,8 +75,8 @@ extension EmbeddedStore {
 
     /// Resets the stored log stamp, so that the store accepts a log backup taken just before the store's backup.
     ///
-    /// The stamp increases as the write-ahead log grows; a log with a smaller stamp than the store's counts as an
-    /// outdated copy.
+    /// The stamp is a number that increases as the ingester's write-ahead log grows. If a log's stamp is smaller than
+    /// the one in the store, the log is treated as an outdated copy.
     package func forgetLogStamp() async throws {
         try await write(.cluster) { _ = try $0.execute("update cluster set log_stamp = 0") }
     }

@@ -5,8 +5,8 @@ extension EmbeddedStore {
     /// The number of bytes by which ``maintain()`` shrinks the file in one transaction.
     private static let stepSize = 8 << 20
 
-    /// Removes old leases, and shrinks the file while more than a tenth of it, and more than `stepSize` bytes, are
-    /// unused.
+    /// Removes old leases, and shrinks the file while its unused space exceeds both 10 % of the file and `stepSize`
+    /// bytes.
     ///
     /// A file that was created before migration 3 cannot shrink, but its unused pages are reused for new data.
     package func maintain() async throws {

@@ -13,7 +13,7 @@ package final class EmbeddedStore: SQLStore, RoleStore {
 
     package let memory = StoreMemory()
     let catalog: CatalogReader
-    /// One connection, so that writes run one after the other.
+    /// The only connection that writes, so that writes run one after the other.
     private let writer: BlockingPool<SQLiteConnection>
     private let readers: BlockingPool<SQLiteConnection>
     /// The lock that the main writer holds; nil in other processes.

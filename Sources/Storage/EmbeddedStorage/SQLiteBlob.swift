@@ -1,7 +1,7 @@
 import CSQLite
 import ClusterInterface
 
-/// A handle for reading parts of a blob column, which can be moved from row to row.
+/// A handle for reading parts of a blob column; the handle can be moved from row to row.
 ///
 /// It must not outlive its transaction.
 final class SQLiteBlob {

@@ -36,7 +36,7 @@ extension SQLiteConnection {
         // need.
         try connection.run("pragma synchronous = full; pragma foreign_keys = on")
         let copiedPages = copiedLogSize / (try connection.number("pragma page_size"))
-        // Only the main writer checkpoints: SQLite before 3.51.3 can lose commits if two connections do so.
+        // Only the main writer checkpoints: SQLite before 3.51.3 can lose commits if two connections run checkpoints.
         try connection.run(
             settings.isMainWriter
                 ? "pragma journal_size_limit = \(logSize); pragma wal_autocheckpoint = \(copiedPages)"
@@ -54,7 +54,8 @@ extension SQLiteConnection {
             isReadOnly: true,
             busyTimeout: settings.busyTimeout
         )
-        // A cache of 256 KiB. All block bytes pass through it, which is faster if it fits into the CPU cache.
+        // Use a page cache of only 256 KiB. All block bytes pass through it, so reads are faster if it fits into the
+        // CPU cache.
         try connection.run("pragma cache_size = -256")
         return connection
     }

@@ -3,7 +3,7 @@ import ClusterInterface
 package import StorageSchema
 import Telemetry
 
-/// A connection to the store's file, which is closed with the object.
+/// A connection to the store's file; the connection is closed when this object is released.
 ///
 /// Only one thread uses it at a time.
 package final class SQLiteConnection {
@@ -14,7 +14,8 @@ package final class SQLiteConnection {
 
     /// The maximum number of statements that stay prepared.
     ///
-    /// The code has fewer statements than this, but a list of values gives a different statement for each length.
+    /// The code has fewer statements than this, but a statement that contains a list of values is prepared separately
+    /// for each length of the list.
     private static let maximumStatementCount = 256
 
     /// - Parameter busyTimeout: The longest wait for a lock of another connection.
@@ -82,7 +83,7 @@ package final class SQLiteConnection {
 extension SQLiteConnection: SQLConnection {
     package var dialect: SQLDialect { .sqlite }
 
-    /// Does nothing, because SQLite keeps its counters in tables.
+    /// Does nothing, because the SQLite store keeps its counters in tables and has no SQL sequences.
     package func raiseSequences() {}
 
     @discardableResult

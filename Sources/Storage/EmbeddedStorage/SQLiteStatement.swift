@@ -37,7 +37,7 @@ final class SQLiteStatement {
         }
     }
 
-    /// Binds each value to the parameter with its index, and calls `body`.
+    /// Binds the values to the statement's parameters in order, and calls `body`.
     ///
     /// SQLite copies all values except `.bytes`, which are only bound while `body` runs.
     private func bind(_ values: ArraySlice<SQLValue>, _ body: () throws -> Void) throws {

@@ -2,7 +2,8 @@ internal import Glibc
 
 /// The error for a store file that is not writable, for example after root has replaced it with a backup.
 ///
-/// SQLite would silently open it read-only, and only the first flush would fail.
+/// Without this check, SQLite would silently open the file read-only, and the problem would go unnoticed until the
+/// first flush failed.
 struct UnwritableStore: Error, CustomStringConvertible {
     let description: String
 

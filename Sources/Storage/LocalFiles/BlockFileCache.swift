@@ -7,10 +7,10 @@ internal import Telemetry
 
 /// A cache of block bytes in local files, for queriers that are far from their store.
 ///
-/// Checksums are verified on every read. A damaged record is dropped, and the query reads the store instead.
-/// Files are never synced, because a write that a power failure interrupted is found by its checksum. After a
-/// failed write the cache stops writing for a while. If the disk is full it also deletes its oldest file,
-/// because the log may be on the same disk.
+/// Checksums are verified on every read. A damaged record is dropped, and the query reads the store instead. Files are
+/// never synced, because the checksums also detect a write that was interrupted by a power failure. After a failed
+/// write the cache stops writing for a while. If the disk is full it also deletes its oldest file, because the
+/// write-ahead log may be on the same disk.
 package final class BlockFileCache: BlockBytesCache {
     /// The maximum number of bytes that may wait to be written.
     ///

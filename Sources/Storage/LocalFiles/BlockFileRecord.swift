@@ -94,8 +94,8 @@ struct BlockFileRecord: Equatable {
 
     /// Reads the key and size from a record's header, so that a file can be scanned without reading its contents.
     ///
-    /// - Parameter start: Untrusted bytes: at least ``fixedSize``, and the tenant's name as far as it is
-    ///   available.
+    /// - Parameter start: The untrusted first bytes of a record. They must include the ``fixedSize`` bytes of fixed
+    ///   fields and the tenant's name; otherwise the result is nil.
     /// - Returns: The record's key and stored size; nil if this is not the start of a record.
     static func walk(_ start: [UInt8]) -> (key: BlockFileKey, storedSize: Int)? {
         guard start.count >= fixedSize, number(start, at: 0) as UInt32 == magic else { return nil }

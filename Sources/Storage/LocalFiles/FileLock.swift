@@ -2,11 +2,12 @@ internal import Glibc
 
 /// An exclusive lock, both between processes and between objects within one process.
 ///
-/// It is `flock` on a file, so the kernel releases it however the process ends.
+/// It uses `flock` on a file, so the kernel releases the lock no matter how the process ends.
 package final class FileLock: Sendable {
     /// The number of attempts to get the lock, `pause` microseconds apart.
     ///
-    /// The kernel needs seconds to free the memory of a large killed process, and releases its locks only then.
+    /// Retries are needed because the kernel releases the locks of a killed process only after freeing its memory,
+    /// which takes seconds for a large process.
     private static let attempts = 50
     private static let pause: UInt32 = 100_000
 

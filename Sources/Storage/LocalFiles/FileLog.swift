@@ -7,9 +7,9 @@ package import WriteAheadLog
 
 /// A write-ahead log in a directory of segment files, written by one thread.
 ///
-/// Records of all callers are written in the order of ``append(_:encodedFor:)``. Those that arrive together
-/// share one write and one sync. After a failed write or sync the file is not used any more: all tickets that
-/// are not yet durable fail with the cause, and so do later ones, until ``restart()`` begins a new file.
+/// Records of all callers are written in the order of ``append(_:encodedFor:)``. Records that arrive together share one
+/// write and one sync. After a failed write or sync the file is not used any more: all tickets that are not yet durable
+/// fail with the cause, and so do later ones, until ``restart()`` begins a new file.
 package final class FileLog: SampleLog {
     /// When records are synced to stable storage.
     package enum Sync: Sendable, Equatable {
@@ -142,7 +142,7 @@ package final class FileLog: SampleLog {
 
     package func trim(_ tenant: TenantID, to trim: TenantTrim) throws {
         try changing.withLock { _ in
-            // After the log is closed, the directory may belong to another process.
+            // Do not write after the log is closed, because the directory may then belong to another process.
             if let failure { throw failure }
             try directory.write(trim, of: tenant, calls)
         }
@@ -175,7 +175,7 @@ package final class FileLog: SampleLog {
                 in: directory,
                 calls
             )
-            // Waits for the end of the thread that failed.
+            // Wait until the writer thread that failed has exited.
             finished.wait()
             queue.restart(in: number)
             do throws(FileLogError) {
@@ -192,7 +192,8 @@ package final class FileLog: SampleLog {
     ///
     /// Later appends fail.
     ///
-    /// Returns when this is done or has failed, see ``failure``. It may be called more than once.
+    /// The call returns when closing has finished or failed; ``failure`` reports the cause. It may be called more than
+    /// once.
     package func close() {
         changing.withLock { _ in
             queue.close()
@@ -225,7 +226,7 @@ package final class FileLog: SampleLog {
         return (present, report)
     }
 
-    /// Reads a complete segment, or the end of one.
+    /// Reads a segment, either from its beginning or from a given record.
     ///
     /// Its records are processed by other threads while reading continues.
     ///

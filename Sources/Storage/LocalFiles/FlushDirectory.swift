@@ -9,7 +9,7 @@ package final class FlushDirectory: FlushArchive {
     private let calls: LogFileCalls
 
     private static let notesName = "notes"
-    /// The name that the file with the `FlushNotes` gets when a flush could not be recorded in it.
+    /// The new name of the `FlushNotes` file after a flush could not be recorded in that file.
     ///
     /// The file is marked by renaming it, because a rename works even on a full disk.
     private static let incompleteNotesName = "notes.incomplete"

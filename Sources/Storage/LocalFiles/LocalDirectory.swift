@@ -2,7 +2,7 @@ internal import Glibc
 
 /// Creates, syncs and lists directories, so that their entries are still there after a power failure.
 package enum LocalDirectory {
-    /// Creates the directory and its parents if needed, and syncs each new one into its parent.
+    /// Creates the directory and its parents if needed, and syncs the parent of each directory that it creates.
     package static func create(_ path: String) throws(FileLogError) {
         var parent = path.hasPrefix("/") ? "/" : "."
         for name in path.split(separator: "/") {
@@ -20,7 +20,7 @@ package enum LocalDirectory {
     package static func sync(_ path: String) throws(FileLogError) {
         let handle = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard handle >= 0 else {
-            // A process may be allowed to create a directory without being allowed to read its parent.
+            // Ignore a denied open, because a process may be allowed to create a directory but not to read its parent.
             if errno == EACCES { return }
             throw .system(operation: "sync", path: path, code: errno)
         }

@@ -36,7 +36,7 @@ extension LogDirectory {
         _ calls: LogFileCalls
     ) throws(FileLogError) -> [TenantID: TenantTrim] {
         var trims: [TenantID: TenantTrim] = [:]
-        // A crash may have left an older file of the same tenant.
+        // A crash may have left an older file of the same tenant, so sort the files to let the newest one win.
         for file in try trimFiles().sorted(by: { $0.trim.rest < $1.trim.rest }) {
             let trim = TenantTrim(
                 samples: min(file.trim.samples, next),

@@ -17,7 +17,7 @@ final class LogDirectory: Sendable {
         case checkpoint = ".checkpoint"
     }
 
-    /// The additional ending of a file that is being created.
+    /// The extra suffix of a file that is still being written.
     ///
     /// After a crash such a file is of no use.
     private static let unfinishedSuffix = ".new"

@@ -1,11 +1,12 @@
 internal import Glibc
 internal import Synchronization
 
-/// The file `extent`, which lists the segments of a log and their synced sizes, so that a replay notices what is gone.
+/// The file `extent`, which lists a log's segments and their synced sizes, so that a replay can detect lost data.
 ///
 /// The file never lists data that is not on disk: an entry is written after its segment is synced, and removed before
 /// the segment is deleted. So any mix of old and new entries is valid, and the file can be overwritten in place, even
-/// on a full disk. If that fails, the log continues, and a replay merely checks less.
+/// on a full disk. If writing the file fails, the log continues; the only effect is that a replay may not detect some
+/// losses.
 final class LogExtentFile: Sendable {
     private struct State {
         /// The entries by ascending segment number; the last one is the segment that is being written.
@@ -77,7 +78,8 @@ final class LogExtentFile: Sendable {
     func forget(below bound: UInt64, _ calls: LogFileCalls) throws(FileLogError) {
         state.withLock { state in state.entries.removeAll { $0.number < bound } }
         guard !save(calls) else { return }
-        // Saving failed, so delete the file, which works even on a full disk. The next segment recreates it.
+        // Saving failed, so delete the file, which works even on a full disk. The file is recreated when the next
+        // segment begins.
         state.withLock { state in
             if state.handle >= 0 { close(state.handle) }
             state.handle = -1

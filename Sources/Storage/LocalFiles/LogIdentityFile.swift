@@ -45,7 +45,8 @@ package final class LogIdentityFile: Sendable {
     ///
     /// - Parameters:
     ///   - directory: The directory of a log that this process has opened.
-    ///   - hasSegments: Whether an earlier process has left segments. If not, the log is new whatever the file says.
+    ///   - hasSegments: Whether an earlier process has left segments. If not, the log gets a new ID, and an existing
+    ///     file is ignored.
     package init(directory: String, hasSegments: Bool) throws(FileLogError) {
         self.directory = directory
         let words = hasSegments ? try Self.read(directory + "/identity") : []

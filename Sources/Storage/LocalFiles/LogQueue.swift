@@ -38,7 +38,7 @@ final class LogQueue: Sendable {
         var isAsleep = false
         /// Why records are not written any more; nil if they are.
         var failure: FileLogError?
-        /// For each earlier failure, the sequence numbers of the records that it has lost.
+        /// For each earlier failure, the sequence numbers of the records that were lost because of it.
         ///
         /// The list is kept after the log has restarted.
         var lost: [(range: ClosedRange<UInt64>, failure: FileLogError)] = []
@@ -183,7 +183,7 @@ final class LogQueue: Sendable {
         while true {
             let (work, isClosing) = state.withLock { state in
                 defer {
-                    // Set under the same lock under which the queue was seen empty, so that no wake-up is
+                    // Check for an empty queue and set the flag without releasing the lock, so that no wake-up is
                     // missed.
                     state.isAsleep = state.orders.isEmpty
                     state.orders = []

@@ -5,7 +5,7 @@ internal import WriteAheadLog
 enum LogReplay {
     /// Reads one segment.
     ///
-    /// It needs one or two megabytes of memory, and more for records that are larger.
+    /// Reading needs one or two megabytes of memory, or more if a single record is larger than that.
     ///
     /// - Parameters:
     ///   - start: The position of the first record to read, or the beginning of the segment.

@@ -68,7 +68,7 @@ package struct LogSnapshot: ~Copyable {
     }
 
     private static func names(in directory: String) throws(FileLogError) -> [String] {
-        // Skip the extent file, which in a running log would not match the copied segments.
+        // Skip the extent file, because it would not match the copied segments if the log is still being written.
         try LocalDirectory.entries(directory)
             .filter { $0 != LogExtentFile.name }
             .filter { !$0.hasPrefix(".") && $0 != "lock" && !$0.hasSuffix(".new") }.sorted()

@@ -17,7 +17,7 @@ struct LogWriter: ~Copyable {
     private var isSynced = true
     private var lastSync = ContinuousClock.now
 
-    /// When this many bytes are collected, they are written before the batch is complete.
+    /// The number of buffered bytes that triggers a write even if the batch is not complete.
     private static let largestWrite = 8 << 20
 
     init(
@@ -123,7 +123,7 @@ struct LogWriter: ~Copyable {
         directory.extent.noteSynced(file.size, calls)
     }
 
-    /// Deletes the segments whose removal the batch asks for.
+    /// Deletes the segments that the batch's `removeSegments` tasks specify.
     ///
     /// If that fails, they are deleted with the next removal; no record is affected.
     private func remove(_ work: LogQueue.Work) {

@@ -63,7 +63,8 @@ private final class ReplayLane: Sendable {
     ///
     /// The last accepted record may take the total above the limit.
     ///
-    /// The limit corresponds to a few megabytes. With a queue of only 16 records, waking threads takes 5% of the time.
+    /// The limit corresponds to a few megabytes. A much smaller limit would be slower: with a queue of only 16 records,
+    /// waking threads takes 5% of the time.
     private static let maximumWeight = 1 << 18
 
     func submit(_ record: LogRecord, at position: LogPosition) {

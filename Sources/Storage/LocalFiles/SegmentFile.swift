@@ -118,7 +118,7 @@ struct SegmentFile: ~Copyable {
 
     func sync() throws(FileLogError) {
         let code = calls.sync(handle)
-        // A failed sync is never repeated: the next one may succeed although the data was lost.
+        // Never retry a failed sync, because the retry may succeed even though the data was lost.
         guard code == 0 else {
             throw .system(operation: "sync", path: path, offset: size, code: code)
         }

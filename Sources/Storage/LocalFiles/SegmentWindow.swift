@@ -87,7 +87,7 @@ struct SegmentWindow: ~Copyable {
             return
         }
         if size == -Int(EINTR) { return }
-        // One bad disk block makes a large read fail as a whole, so it is repeated in small parts.
+        // One bad disk block makes a large read fail as a whole, so retry the read in small parts.
         guard size == 0 || limit <= Self.blockSize else {
             let end = (offset / Self.blockSize + 1) * Self.blockSize
             readOnce(atMost: min(limit, end - offset))

@@ -1,6 +1,6 @@
 internal import ClusterInterface
 
-/// Whether the database answers, as all connections of a store see it.
+/// Tracks whether the database is responding; all connections of a store share this state.
 ///
 /// During an outage, calls fail at once, and one thread tries to connect. So only the first calls of an outage wait.
 struct DatabaseState {

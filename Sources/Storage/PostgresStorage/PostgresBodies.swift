@@ -16,7 +16,8 @@ struct PostgresBodies: BlockBodies {
         transaction: (@escaping @Sendable (Connection) throws -> Void) async throws -> Value
     ) async throws -> Value {
         let start = block.record.range.start
-        // Create the partition in a separate transaction, because its lock makes other flushes wait.
+        // Create the partition in a separate transaction, because creating it takes a lock that blocks other flushes
+        // until the transaction ends.
         try await store.write(.cluster) { try Self.ensurePartition(for: start, $0) }
         return try await transaction { connection in
             // Maintenance may have dropped the empty partition in the meantime, so create it again if needed. The lock
@@ -42,8 +43,10 @@ struct PostgresBodies: BlockBodies {
         }
     }
 
-    /// Reads in one transaction, with one statement for each ``PostgresSettings/maximumReadSize`` bytes or
-    /// ``BodyReading/maximumSliceCount`` slices, whatever the number of blocks.
+    /// Reads all blocks in one transaction.
+    ///
+    /// Each statement reads up to ``PostgresSettings/maximumReadSize`` bytes and up to
+    /// ``BodyReading/maximumSliceCount`` slices, regardless of how many blocks they belong to.
     func read(_ wanted: [BlockRead]) async throws -> [[[UInt8]]] {
         guard let tenant = try wanted.oneTenant() else { return [] }
         let reading = try BodyReading(

@@ -5,7 +5,7 @@ internal import StorageSchema
 extension PostgresConnection {
     /// Selects the server's term (see ``StoreHistory``), and whether the server is read-only.
     ///
-    /// Every transaction runs this query, because behind a pooler each one may reach a different server.
+    /// Every transaction runs this query, because behind a pooler each transaction may reach a different server.
     private static let termQuery = """
         select \(SQLDialect.postgresTerm),
             pg_is_in_recovery() or current_setting('default_transaction_read_only') = 'on'
@@ -14,8 +14,8 @@ extension PostgresConnection {
     /// Runs statements, and reads the term of the server in the same round trip.
     ///
     /// - Parameter script: The statements to run, each ending with a semicolon; it may be empty.
-    /// - Throws: If a statement fails, or if the server is read-only and the URL does not allow a standby. A read-only
-    ///   server may have been replaced, so it is not used for reads either.
+    /// - Throws: If a statement fails, or if the server is read-only and the URL does not allow a standby. Such a
+    ///   server is not used even for reads, because another server may have replaced it.
     func readTerm(after script: String, within limit: Duration) throws(StoreError) -> String {
         let row = try firstRow(of: script + Self.termQuery, within: limit)
         guard row.count == 2 else { throw .corrupt("the server has not told its term") }
@@ -28,7 +28,8 @@ extension PostgresConnection {
 
     /// - Returns: nil if the server does not report its position, as with some PostgreSQL-compatible services.
     func readPosition(within limit: Duration) throws(StoreError) -> ServerPosition? {
-        // Take the timeline from the WAL file name: the control file has a new one only after the first checkpoint.
+        // Take the timeline from the WAL file name, because the control file shows a new timeline only after the first
+        // checkpoint.
         let row = try firstRowIfAllowed(
             of: """
                 select concat(system_identifier, '/',

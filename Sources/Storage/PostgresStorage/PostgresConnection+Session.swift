@@ -4,8 +4,8 @@ import ClusterInterface
 extension PostgresConnection {
     /// Settings that make the server notice soon if this process has vanished.
     ///
-    /// By default it keeps the session for two hours, with its locks. Behind a pooler in transaction mode, the settings
-    /// apply to the pooler's own connections.
+    /// By default the server would keep the session and its locks for two hours. Behind a pooler in transaction mode,
+    /// the settings apply to the pooler's own connections.
     private static let settingsOfSession = """
         set tcp_keepalives_idle = 10; set tcp_keepalives_interval = 5; set tcp_keepalives_count = 3;
         set tcp_user_timeout = 25000; set client_connection_check_interval = 10000
@@ -13,7 +13,8 @@ extension PostgresConnection {
 
     /// The name in `pg_stat_activity`, which the URL may override.
     ///
-    /// PostgreSQL keeps 63 bytes of it. The end of the client name is used, because names usually differ there.
+    /// PostgreSQL truncates the name to 63 bytes. A long client name is shortened by dropping its beginning, because
+    /// names usually differ at the end.
     static func applicationName(of settings: PostgresSettings) -> String {
         settings.clientName.isEmpty ? "engram" : "engram " + settings.clientName.suffix(56)
     }

@@ -4,7 +4,7 @@ import Glibc
 import StorageSchema
 import Telemetry
 
-/// A connection that one thread uses; it is closed with the object.
+/// A connection for use by one thread; the connection is closed when this object is released.
 ///
 /// Sending and waiting have client-side deadlines too, because a host that has vanished sends no error.
 package final class PostgresConnection {
@@ -150,7 +150,7 @@ package final class PostgresConnection {
 
     /// Sends what libpq has queued, waits for all results and returns the last one.
     ///
-    /// - Parameter isQueued: The result of the function that has queued a statement, 1 for success.
+    /// - Parameter isQueued: The return value of the libpq function that queued the statement; 1 means success.
     /// - Throws: The first error of the results.
     private func finish(
         _ isQueued: Int32,

@@ -98,7 +98,7 @@ private struct BinaryReader {
     }
 
     mutating func text(count: Int) throws -> String {
-        // A NULL element has the size -1, and is refused here too.
+        // This check also rejects a NULL element, whose size is -1.
         guard count >= 0, count <= bytes.count - offset else { throw wrongSize }
         defer { offset += count }
         let part = UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + count])

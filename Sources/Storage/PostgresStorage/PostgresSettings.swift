@@ -8,18 +8,19 @@ package struct PostgresSettings: Sendable {
     package var maximumWait: Duration = .seconds(10)
     /// The longest time that one statement may run; then the database ends it.
     package var statementTimeout: Duration = .seconds(60)
-    /// The longest time to connect to one server; libpq uses whole seconds, and at least 2.
+    /// The timeout for connecting to one server; libpq uses whole seconds and a minimum of 2 seconds.
     ///
-    /// It is shorter than ``answerTimeout``, so that the second server in a URL is reached before an outage is declared
-    /// if the first server has vanished.
+    /// It is shorter than ``answerTimeout``. So if the first server in a URL has vanished, the second one is reached
+    /// before an outage is declared.
     package var connectTimeout: Duration = .seconds(3)
     /// If no connection can be opened and no transaction can begin for this long, the database counts as unavailable.
     package var answerTimeout: Duration = .seconds(4)
     /// The maximum number of bytes that one statement returns; longer reads take several.
     package var maximumReadSize = 32 << 20
-    /// The name of this process in the list of sessions, the same after a restart; empty if it has none.
+    /// The name that identifies this process in PostgreSQL's list of sessions; empty if the process has no name.
     ///
-    /// Sessions that an earlier process of this name has left are closed.
+    /// The name stays the same across restarts. The store closes any sessions left behind by an earlier process with
+    /// the same name.
     package var clientName = ""
     /// The newest server position that an earlier run of this process knew; servers at an older position are not used.
     package var knownPosition: ServerPosition?

@@ -147,8 +147,8 @@ extension PostgresStore: StoreHistory {
             try connection.execute(
                 "update store_terms set restored_at = \(Self.now) where term = \(connection.term)"
             )
-            // Clear `is_doubtful`: the operator knows that the database was rolled back, and the restore deals with
-            // absent ingesters.
+            // Clear `is_doubtful`: the operator knows that the database was rolled back, and the restore procedure
+            // handles the ingesters that are absent.
             try connection.execute("update unchecked_ingesters set is_doubtful = false")
             // Keep the data losses recorded for the withdrawn requests, because they may have been merged with real
             // losses.
@@ -158,7 +158,7 @@ extension PostgresStore: StoreHistory {
         }
     }
 
-    /// Records a possible data loss for each deletion request whose progress may be among the commits that were lost.
+    /// Records a possible data loss for each deletion request whose progress may have been lost in a rollback.
     ///
     /// The ingesters flush for each request. If the record of that flush is lost, samples written after the flush
     /// cannot be told from older samples, so they may be deleted too. All requests newer than the oldest pending
@@ -177,10 +177,10 @@ extension PostgresStore: StoreHistory {
         for loss in losses { try record(loss, isNew: true, connection) }
     }
 
-    /// Records the current term, and marks as unchecked the ingesters that were on the ring when the previous term
-    /// ended.
+    /// Records the current term (see ``StoreHistory``), and marks ingesters as unchecked.
     ///
-    /// An ingester that seems dead is marked too, because it may have come back and flushed in commits that were lost.
+    /// Every ingester that was on the ring when the previous term ended is marked. This includes an ingester that seems
+    /// dead, because it may have come back and flushed blocks whose commits were then lost.
     ///
     /// - Returns: false if the term was already recorded.
     @discardableResult

@@ -4,8 +4,9 @@ import StorageSchema
 extension PostgresStore {
     private static let week: Int64 = 604_800_000
 
-    /// Creates the partitions of this week and the next, removes old leases and old empty partitions, and shrinks
-    /// sparse ones.
+    /// Creates the partitions for this week and the next, and reclaims unused space.
+    ///
+    /// It removes old leases, drops old partitions that are empty, and shrinks sparse partitions.
     package func maintain() async throws {
         let now = try await write(.cluster) { connection in
             try connection.query(
@@ -17,14 +18,14 @@ extension PostgresStore {
             ) { try $0.integer(0) }[0]
         }
         try await removeOldLeases()
-        // If another transaction uses a partition, a later call will drop it.
+        // A partition that another transaction is using is left for a later call to drop.
         while try await step(
             "select (drop_empty_block_pages_partition(\(now - Self.week)) <> '')::integer"
         ) == true {}
         try await shrinkPartitions()
     }
 
-    /// Copies sparse partitions while the tables take more than 1.4 times the bytes of their blocks.
+    /// Shrinks sparse partitions by copying them, if the tables use more than 1.4 times the size of their blocks.
     ///
     /// It stops after `shrinkingTime` and a later call continues, so that a large copy does not delay merges.
     private func shrinkPartitions() async throws {
@@ -51,8 +52,9 @@ extension PostgresStore {
         }
     }
 
-    /// Runs a statement that may lock out all readers for a moment, with a lock timeout so that it does not queue
-    /// behind a long read.
+    /// Runs a statement that may briefly lock out all readers.
+    ///
+    /// A lock timeout keeps the statement from waiting behind a long read.
     ///
     /// - Returns: Whether the statement returned 1; nil if the lock timed out.
     private func step(_ statement: SQLStatement) async throws -> Bool? {

@@ -21,7 +21,7 @@ extension PostgresStore: ReplicatedStore, PositionExchange {
                 continuation.resume(returning: search.survey())
             }
         }
-        // Several addresses may lead to one server.
+        // Deduplicate the servers by term, because several addresses may lead to the same server.
         var terms: Set<String> = []
         let writable = servers.filter { terms.insert($0.term).inserted }.map(\.name)
         return ServerSurvey(writable: writable, silent: silent)

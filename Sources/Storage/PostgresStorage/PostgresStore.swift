@@ -4,8 +4,8 @@ package import StorageSchema
 
 /// The store in PostgreSQL, version 14 or later.
 ///
-/// Nothing on a connection outlives a transaction, except settings of TCP: no prepared statement, no session lock. So a
-/// pooler in transaction mode can be used.
+/// The store works with a pooler in transaction mode, because it uses no prepared statements or session locks. The TCP
+/// settings are the only connection state that outlives a transaction.
 ///
 /// Every call throws ``StoreError``, or `CancellationError` if the task was cancelled while it waited for a connection.
 package final class PostgresStore: SQLStore, RoleStore {

@@ -23,7 +23,9 @@ final class PostgresWorker {
     /// those locks.
     private static let longestPause: Duration = .seconds(15)
 
-    /// The maximum number of new connections to try if each finds that the server's term has just changed.
+    /// The maximum number of attempts to begin a transaction on a new connection.
+    ///
+    /// An attempt is repeated if it finds that the server's term (see ``StoreHistory``) has just changed.
     private static let maximumAttempts = 3
 
     init(_ search: ServerSearch) {
@@ -90,7 +92,7 @@ final class PostgresWorker {
         if connection?.isInTransaction == true { rollBack() }
     }
 
-    /// Connects again and again until an outage ends, unless another thread does so.
+    /// Tries to reconnect until the outage ends, unless another thread is already reconnecting.
     ///
     /// - Parameter pause: Waits for a time; returns false if the store is closing.
     func recover(_ pause: (Duration) -> Bool) {

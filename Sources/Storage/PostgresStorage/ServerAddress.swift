@@ -8,9 +8,10 @@ struct ServerAddress: Sendable {
     /// The libpq options whose value is a comma-separated list with one entry for each server.
     private static let lists = ["host", "hostaddr", "port"]
 
-    /// The servers of a URL in its order; nil if libpq does not understand it.
+    /// The servers that a URL lists, in order; nil if libpq cannot parse the URL.
     ///
-    /// If the environment or a service file names the servers, they count as one, and libpq chooses among them.
+    /// If the environment or a service file names the servers, they are returned as a single address, and libpq chooses
+    /// among them.
     static func all(in url: String) -> [ServerAddress]? {
         guard let options = parse(url) else { return nil }
         let lists = options.filter { Self.lists.contains($0.name) }.map { name, value in

@@ -11,7 +11,7 @@ struct ServerSearch: Sendable {
     /// How long a new connection waits for its first response during an outage.
     private static let longestWait = Duration.seconds(30)
 
-    /// Connects to the server in use, or else to the first server whose position is not older.
+    /// Connects to the server in use, or else to the first server that is not behind the newest known position.
     ///
     /// Before a new server is used, the other servers are checked in case one of them has replaced it.
     func connect() throws(StoreError) -> PostgresConnection {

@@ -34,7 +34,7 @@ package struct DatabaseServer: Sendable, Equatable {
 }
 
 extension SQLStore {
-    /// The server of the database, whatever its schema; nil for SQLite, which has none.
+    /// Describes the database server, regardless of the schema's version; nil for SQLite, which has no server.
     package func server() async throws -> DatabaseServer? {
         try await transaction(.cluster, readOnly: true) { connection in
             guard connection.dialect == .postgres else { return nil }

@@ -2,7 +2,9 @@ internal import ClusterInterface
 internal import HashRing
 package import MetricsModel
 
-/// Uses the store to pass flush requests for a tenant to a server, for commands that cannot reach the ingesters.
+/// Passes a tenant's flush request from a command to a server through the store.
+///
+/// It is meant for commands that cannot reach the ingesters.
 ///
 /// The request, its acceptance by one server and the response are each stored as a lease, so they expire if the command
 /// or the server dies.
@@ -17,8 +19,10 @@ package struct FlushRequests: Sendable {
 
     static let leasePrefix = "flushes/"
     private static let success = "flushed"
-    /// The polling intervals: a server uses `idle` while there is no request, and both the command and the server use
-    /// `busy` during a request.
+    /// The polling intervals.
+    ///
+    /// A server polls at the `idle` interval while there is no request. During a request, both the command and the
+    /// server poll at the `busy` interval.
     package static let intervals = (idle: Duration.seconds(2), busy: Duration.milliseconds(100))
     private static let acceptanceTime = Duration.seconds(10)
     private static let flushTime = Duration.seconds(300)

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 package import MetricsModel
 
-/// A distributor or querier that has recently reported that it is running.
+/// A distributor or querier that has recently reported itself as running.
 package struct KnownProcess: Sendable, Hashable {
     package enum Role: String, Sendable, CaseIterable {
         case distributor
@@ -31,9 +31,9 @@ package struct KnownProcess: Sendable, Hashable {
 extension SQLStore {
     /// Returns the running distributors and queriers, sorted by role and address.
     ///
-    /// Each of them holds a lease with its URL as the holder's name. Processes of earlier Engram versions hold no such
-    /// lease; they are found by their heartbeats as distributors, or by their leases as rule workers. A process that
-    /// was killed stays in the list until its lease ends, even if its successor is listed with the same address.
+    /// Each process holds a lease whose holder name is the process's URL. Processes of earlier Engram versions hold no
+    /// such lease; they are found by their heartbeats as distributors, or by their leases as rule workers. A process
+    /// that was killed stays in the list until its lease ends, even if its successor is listed with the same address.
     ///
     /// - Parameter heartbeatTimeout: Distributors that have sent no heartbeat for longer than this are omitted.
     package func knownProcesses(heartbeatTimeout: Duration) async throws -> [KnownProcess] {

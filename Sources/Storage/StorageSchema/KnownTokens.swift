@@ -3,8 +3,8 @@ import HashRing
 /// Caches the tokens of ring members, so that they are not read from or written to the database again.
 ///
 /// A ring of a thousand members has 4 MB of tokens, and every process reads the ring every few seconds. An instance
-/// chooses its tokens once per epoch, before it leaves ``MemberState/pending``, and no epoch is used twice. So instance
-/// and epoch identify the tokens.
+/// chooses its tokens once per epoch, before it leaves ``MemberState/pending``, and no epoch is used twice. So an
+/// instance name and an epoch together identify one set of tokens.
 struct KnownTokens {
     private struct Entry {
         var epoch: Int64

@@ -4,8 +4,8 @@ extension MetricsColumn {
     /// Parses the text that ``json(_:)`` wrote; the database may have changed its white space and the order of its
     /// keys.
     ///
-    /// Names that only look the same are different metrics. Swift's `String` keys would merge canonically equivalent
-    /// names, so no JSON library is used.
+    /// Names whose bytes differ are different metrics, even if Unicode treats them as canonically equivalent. No JSON
+    /// library is used, because its `String` keys would merge such names.
     ///
     /// - Throws: ``StoreError/corrupt(_:)`` with the offset of the error.
     package static func metrics(_ json: String) throws(StoreError) -> [MetricSummary] {

@@ -3,8 +3,8 @@ internal import MetricsModel
 
 /// The text of the catalog's `metrics` column: `{"metric name": [series, samples], …}`.
 ///
-/// PostgreSQL's JSON cannot hold NUL, but metric names can. So before JSON's own escapes, a backslash in a name is
-/// written twice, and NUL as a backslash and 0.
+/// PostgreSQL's JSON cannot hold NUL, but metric names can. So names are escaped once before JSON's own escaping: a
+/// backslash becomes `\\`, and NUL becomes `\0`.
 package enum MetricsColumn {
     /// Encodes the metrics as JSON, sorted by the bytes of their names.
     ///
@@ -17,7 +17,7 @@ package enum MetricsColumn {
             let name = sorted[index].name
             var seriesCount = 0
             var sampleCount = 0
-            // Names are compared by bytes, because names that only look the same are different metrics.
+            // Compare the bytes, because `String` would treat canonically equivalent names as the same metric.
             while index < sorted.count, sorted[index].name.utf8.elementsEqual(name.utf8) {
                 seriesCount += sorted[index].seriesCount
                 sampleCount += sorted[index].sampleCount

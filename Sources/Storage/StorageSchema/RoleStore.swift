@@ -1,9 +1,10 @@
 package import ClusterInterface
 package import HashRing
 
-/// Everything that the roles of a process need of its database.
+/// The database operations that the roles of a process need.
 ///
-/// Both SQL stores get these calls from ``SQLStore``, which describes them. The simulation has a store without SQL.
+/// ``SQLStore`` implements and documents them for both PostgreSQL and SQLite. The simulation uses an implementation
+/// without SQL.
 package protocol RoleStore: BlockMaintenance, RingStore, DistributorStore, LeaseStore,
     DeletionStore, HATrackerStore, OverridesStore, RuleStore, DataLossStore
 {

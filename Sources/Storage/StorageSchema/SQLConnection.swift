@@ -21,7 +21,8 @@ package protocol SQLConnection {
     /// Runs any number of statements without parameters.
     func run(_ script: String) throws
 
-    /// Advances all SQL sequences past the stored numbers, and past numbers whose use a failover may have lost.
+    /// Advances all SQL sequences past the stored numbers, and past any numbers that commits lost in a failover may
+    /// have used.
     func raiseSequences() throws
 }
 

@@ -1,4 +1,4 @@
-/// Everything that PostgreSQL and SQLite write differently.
+/// The SQL fragments that differ between PostgreSQL and SQLite.
 ///
 /// A time is a `timestamptz` in PostgreSQL, and milliseconds since the Unix epoch in SQLite. Times always come from the
 /// database's clock, so the clocks of Engram's processes need not be accurate.
@@ -83,14 +83,14 @@ package enum SQLCounter: String, CaseIterable, Sendable {
 }
 
 extension SQLConnection {
-    /// The next number of a counter, for one statement in this transaction.
+    /// Returns an SQL expression for the next number of a counter, to be used in one statement of this transaction.
     ///
     /// PostgreSQL has a sequence with the counter's name. SQLite has a table with one row, or derives the number from
     /// the table that uses it.
     package func next(_ counter: SQLCounter) throws -> SQLStatement {
         if dialect == .postgres {
-            // Lease epochs and election versions are requested often, so they skip `raiseSequences()` here. They rely
-            // on the call of `raiseSequences()` that is made when a term begins.
+            // Lease epochs and election versions are requested often, so they skip `raiseSequences()` here. Their
+            // sequences are raised when a new database term is recorded (see `StoreHistory`).
             if counter != .leaseEpochs, counter != .electionVersions { try raiseSequences() }
             return SQLStatement(stringLiteral: "nextval('\(counter.rawValue)')")
         }
@@ -109,7 +109,7 @@ extension SQLConnection {
         }
     }
 
-    /// Waits for the lock of this name and keeps it until the transaction ends.
+    /// Waits for the lock with the given name, and holds it until the transaction ends.
     ///
     /// SQLite needs no lock, because it has only one writer at a time.
     package func lock(_ name: String) throws {

@@ -2,10 +2,11 @@ internal import ClusterInterface
 internal import Synchronization
 
 extension SQLDialect {
-    /// The SQL expression for the term of a PostgreSQL server: its start time and the file path of `store_terms`.
+    /// The SQL expression for the term of a PostgreSQL server (see ``StoreHistory``).
     ///
-    /// The start time changes with a restart, a promoted standby and a base backup. The file path changes with a
-    /// restored dump or a copy of the database. Neither value needs a disk read.
+    /// The term consists of the server's start time and the file path of `store_terms`. The start time changes when the
+    /// server restarts, a standby is promoted or a base backup is restored. The file path changes when a dump is
+    /// restored or the database is copied. Neither value needs a disk read.
     package static let postgresTerm = """
         concat((extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint, '/',
             pg_relation_filepath(to_regclass('store_terms')))

@@ -6,8 +6,8 @@ package import Synchronization
 /// A store in an SQL database.
 ///
 /// Extensions of this protocol contain the statements and rows of all tables, written once for PostgreSQL and SQLite. A
-/// driver provides transactions and the ``bodies`` of blocks. It may answer other calls in its own way, for example
-/// from memory.
+/// driver provides transactions and the ``bodies`` of blocks. A driver may also provide its own implementation of other
+/// methods, for example to serve them from memory.
 ///
 /// Every call throws ``StoreError``.
 package protocol SQLStore: BlockMaintenance, BlockCatalog, RingStore, DistributorStore, LeaseStore,

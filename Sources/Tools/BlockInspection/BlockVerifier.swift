@@ -27,7 +27,7 @@ package struct BlockVerifier: Sendable {
     /// An event that the verifier reports while it works.
     package enum Event: Sendable {
         case progress(Progress)
-        /// One line for each damaged place of a block.
+        /// Damage in a block, with one line of text for each damaged part.
         case damage([String])
     }
 

@@ -1,7 +1,7 @@
-/// Estimates the processes, memory, network and database that a cluster needs for a load.
+/// Estimates the processes, memory, network bandwidth and database capacity that a cluster needs for a given load.
 ///
-/// Every estimate is a measured cost times the load, plus the reserve in ``ProcessSizes``. The model covers only costs that
-/// grow with the number of series, samples, tenants or processes.
+/// Every estimate is a measured cost times the load, plus the headroom specified in ``ProcessSizes``. The model covers
+/// only costs that grow with the number of series, samples, tenants or processes.
 package struct CapacityModel: Sendable, Equatable {
     package let load: ClusterLoad
     package let sizes: ProcessSizes

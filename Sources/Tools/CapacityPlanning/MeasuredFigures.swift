@@ -1,4 +1,4 @@
-/// Measured costs; docs/operation/scaling.md has the method and the machine.
+/// The measured costs; `docs/operation/scaling.md` describes how and on which machine they were measured.
 package struct MeasuredFigures: Sendable, Equatable {
     /// CPU seconds of a distributor to receive a million samples and send three copies.
     package var distributorSecondsPerMillion = 0.61
@@ -23,10 +23,12 @@ package struct MeasuredFigures: Sendable, Equatable {
     package var checkpointBytesPerSample = 1.6
     /// Bytes of a sample in a flushed block, labels and index included.
     package var flushedBytesPerSample = 0.77
-    /// Bytes of a sample in a merged day in PostgreSQL, labels and index included.
+    /// Bytes of a sample in a merged one-day block in PostgreSQL, labels and index included.
     package var mergedBytesPerSample = 0.67
 
-    /// Bytes of PostgreSQL's WAL per byte of a block, which is logged when it is written and again when it is deleted.
+    /// Bytes of PostgreSQL's WAL per byte of a block.
+    ///
+    /// PostgreSQL logs a block when it is written, and again when it is deleted.
     package var databaseLogBytesPerByte = 2.2
     /// Bytes of a series in an ingester's memory, without its samples.
     package var seriesBytes = 757.0
@@ -37,7 +39,7 @@ package struct MeasuredFigures: Sendable, Equatable {
 
     /// Bytes that a process reads from the database when it polls a ring that has not changed.
     package var bytesPerPoll = 3800.0
-    /// CPU seconds of PostgreSQL for each member when a process reads the ring.
+    /// The CPU seconds that PostgreSQL spends per ring member each time a process reads the ring.
     package var polledSecondsPerMember = 1.1e-6
     /// CPU seconds of PostgreSQL for a heartbeat.
     package var heartbeatSeconds = 0.000135

@@ -1,6 +1,6 @@
 internal import HashRing
 
-/// Builds a ring in memory as a cluster does, one ingester after the other, and measures it.
+/// Builds a ring in memory and measures it; ingesters join one after the other, as in a real cluster.
 package struct RingSimulation: Sendable {
     /// The measurements.
     package struct Report: Sendable, Equatable {

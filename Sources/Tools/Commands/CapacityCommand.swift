@@ -76,7 +76,7 @@ struct CapacityCommand: ParsableCommand {
         }
     }
 
-    /// Reads a number of units, or converts a duration to that unit.
+    /// Parses a plain number, or a duration such as `15s`, which it converts to units of `unitMilliseconds`.
     private static func number(_ text: String, unitMilliseconds: Double) throws -> Double {
         if let number = Double(text) { return number }
         guard let milliseconds = TimeText.duration(text) else {

@@ -41,9 +41,10 @@ struct ConfigurationFlags: ParsableArguments {
         )
     }
 
-    /// Splits a command line into flags of the configuration, each joined with its value, and the rest.
+    /// Separates the configuration flags of a command line from its other arguments.
     ///
-    /// A misspelled flag of a known section is among the flags, so that the configuration can suggest the right one.
+    /// Each flag is joined with its value as `--flag=value`. A misspelled flag that begins with a known section name
+    /// also counts as a configuration flag, so that the error message can suggest the correct spelling.
     static func separated(from arguments: [String]) -> (rest: [String], flags: [String]) {
         let sections = Set(ConfigurationKey.all.compactMap { $0.flag.split(separator: "-").first })
         var (rest, flags) = ([String](), [String]())

@@ -4,7 +4,8 @@ internal import Settings
 
 /// `engram help`, which also handles `engram --help`.
 extension EngramCommand {
-    /// What is printed about a command or about `configuration`; without a topic, the list of commands.
+    /// Returns the help text for a command or for the topic `configuration`, or the list of commands if no topic is
+    /// given.
     ///
     /// - Throws: A `ValidationError` if the topic is not known.
     static func help(about topic: [String]) throws -> CleanExit {

@@ -20,7 +20,8 @@ package struct EngramCommand: AsyncParsableCommand {
             TestPromQLCommand.self, ParseCommand.self, VersionCommand.self,
         ],
         defaultSubcommand: ServeCommand.self,
-        // Declare -h as a long name, because the parser would also find a short -h in arguments such as -1h.
+        // Declare -h as a long name, because the parser would otherwise read an argument such as -1h as containing the
+        // short option -h.
         helpNames: [.customLong("h", withSingleDash: true), .long]
     )
 
@@ -45,7 +46,8 @@ package struct EngramCommand: AsyncParsableCommand {
             }
             Machine.ExitCode.success.exit()
         } catch {
-            // Print errors here to escape control characters in quoted files and responses; the parser would not.
+            // Print errors here rather than through the parser, because the parser would not escape control characters
+            // in quoted files and responses.
             let (code, text) = (exitCode(for: error), fullMessage(for: error))
             if !text.isEmpty, code.isSuccess {
                 print(text)
@@ -59,8 +61,8 @@ package struct EngramCommand: AsyncParsableCommand {
 
     /// Reorders the arguments for the parser, so that configuration flags follow a `--`; see ``ConfigurationFlags``.
     ///
-    /// - Throws: A `ValidationError` if the first word is not a command, and a `CleanExit` with the text of `engram
-    ///   help`.
+    /// - Throws: A `ValidationError` if the first word is not a command. For `engram help`, a `CleanExit` with the help
+    ///   text.
     static func arranged(
         _ arguments: [String],
         installed: InstalledConfiguration? = nil

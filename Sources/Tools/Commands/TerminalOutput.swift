@@ -3,8 +3,8 @@ internal import Machine
 
 /// Writes to standard output, with control characters other than line feeds and tabs escaped.
 ///
-/// It takes the place of `Swift.print` in all commands. They print names and comments that tenants have written, which
-/// must not move the cursor or change the terminal.
+/// It takes the place of `Swift.print` in all commands. Commands print names and comments written by tenants, and such
+/// text must not be able to move the cursor or change the terminal's state.
 func print(_ item: Any, terminator: String = "\n") {
     Swift.print(TerminalText.lines("\(item)"), terminator: terminator)
 }
@@ -30,7 +30,7 @@ enum TerminalText {
             return value < 0x20 || 0x7F...0x9F ~= value
         }
         // Fast path for long block dumps. Checking bytes is enough, because the UTF-8 form of every control character
-        // has a byte in the same ranges.
+        // contains a byte for which `isControl` is also true.
         guard text.utf8.contains(where: { isControl(UInt32($0)) }) else { return text }
         var result = ""
         for scalar in text.unicodeScalars {

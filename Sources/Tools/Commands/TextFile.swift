@@ -4,7 +4,7 @@ internal import MetricsModel
 
 /// Reads the text files that users pass to commands.
 enum TextFile {
-    /// The maximum number of bytes of a file; a pipe may never end.
+    /// The maximum number of bytes to read; a limit is needed because a pipe may never end.
     private static let maximumSize = 1 << 30
 
     /// - Parameter path: The path of a file or a pipe, or `-` for standard input.

@@ -108,8 +108,8 @@ package struct Examination: Sendable {
         let distributors = others.count { $0.kind == .other(.distributor) }
         let queriers = others.count { $0.kind == .other(.querier) }
         let living = members.filter { $0.heartbeatAge <= heartbeatTimeout }
-        // Also probe members without a recent heartbeat, because they may be running with another database. Skip those
-        // whose address a live member now has, because that member would answer instead.
+        // Also probe members without a recent heartbeat, because they may be running with another database. Skip such a
+        // member if a live member has taken over its address, because the live member would respond instead.
         let silent = members.filter { member in
             let address = ProcessTarget.address(of: member)
             return member.heartbeatAge > heartbeatTimeout

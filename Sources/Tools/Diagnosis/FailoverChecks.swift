@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import StorageSchema
 
-/// Finds problems of the database servers that could lose data in a crash or failover, or that a failover has caused.
+/// Checks the database servers for risks of data loss in a crash or failover, and for problems caused by a failover.
 enum FailoverChecks {
     private static let page = "docs/operation/postgresql.md#failover"
 

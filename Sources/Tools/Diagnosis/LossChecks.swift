@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import HashRing
 internal import Querying
 
-/// Samples that are lost, or that have fewer copies than they should.
+/// Reports samples that are lost, or that have fewer copies than they should.
 enum LossChecks {
     /// The maximum number of losses that are listed individually.
     private static let maximumListed = 10

@@ -90,7 +90,7 @@ struct ProcessChecks {
         )
     }
 
-    /// Seconds that a start may take without a warning.
+    /// The number of seconds that startup may take before it causes a warning.
     private static let startPatience = 600.0
 
     private func unready(_ reasons: String) -> Problem {
@@ -135,7 +135,7 @@ struct ProcessChecks {
         )
     }
 
-    /// Reports failed flushes of an earlier version of Engram, which exposes only a counter of failures.
+    /// Reports failed flushes if the process runs an earlier version of Engram, which exposes only a failure counter.
     private var earlierFlushes: Problem? {
         let count = Words.whole(metrics["engram_ingester_flush_failures_total"] ?? 0)
         guard count > 0, unstored == nil else { return nil }
@@ -179,7 +179,7 @@ struct ProcessChecks {
         )
     }
 
-    // MARK: What runs out or differs
+    // MARK: Resource limits and mismatches
 
     private static let clockLimit = 5.0
 

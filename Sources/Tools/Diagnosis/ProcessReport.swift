@@ -3,7 +3,7 @@ internal import HashRing
 internal import OutgoingHTTP
 internal import QueryClient
 
-/// What a process says about itself on its pages `/ready` and `/metrics`.
+/// The state that a process reports through its `/ready` and `/metrics` endpoints.
 struct ProcessReport: Sendable, Equatable {
     /// The name by which operators know the process.
     var name: String

@@ -46,7 +46,9 @@ extension ProcessTarget {
         )
     }
 
-    /// The distributors and queriers of a cluster; a process and its successor at the same address count once.
+    /// Returns the distributors and queriers of a cluster.
+    ///
+    /// If a restarted process is listed twice with the same address, it is returned only once.
     ///
     /// - Parameter members: The ring members. Their addresses tell whether the cluster is on one machine, and whether
     ///   the cluster uses TLS.

@@ -1,6 +1,6 @@
 internal import HashRing
 
-/// What is wrong with the ring as a whole.
+/// Finds problems of the ring as a whole.
 ///
 /// ``ProcessChecks`` looks at each living ingester.
 struct RingChecks {
@@ -13,7 +13,7 @@ struct RingChecks {
     private var unreachable: [String: String] = [:]
     private let answering: [String]
     private let quorum: Quorum
-    /// A note for remedies that rely on a guessed replication factor; empty if it is known.
+    /// A sentence for remedies that says which replication factor was assumed; empty if the factor is known.
     private let assumption: String
 
     /// - Parameters:

@@ -1,6 +1,6 @@
 internal import AlertSending
 
-/// What is wrong with the rules and alerts of a process, by its metrics.
+/// Finds problems with the rules and alerts of a process, based on its metrics.
 struct RuleChecks {
     private let name: String
     private let metrics: MetricsPage

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import Foundation
 internal import StorageSchema
 
-/// What is wrong with the database and with the work of compactors.
+/// Finds problems with the database and with the work of compactors.
 enum StoreChecks {
     private static let databasePage = "docs/operation/operations.md#the-database-is-away"
     private static let rolesPage = "docs/operation/postgresql.md#roles"

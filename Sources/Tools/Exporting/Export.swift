@@ -30,7 +30,7 @@ package struct Export {
         self.range = range
     }
 
-    /// Writes everything, or nothing if it fails or is cancelled.
+    /// Runs the export; if it fails or is cancelled, the partial output is discarded.
     ///
     /// - Parameters:
     ///   - now: The current time in milliseconds since the Unix epoch.

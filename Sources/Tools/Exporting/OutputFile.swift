@@ -57,7 +57,10 @@ final class OutputFile {
         guard fsync(descriptor) == 0 else { throw .system("write to", name) }
     }
 
-    /// Syncs a folder's entries to stable storage, unless the folder may not be read or its file system cannot do that.
+    /// Syncs a folder's entries to stable storage.
+    ///
+    /// The sync is skipped if the process may not read the folder, or if the file system does not support syncing
+    /// folders.
     static func synchronize(folder: String) throws(ExportError) {
         let descriptor = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard descriptor >= 0 else {

@@ -5,7 +5,7 @@ internal import RemoteReading
 /// Turns series of deltas into counters, for stores that do not support delta temporality.
 struct RunningTotals {
     private var totals: [Labels: SampleValue] = [:]
-    /// The number of deltas that were dropped for being NaN or infinite, which would spoil all later totals.
+    /// The number of NaN or infinite deltas, which were dropped because they would corrupt all later totals.
     private(set) var omittedCount = 0
 
     /// Converts the next deltas of a series to running totals.
@@ -51,7 +51,8 @@ struct RunningTotals {
             append(sum ?? delta, at: time)
         }
         totals[series.labels] = total
-        // Keep a temporality label, or the series could collide with a counter that has the same other labels.
+        // Keep a temporality label, because otherwise the series could collide with a counter whose other labels are
+        // the same.
         series.labels = series.labels.setting(Labels.temporality, to: "cumulative")
     }
 

@@ -43,7 +43,8 @@ final class TextDestination {
         if let path {
             unlink(path + Self.unfinished)
         } else if file.size > 0 {
-            // Output written to a pipe cannot be removed, so append a line that readers of both formats reject.
+            // Output written to a pipe cannot be removed, so append a line that both OpenMetrics and JSON parsers
+            // reject.
             try? file.append(Array("\n{ the export has failed, and is not complete\n".utf8))
         }
     }

@@ -2,7 +2,7 @@ package import MetricsModel
 package import RemoteReading
 package import TextFormats
 
-/// One file of OpenMetrics or of JSON lines, or standard output.
+/// Writes an export as OpenMetrics or JSON lines, to one file or to standard output.
 package final class TextExport: ExportOutput {
     package let holdsAnnotations = true
 

@@ -10,7 +10,8 @@ package struct ImportCounts: Sendable, Equatable {
     package var size = 0
     /// The number of ``samples`` that are stored although an earlier deletion request covers them.
     package var undeleted = 0
-    /// The number of ``samples`` that are past the retention period of their series, but within the tenant's longest one.
+    /// The number of ``samples`` that are past their series' retention period, but within the tenant's longest
+    /// retention period.
     package var hidden = 0
 
     /// Samples at times for which the store already has a sample of the series.
@@ -19,11 +20,13 @@ package struct ImportCounts: Sendable, Equatable {
     package var repeated = 0
     /// Samples of HA replicas that were skipped because they fill no gap.
     package var redundant = 0
-    /// Samples that were skipped because the store has, or may have, their series from another source at the same time.
+    /// Samples that were skipped because of a possible conflict with data from another source.
+    ///
+    /// The store has, or may have, samples of the same series from that source in the same time range.
     package var conflicting = 0
     /// Samples that are older than the tenant's retention.
     package var expired = 0
-    /// Samples that are further ahead of the clock than the tenant may write.
+    /// Samples whose timestamps are further in the future than the tenant's limits allow.
     package var future = 0
     /// Samples of series whose labels are refused.
     package var refused = 0

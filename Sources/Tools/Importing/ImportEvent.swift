@@ -16,11 +16,11 @@ package enum ImportEvent: Sendable, Equatable {
     /// Whole days are skipped, because the tenant may not write samples later than `after`.
     case future(TenantID, days: Int, after: Int64)
     case note(String)
-    /// Something is skipped, and the rest is imported.
+    /// A part of the source is skipped because of an error; the rest is still imported.
     case failure(String)
 }
 
-/// The result of an import, also of one that has ended early.
+/// The result of an import, whether it completed or ended early.
 package struct ImportReport: Sendable, Equatable {
     package var counts = ImportCounts()
     /// Days of all tenants that were read.

@@ -4,16 +4,20 @@ package import MetricsModel
 
 /// The settings for what an import takes from its source, and how it stores it.
 package struct ImportSettings: Sendable {
-    /// The tenant to import into; if the source has tenants of its own, only this one is imported.
+    /// The tenant to import into.
+    ///
+    /// If the source contains tenants of its own, only the data of this tenant is imported.
     package var tenant: TenantID?
     /// The tenant that servers use for all requests if multi-tenancy is off; it is also the default for ``tenant``.
     package var defaultTenant: TenantID?
     package var range = TimeRange.all
-    /// A series is imported if its labels, including external labels, match any selector; empty selects all series.
+    /// The selectors of the series to import; an empty list selects all series.
+    ///
+    /// A series is imported if its labels, including external labels, match any of the selectors.
     package var selectors: [[LabelMatcher]] = []
     /// The labels to remove; series that differ only in these labels are merged as HA replicas.
     package var droppedLabels: [String] = []
-    /// Labels to add after ``droppedLabels`` are removed; a series keeps its own label of the same name.
+    /// Labels to add after ``droppedLabels`` are removed; they do not overwrite labels that a series already has.
     package var addedLabels = Labels.empty
     /// Whether to treat the source as an HA replica that only fills gaps in stored series, even if no label is dropped.
     package var fillsGaps = false

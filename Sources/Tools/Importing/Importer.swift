@@ -1,9 +1,9 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Reads a source day by day, and stores as blocks what the store does not have yet.
+/// Reads a source day by day, and writes the samples that the store does not have yet as new blocks.
 ///
-/// Servers may use the store meanwhile. Memory holds a bounded part of one day and one block.
+/// Servers may use the store meanwhile. Only a bounded part of one day's data, plus one block, is in memory at a time.
 package final class Importer {
     package private(set) var report = ImportReport()
 
@@ -15,7 +15,7 @@ package final class Importer {
     private var journal: ImportJournal
     private var live: LiveSamples
     private var messages = ImportMessages()
-    /// The metadata of all days, and of the day that is read.
+    /// The metadata of all days, and of the day that is currently being read.
     private var metadata = (all: MetadataList(), day: MetadataList?.none)
     /// The names in ``ImportSettings/droppedLabels`` that have not occurred in any series so far.
     private var unseenLabels: [String]
@@ -53,8 +53,8 @@ package final class Importer {
     ///
     /// A day that fails is reported, and does not affect the others.
     ///
-    /// - Throws: If the source, the store or temporary files cannot be used at all, and `CancellationError`.
-    ///   ``report`` then says what was stored before.
+    /// - Throws: `CancellationError`, or an error if the source, the store or temporary files cannot be used at all.
+    ///   ``report`` then shows what was stored up to that point.
     package func run() async throws {
         let context = ImportContext(
             tenant: settings.tenant,

@@ -9,7 +9,7 @@ package struct MeshModel {
     package struct Truth: Sendable {
         package var requests = 0
         package var failures = 0
-        /// Failed attempts that have reached a pod, and were repeated.
+        /// Attempts that reached a pod, failed and were retried.
         package var retried = 0
         /// Requests that took more than a second.
         package var slow = 0

@@ -1,9 +1,12 @@
-/// The workloads of a made-up mesh, who calls whom, and what goes wrong; times are milliseconds since the Unix epoch.
+/// Describes a simulated mesh: its workloads, the calls between them, and its faults.
+///
+/// Times are milliseconds since the Unix epoch.
 package struct MeshPlan: Sendable {
     package struct Workload: Sendable {
         package enum Proxy: Sendable, CaseIterable {
             case sidecar
-            /// The workload is in ambient mode: a waypoint reports its incoming requests, and ztunnel its connections.
+            /// The workload is in ambient mode: a waypoint reports its incoming requests, and ztunnel reports its
+            /// connections.
             case ambient
             /// The workload is outside the mesh.
             case absent

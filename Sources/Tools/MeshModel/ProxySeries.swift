@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// The series of one counter, as Envoy, ztunnel and the connector for span metrics name them.
+/// The series of one counter, with the names that Envoy, ztunnel and the span metrics connector use.
 struct ProxySeries {
     typealias Columns = [(labels: Labels, value: ProxyCounter.Value)]
 

@@ -30,7 +30,7 @@ package final class MemoryTenant: ExpressionEvaluator, SampleWriter {
             .sorted { $0.labels < $1.labels }
     }
 
-    /// The time of the newest sample, which stands for the present.
+    /// The time of the newest sample, which is treated as the current time.
     package var now: Int64 { series.withLock { $0.values.lazy.map(\.newest).max() ?? 0 } }
 
     package func evaluate(

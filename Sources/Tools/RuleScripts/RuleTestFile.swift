@@ -42,7 +42,7 @@ package struct RuleTestFile: Sendable {
     struct Test {
         let name: String?
         let interval: Int64?
-        /// The time of the first samples and of the first evaluation; the times of checks count from it.
+        /// The time of the first samples and of the first evaluation; the times of checks are relative to it.
         let start: Int64
         let series: [Series]
         let alertChecks: [AlertCheck]

@@ -103,7 +103,7 @@ package struct RuleTestRun {
                 }
             }
             guard failures.count == failedChecks else { return failures }
-            // A check between two evaluations sees the state of the earlier one.
+            // A check whose time lies between two evaluations sees the state after the earlier evaluation.
             for check in test.alertChecks
             where (slot..<(slot + interval)).contains(check.time) {
                 failures += self.check(check, states)

@@ -4,7 +4,7 @@ internal import PromQL
 internal import Ruling
 internal import YAMLCoding
 
-/// The fields of one mapping in a file with tests of rules; a field that is null is not set.
+/// The fields of one YAML mapping in a rule test file; a null field is treated as not set.
 struct TestFields {
     private let node: YAMLNode
     /// What the mapping is, for messages: `a test`.

@@ -4,9 +4,10 @@ internal import Synchronization
 
 /// Accounts for all memory that a process holds on behalf of tenants.
 ///
-/// A feature takes a ``MemoryClaim`` for a tenant and a ``MemoryUse``, and charges it before it allocates. Each use
-/// has a limit, and so has their sum; at each of them, ``TenantShares`` decides which tenant is refused. Charges
-/// are estimates, so the ledger also reacts to the resident memory of the process. See `docs/design/fairness.md`.
+/// A feature creates a ``MemoryClaim`` for one tenant and one ``MemoryUse``, and charges bytes to the claim before
+/// allocating them. There is a limit for each use, and one for the sum of all uses. When a limit is reached,
+/// ``TenantShares`` decides which tenant is refused. Charges are estimates, so the ledger also reacts to the resident
+/// memory of the process. See `docs/design/fairness.md`.
 package final class MemoryLedger: Sendable {
     private let book: Mutex<MemoryBook>
     private let limits: LimitsTable?
@@ -45,7 +46,8 @@ package final class MemoryLedger: Sendable {
 
     /// Creates an empty claim.
     ///
-    /// - Parameter end: Cancels the claim's owner when others need its memory; it must return at once.
+    /// - Parameter end: Called to cancel the work that holds the claim when other work needs the memory. The closure
+    ///   must return at once.
     package func claim(
         of tenant: TenantID,
         for use: MemoryUse,
@@ -78,7 +80,7 @@ package final class MemoryLedger: Sendable {
         return book.withLock { $0.shortage(of: 1, for: requester, held: -1, limit: limit) }
     }
 
-    /// Returns an error if memory is so short that a tenant's large work has to stop; otherwise nil.
+    /// Returns an error if memory is so scarce that the tenant's memory-intensive work has to stop; otherwise nil.
     ///
     /// It is meant for work that is not charged to the ledger, such as a search through many series.
     package func shortage(forLargeWorkOf tenant: TenantID) -> MemoryShortage? {

@@ -16,19 +16,19 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     case queries
     /// Responses that clients have not read yet.
     case responses
-    /// Alerts, and the series that recording rules have written last.
+    /// Alerts, and the series that each recording rule wrote in its latest evaluation.
     case rules
     /// The definitions of rule groups, which every process that evaluates rules holds.
     case definitions
     /// Alerts that have not been delivered to a receiver yet.
     case notifications
-    /// The buffers of connections; their tenants are not known, so they are charged to the anonymous tenant.
+    /// Connection buffers, which are charged to the anonymous tenant because a connection's tenant is not known.
     case connections
     /// Caches, which evict entries at their own limits.
     case caches
     /// The query history and metric usage records, which drop their oldest entries at their own limits.
     case history
-    /// Files with long responses, which take room on the disk instead of memory.
+    /// Files that buffer long responses; they use disk space instead of memory.
     case spool
 
     /// The name in metrics and in the API.
@@ -59,7 +59,9 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
         }
     }
 
-    /// Whether the use belongs to the write path; the process cancels queries rather than refuse such memory.
+    /// Whether the use belongs to the write path.
+    ///
+    /// The process cancels queries to free memory rather than refuse memory to the write path.
     var isWriting: Bool { self == .samples || self == .incomingWrites || self == .writes }
 
     /// Whether a claim may exceed the limit if it is the only claim of this use; request sizes are limited separately.

@@ -1,9 +1,9 @@
 internal import Synchronization
 
-/// Passes a value between threads, so that the thread that owns it decides when it is released.
+/// Passes a value between threads while letting the owning thread decide when the value is released.
 ///
 /// A thread pool may keep a closure long after its work is done. If the closure captures a slot instead of the samples
-/// of a query, the query can empty the slot, and its memory is released before it allocates more.
+/// of a query, the query can empty the slot, which frees the samples before the query allocates more memory.
 package final class SharedSlot<Value: Sendable>: Sendable {
     private let content: Mutex<Value?>
 

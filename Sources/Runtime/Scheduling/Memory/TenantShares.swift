@@ -4,7 +4,8 @@ package import MetricsModel
 ///
 /// Below the limit, each tenant may have as much as it likes. At the limit, the amount is divided by the weights of the
 /// tenants, and a tenant's unused share goes to the others (max-min fairness). Tenants that would exceed their share
-/// are refused. The others may push the total up to 25 % above the limit, until some of the amount is released.
+/// are refused. Tenants within their share may push the total up to 25 % above the limit, until some of the amount is
+/// released.
 package struct TenantShares {
     /// Why a tenant may not have more.
     package enum Refusal: Equatable, Sendable {

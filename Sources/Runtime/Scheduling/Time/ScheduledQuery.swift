@@ -95,8 +95,9 @@ package final class ScheduledQuery: EvaluationWorkers {
         return try result.get()
     }
 
-    /// Lets other queries compute first if the scheduler prefers them; call it often, from threads that compute and
-    /// hold no lock.
+    /// Lets other queries run first if the scheduler gives them a higher priority.
+    ///
+    /// Call it often from each thread that evaluates the query, but never while holding a lock.
     package func giveWay() {
         let now = Self.now
         guard now >= nextLook.load(ordering: .relaxed) else { return }
@@ -143,7 +144,7 @@ package final class ScheduledQuery: EvaluationWorkers {
 
     /// Records that a thread has stopped computing.
     ///
-    /// - Returns: The nanoseconds that the threads have computed since the last call of this or ``take()``.
+    /// - Returns: The nanoseconds that the threads have computed since the last call of this method or ``take()``.
     func stop() -> Int64 {
         state.withLock { state in
             let time = state.take(Self.now)

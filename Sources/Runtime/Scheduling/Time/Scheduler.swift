@@ -9,7 +9,7 @@ internal import Synchronization
 /// The other threads wait. The next time slice goes to the tenant that has recently used the least compute time. Within
 /// a tenant it goes to rules or to client queries, whichever have used less time, and small queries come first. Queries
 /// that have been slowed down (``ScheduledQuery/slowDown()``) come after all others. A long query yields its core at
-/// the points where it checks whether it has to stop.
+/// the points where it checks whether it must abort.
 package final class Scheduler: Sendable {
     private struct Waiting {
         let query: ScheduledQuery
@@ -33,7 +33,8 @@ package final class Scheduler: Sendable {
     static let slice: Int64 = 2_000_000
 
     package let cores: Int
-    /// The maximum number of threads that wait in the middle of their work; at this limit, no more threads yield.
+    /// The maximum number of threads that may be paused after yielding their core; at this limit, no more threads
+    /// yield.
     private let maximumParked: Int
     private let use: TenantUse
     private let state: Mutex<State>

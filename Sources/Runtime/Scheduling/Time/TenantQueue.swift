@@ -32,7 +32,7 @@ package struct TenantQueue<Work> {
         return true
     }
 
-    /// Adds work that waits for ``next(limit:time:)``.
+    /// Queues a work item until ``next(limit:time:)`` starts it.
     package mutating func add(_ work: Work, of tenant: TenantID) {
         waiting[tenant, default: []].append(work)
     }

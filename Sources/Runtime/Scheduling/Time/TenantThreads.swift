@@ -6,8 +6,8 @@ internal import Synchronization
 /// Shares threads among the requests of tenants.
 ///
 /// Tasks run in parts; a part is the executor job between two suspension points. The next part comes from the tenant
-/// that has recently used the least compute time. A tenant with no running part gets a thread at once: then there are
-/// more threads than cores, and the operating system shares the cores.
+/// that has recently used the least compute time. A tenant with no running part gets a thread at once, even if all
+/// cores are busy. The operating system then divides the cores among the threads.
 package final class TenantThreads: Sendable {
     private struct Part {
         let job: UnownedJob
@@ -47,9 +47,10 @@ package final class TenantThreads: Sendable {
         return TenantExecutor(tenant, self)
     }
 
-    /// Returns the executor for a write of ordinary size; nil while no other tenant sends requests.
+    /// Returns the executor for a small write request; nil if no other tenant has sent requests recently.
     ///
-    /// Switching threads adds a tenth to the cost of such a write, so it is avoided if there is only one tenant.
+    /// Switching threads makes such a write 10 % more expensive, so the write stays on the caller's thread if only one
+    /// tenant is active.
     @Sendable package func executorBesideOthers(of tenant: TenantID) -> (any TaskExecutor)? {
         let isAlone = active.withLock { $0.isAlone(tenant, at: .now) }
         return isAlone ? nil : TenantExecutor(tenant, self)
@@ -73,7 +74,7 @@ package final class TenantThreads: Sendable {
         }
     }
 
-    /// Runs an executor job on this thread, and then the waiting jobs until there is none that may start.
+    /// Runs an executor job on this thread, and then runs waiting jobs for as long as one is allowed to start.
     private func run(_ first: Part) {
         var next: Part? = first
         while let part = next {

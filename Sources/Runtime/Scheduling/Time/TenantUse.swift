@@ -30,8 +30,9 @@ package final class TenantUse: Sendable {
     /// - Parameter limits: The table with the weights of tenants; nil if all tenants have the same weight.
     package init(limits: LimitsTable? = nil) { self.limits = limits }
 
-    /// Nanoseconds that the tenant has computed, divided by its weight; only comparisons with other tenants have a
-    /// meaning.
+    /// The tenant's compute time in nanoseconds, divided by its weight.
+    ///
+    /// The value is meaningful only in comparison with the values of other tenants.
     package func time(of tenant: TenantID) -> Int64 { state.withLock { $0.time[tenant] ?? 0 } }
 
     package func add(_ nanoseconds: Int64, to tenant: TenantID) {

@@ -2,7 +2,7 @@ import Logging
 
 /// Builds one line of the log, of limited length.
 ///
-/// A field that does not fit is omitted as a whole, so that a JSON line is always valid. The line then says
+/// A field that does not fit is omitted as a whole, so that a JSON line is always valid. The line is then marked as
 /// `truncated`.
 struct LogLine {
     /// Longest line, including its newline, in bytes.
@@ -50,7 +50,7 @@ struct LogLine {
             field = ",\(JSONText.string(name, maxSize: 128)):" + JSONText.value(value)
         case .text: field = " \(name)=" + Self.plain(value)
         }
-        // Leaves room for the end of the line.
+        // Reserve 24 bytes for the `truncated` mark and the end of the line.
         guard text.utf8.count + field.utf8.count + 24 <= Self.maxSize else {
             isTruncated = true
             return

@@ -4,7 +4,8 @@ import Synchronization
 
 /// A histogram with fixed buckets.
 ///
-/// It has a lock instead of atomics, so that count, sum and buckets of one scrape agree.
+/// It uses a lock instead of atomics, so that each scrape sees a count, sum and buckets that are consistent with each
+/// other.
 final class BucketedHistogram: MetricSeriesStorage, RecorderHandler, TimerHandler {
     private struct State {
         /// The number of observations in each bucket, not cumulative; the last element counts those above the highest

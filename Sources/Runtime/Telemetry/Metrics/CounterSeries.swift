@@ -13,7 +13,7 @@ final class CounterSeries: MetricSeriesStorage, CounterHandler, FloatingPointCou
         whole.wrappingAdd(amount, ordering: .relaxed)
     }
 
-    /// Adds an amount; a negative or infinite one and NaN are ignored.
+    /// Adds an amount, unless it is negative, infinite or NaN.
     func increment(by amount: Double) {
         guard amount > 0, amount.isFinite else { return }
         fractional.add(amount)

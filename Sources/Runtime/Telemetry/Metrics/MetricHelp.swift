@@ -1,7 +1,7 @@
 package import CoreMetrics
 internal import Synchronization
 
-/// The help texts of the metrics that this process has made; swift-metrics has no place for them.
+/// Stores the help texts of this process's metrics, because swift-metrics does not support help texts.
 enum MetricHelp {
     private static let texts = Mutex<[String: String]>([:])
 

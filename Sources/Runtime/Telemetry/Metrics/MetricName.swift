@@ -1,8 +1,8 @@
 /// Makes names that the exposition format allows.
 enum MetricName {
-    /// Replaces every character that a metric name may not have by `_`.
+    /// Replaces each character that is not allowed in a metric name with `_`.
     ///
-    /// Libraries use names with dots and hyphens.
+    /// This is needed because libraries use names with dots and hyphens.
     static func metric(_ name: String) -> String { cleaned(name, colons: true) }
 
     /// Sanitises a label name, which may have no colons.

@@ -92,7 +92,8 @@ package enum ProcessMetrics {
     static func cpuAndStart() -> (cpu: Double?, start: Double?) {
         let ticksPerSecond = Double(sysconf(Int32(_SC_CLK_TCK)))
         guard let stat = read("/proc/self/stat"), ticksPerSecond > 0,
-            // The command in parentheses may hold blanks and parentheses.
+            // Search from the end, because the command name, which is in parentheses, may itself contain spaces and
+            // parentheses.
             let commandEnd = stat.lastIndex(of: ")")
         else { return (nil, nil) }
         // The first word after the command is field 3.
@@ -117,7 +118,7 @@ package enum ProcessMetrics {
         return .integer(pages * Int64(sysconf(Int32(_SC_PAGESIZE))))
     }
 
-    /// The number of entries of `/proc/self/fd`, without the descriptor that reads it.
+    /// The number of entries of `/proc/self/fd`, not counting the descriptor that is opened to list them.
     private static func openFiles() -> MetricFamily.Value? {
         guard let directory = opendir("/proc/self/fd") else { return nil }
         defer { closedir(directory) }

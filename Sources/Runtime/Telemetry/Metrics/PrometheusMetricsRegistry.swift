@@ -1,7 +1,7 @@
 package import CoreMetrics
 import Synchronization
 
-/// The metrics of this process: the backend of swift-metrics behind `/metrics`.
+/// The swift-metrics backend that holds the metrics of this process for `/metrics`.
 ///
 /// Handlers with the same name and labels share one series. All series with one metric name must be of the same kind,
 /// such as counter or gauge. A series is not exposed if it is of another kind, or if its name already has
@@ -142,7 +142,7 @@ package final class PrometheusMetricsRegistry: MetricsFactory, Sendable {
                 dropped.increment(by: Int64(1))
                 return fresh
             }
-            // Removed from the dictionary first, so that adding a series does not copy the family.
+            // Remove the family from the dictionary first, so that adding a series does not copy the family.
             state.families[name] = nil
             family.series[labels] = fresh
             state.families[name] = family

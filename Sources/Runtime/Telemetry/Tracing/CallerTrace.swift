@@ -14,7 +14,7 @@ struct CallerTrace: Sendable, Equatable, ServiceContextKey {
 }
 
 extension CallerTrace {
-    /// Reads the first valid one of `traceparent`, `b3` and the `x-b3-…` headers.
+    /// Parses the first valid trace context, trying `traceparent`, then `b3`, then the `x-b3-…` headers.
     init?(_ headers: TraceHeaders) {
         guard !headers.fields.isEmpty else { return nil }
         let found = Self.w3c(headers) ?? headers[.b3].flatMap(Self.b3) ?? Self.severalB3(headers)

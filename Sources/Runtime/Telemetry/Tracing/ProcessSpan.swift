@@ -105,7 +105,7 @@ package final class ProcessSpan: Tracing.Span {
             return state
         }
         guard let trace, var span = ended.span else { return }
-        // The clock may have been set back.
+        // Never end before the start, even if the clock was set back.
         span.end = max(span.start, instant().nanosecondsSinceEpoch)
         var cut = 0
         // `SpanAttributes` is not a `Sequence`, so a for loop is not possible.

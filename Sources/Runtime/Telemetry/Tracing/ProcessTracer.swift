@@ -3,8 +3,8 @@ package import Tracing
 
 /// The backend of swift-distributed-tracing: samples traces, and keeps their spans until they are sent.
 ///
-/// Only Engram's own requests, calls and jobs begin a trace; see ``TraceSpan``. A library that makes a span of its own
-/// outside of a trace, as the HTTP client does, gets one that records nothing.
+/// Only Engram's own requests, calls and jobs begin a trace; see ``TraceSpan``. If a library, such as the HTTP client,
+/// starts a span outside of a trace, that span records nothing.
 package final class ProcessTracer: Tracer {
     package let losses = TracingLosses()
     private let sampling: TraceSampling
@@ -12,7 +12,8 @@ package final class ProcessTracer: Tracer {
     private let queue: Mutex<SpanQueue>
     /// The state of the SplitMix64 ID generator.
     ///
-    /// A system call for each ID would be the main tracing cost of an unsampled request.
+    /// IDs are generated in the process, because a system call for each ID would be the main tracing cost of an
+    /// unsampled request.
     private let random = Atomic(UInt64.random(in: .min ... .max))
 
     /// - Parameter queueSize: The maximum total size in bytes of the spans that wait to be sent.

@@ -37,7 +37,7 @@ package final class TraceSpan: Sendable {
         return begin(name, in: context, kind: .internal, of: tenant)
     }
 
-    /// Begins the span of a call from another process of the cluster; nil unless that process traces it.
+    /// Begins the span of a call from another process of the cluster; nil unless the calling process traces the call.
     package static func call(
         _ name: @autoclosure () -> String,
         of tenant: String,

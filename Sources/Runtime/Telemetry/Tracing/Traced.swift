@@ -11,7 +11,7 @@ package func traced<Value, Failure: Error>(
     try await traced(.step(name), work)
 }
 
-/// Runs work within a span that has begun, and ends the span.
+/// Runs work within a span that the caller has already started, and then ends the span.
 @inlinable @inline(__always)
 package func traced<Value, Failure: Error>(
     _ span: TraceSpan?,
@@ -38,7 +38,7 @@ func record<Value, Failure: Error>(
     return try result.get()
 }
 
-/// Runs work that does not suspend within a span that has begun, and ends the span.
+/// Runs synchronous work within a span that the caller has already started, and then ends the span.
 package func tracedSync<Value, Failure: Error>(
     _ span: TraceSpan?,
     _ work: (TraceSpan?) throws(Failure) -> Value

@@ -157,7 +157,8 @@ extension SQLObjectCatalog {
 
     /// Sets a block's `object_key` to an uploaded object.
     ///
-    /// The upload must have been recorded in `released_objects` and verified, and its `ObjectDescription` written.
+    /// Before the call, the upload must be recorded in `released_objects` and verified, and its `ObjectDescription`
+    /// must be written.
     ///
     /// - Returns: false if blocks are being moved back from the bucket, or if a sweep has treated the upload as
     ///   abandoned.

@@ -13,9 +13,10 @@ extension SQLObjectCatalog {
 
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool {
         try await store.write(.cluster) { connection in
-            // Check whether this database knows `found`, the sweep name that was read from the bucket. It does if that
-            // is the name of its last sweep. It also does if that is `sweep_found`, the name that the last sweep read,
-            // because that sweep may have stopped before it wrote its own name to the bucket.
+            // Check whether this database knows `found`, the sweep name that was read from the bucket. The name is
+            // known if it equals `sweep`, the name of the last sweep. It is also known if it equals `sweep_found`, the
+            // name that the last sweep read, because that sweep may have stopped before it wrote its own name to the
+            // bucket.
             let isUnknown = try Self.lockBucket(
                 if: "sweep <> \(found) and sweep_found <> \(found)",
                 connection
@@ -35,7 +36,7 @@ extension SQLObjectCatalog {
         }
     }
 
-    /// The value that `sweep_term` holds while the first sweep of a term runs.
+    /// The value of `sweep_term` during the first sweep of a database term (see ``StoreHistory``).
     private static func begun(in term: String) -> String { "begun in \(term)" }
 
     func lookUp(_ keys: [String]) async throws -> KnownObjects {
@@ -67,7 +68,7 @@ extension SQLObjectCatalog {
         guard !keys.isEmpty else { return }
         try await step(of: sweep) { connection in
             let rows = SQLStatement.list(keys.map { "(\($0))" })
-            // `where` keeps SQLite from reading `on` as a part of a join.
+            // Without `where 1 = 1`, SQLite would parse the `on` of `on conflict` as the start of a join condition.
             _ = try connection.execute(
                 """
                 insert into bucket_objects (object_key, sweep)

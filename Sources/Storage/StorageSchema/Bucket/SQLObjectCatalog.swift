@@ -5,7 +5,7 @@ import Synchronization
 extension SQLStore {
     package var objectCatalog: any ObjectCatalog { SQLObjectCatalog(store: self) }
 
-    /// Reads moved blocks from a bucket from now on.
+    /// Sets the bucket from which the store reads blocks that were moved out of the database.
     package func readMovedBlocks(from bucket: any ObjectStore) {
         memory.bucket.withLock { $0 = bucket }
     }

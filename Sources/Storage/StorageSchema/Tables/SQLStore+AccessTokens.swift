@@ -4,8 +4,8 @@ import MetricsModel
 extension SQLStore {
     package func accessTokens(changedSince version: Int64?) async throws -> AccessTokenList? {
         try await read(.cluster) { connection in
-            // The version is read before the tokens, so that a change between the two statements is read again, not
-            // missed.
+            // Read the version before the tokens. If the tokens change between the two statements, the next call then
+            // reads them again instead of missing the change.
             let current = try connection.query("select version from access_token_changes") {
                 try $0.integer(0)
             }

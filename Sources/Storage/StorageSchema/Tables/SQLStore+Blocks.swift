@@ -25,7 +25,7 @@ extension SQLStore {
         }
     }
 
-    /// Stores a block's bytes along with the transaction that adds it to the catalog.
+    /// Stores a block's bytes, and runs the transaction that adds the block to the catalog.
     ///
     /// If the block has been uploaded to the bucket, its object key is recorded instead of its bytes.
     func putBody<Value>(

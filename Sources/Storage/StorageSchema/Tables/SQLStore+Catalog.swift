@@ -66,7 +66,7 @@ extension SQLStore {
 
     package func tenantsWithBlocks(after last: TenantID?, limit: Int) async throws -> [TenantID] {
         try await read(.allTenants) { connection in
-            // Jumps from tenant to tenant in the index, however many blocks each has.
+            // The recursive query makes one index lookup per tenant, no matter how many blocks the tenant has.
             try connection.query(
                 """
                 with recursive found (tenant_id, number) as (

@@ -6,7 +6,7 @@ extension SQLStore {
         try await write(.cluster) { try Self.record(loss, $0) }
     }
 
-    /// Records a newly occurred loss, even if an acknowledged loss already covers its time range.
+    /// Records a loss that is known to be new, even if an acknowledged loss already covers its time range.
     package func recordNew(_ loss: DataLoss) async throws {
         try await write(.cluster) { try Self.record(loss, isNew: true, $0) }
     }

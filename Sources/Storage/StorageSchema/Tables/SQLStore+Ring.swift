@@ -65,7 +65,7 @@ extension SQLStore {
     }
 
     /// - Returns: Whether the row was changed. If `withTokens` is false, a row in the pending state is left unchanged,
-    ///   because that state means that the database was rolled back and may have lost the tokens.
+    ///   because such a row indicates that the database was rolled back and may have lost the tokens.
     private static func update(
         _ member: RingMember,
         withTokens: Bool,
@@ -89,8 +89,8 @@ extension SQLStore {
     /// The SQL assignments that record a member's history, for processes that were not reading the ring at the time.
     ///
     /// `placed_at` is set to the current time as long as the stored row is not eligible for tenant shards. `zone_since`
-    /// is fixed when the row gets its tokens, and changes only if the member moves to another zone and keeps its
-    /// tokens.
+    /// is set when the row gets its tokens, and afterwards changes only if the member moves to another zone and keeps
+    /// its tokens.
     private static func history(of member: RingMember) -> SQLStatement {
         """
         placed_at = case when ring_members.state in ('LEAVING', 'READONLY')
@@ -102,7 +102,9 @@ extension SQLStore {
         """
     }
 
-    /// The SQL value of `zone_since` for a new member: that of its zone, or now if it is the first member of the zone.
+    /// The SQL value of `zone_since` for a new member.
+    ///
+    /// It is the latest `zone_since` among the zone's other members, or the current time if there are none.
     private static func zoneStart(of member: RingMember) -> SQLStatement {
         """
         (select case when count(*) = 0 then \(.now) else max(other.zone_since) end from ring_members other

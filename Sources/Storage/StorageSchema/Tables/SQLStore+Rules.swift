@@ -155,7 +155,9 @@ extension SQLStore {
         }
     }
 
-    /// The scope that covers the rows of a group and the row of a lease, which may belong to another tenant.
+    /// The row scope for changing a rule group.
+    ///
+    /// If there is a lease, the scope covers all tenants, because the lease's row may belong to another tenant.
     private static func scope(of group: RuleGroupKey, _ lease: Lease?) -> RowScope {
         lease == nil ? .tenant(group.tenant) : .allTenants
     }

@@ -20,7 +20,7 @@ package struct SingleLog: Sendable, Equatable {
 
 /// Tracks the write-ahead log of a standalone `engram`, which has no row in the ring.
 extension SQLStore {
-    /// Makes a log the current one, and records a loss if log and store together lack samples.
+    /// Registers `log` as the current log, and records a data loss if samples are in neither the log nor the store.
     ///
     /// Samples are missing if the log is new, damaged or an older copy, or if the store is new or an older copy. The
     /// call may be repeated.

@@ -12,8 +12,8 @@ extension SQLStore {
 
     /// Compares the catalog with its totals, records a loss for each tenant that lacks rows, and corrects the totals.
     ///
-    /// - Parameter onlyIfDue: Whether to skip the check if any process has run it recently in this term of the
-    ///   database.
+    /// - Parameter onlyIfDue: Whether to skip the check if any process has run it recently in the current database term
+    ///   (see ``StoreHistory``).
     /// - Returns: The losses that this call has found.
     @discardableResult
     package func checkCatalog(onlyIfDue: Bool) async throws -> [DataLoss] {

@@ -30,7 +30,8 @@ package final class BlockingPool<Worker>: Sendable {
     /// - Parameters:
     ///   - limit: A timeout closure that runs while the call waits. If it throws before `work` has begun, the call
     ///     fails with its error.
-    ///   - prepare: Called on the thread before `work`. The call still counts as waiting while it runs.
+    ///   - prepare: Called on the thread before `work`. While `prepare` runs, the call still counts as waiting, so it
+    ///     can be cancelled or time out.
     /// - Throws: The errors of the three closures, `CancellationError`, and ``StoreError/unavailable(_:)`` if the pool
     ///   is closed or too many calls wait.
     package func run<Value: Sendable>(
@@ -62,7 +63,7 @@ package final class BlockingPool<Worker>: Sendable {
         _ work: @escaping @Sendable (Worker) throws -> Value,
         _ id: UInt64
     ) async throws -> Value {
-        // The span begins with the wait for a connection.
+        // Begin the span here, so that it includes the wait for a connection.
         try await traced("store") { span in
             try await withCheckedThrowingContinuation { continuation in
                 let job = WorkQueue<Worker>.Job(

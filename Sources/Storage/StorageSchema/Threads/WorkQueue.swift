@@ -73,7 +73,7 @@ package final class WorkQueue<Worker>: Sendable {
         if let refusal { job.fail(refusal) } else { signals.signal() }
     }
 
-    /// Fails work that has not begun yet; otherwise does nothing.
+    /// Fails the job with the given ID, unless it has already begun.
     func giveUp(_ id: UInt64, _ error: any Error) {
         state.withLock { Self.giveUp(id, error, &$0) }?.fail(error)
     }

@@ -18,8 +18,8 @@ struct FileRestore {
 
     /// - Parameters:
     ///   - replaces: Whether existing data may be renamed to make room for the backup.
-    ///   - prepare: Changes the copied database before a server can open it. It also gets the path of the existing
-    ///     SQLite file, if there is one.
+    ///   - prepare: Changes the copied database before a server can open it. The closure also receives the path of the
+    ///     existing SQLite file, if there is one.
     /// - Returns: The new paths of the existing data.
     func run(
         replaces: Bool,

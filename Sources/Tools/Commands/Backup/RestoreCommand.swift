@@ -151,7 +151,7 @@ struct RestoreCommand: AsyncParsableCommand {
         try await recover(access, from: isNew ? .predecessor : .none)
     }
 
-    /// Waits until each ingester of the backup has either sent a heartbeat or counts as dead.
+    /// Waits until each ingester in the backup's ring either has sent a heartbeat or counts as dead.
     private func settledMembers(_ access: StoreAccess) async throws -> [RingMember] {
         var line = ProgressLine()
         defer { line.clear() }

@@ -104,8 +104,8 @@ extension BlocksCommand {
                 do {
                     try await access.describeObjects()
                 } catch let error as ObjectStoreError {
-                    // A full bucket rejects the writes of object descriptions. Only warn, because a sweep is what frees
-                    // space and so must not fail for this reason.
+                    // A full bucket rejects the writes of object descriptions. Only print a warning: the sweep is what
+                    // frees space in the bucket, so it must not fail because the bucket is full.
                     printError("Warning: objects cannot be described: \(error)\n")
                 }
                 let problems = Self.problems(
@@ -206,7 +206,7 @@ private struct MoveProgress {
         line.show(Double(done.size) / Double(max(1, total.size)), subject)
     }
 
-    /// - Parameter left: The blocks that should have moved and have not.
+    /// - Parameter left: The count and size of the blocks that were due to move but were not moved.
     mutating func end(_ report: BlockMover.Report, _ direction: String, left: BlockTotal) throws {
         line.clear()
         print("\(report.moved.count.of("block")) (\(report.moved.size) bytes) moved \(direction)")

@@ -41,7 +41,8 @@ struct DemoCommand: AsyncParsableCommand {
     func run() async throws {
         let folder = FileManager.default.temporaryDirectory.appending(path: "engram-demo-\(UUID())")
             .path
-        // Loading ends the process if a flag is wrong, so the folder is created afterwards.
+        // Load the configuration before creating the folder, because an invalid flag ends the process and would leave
+        // the folder behind.
         let configuration = ServiceMain.load(
             .engram,
             arguments(in: folder),

@@ -7,7 +7,7 @@ internal import MetricsModel
 internal import RemoteWrite
 internal import Services
 
-/// Writes the made-up mesh into the server of `engram demo`.
+/// Writes the samples of a simulated service mesh to the server of `engram demo`.
 actor DemoFeed: SampleFeed {
     private let mesh: DemoMesh
     /// The end of the generated history, in milliseconds since the Unix epoch.

@@ -2,7 +2,7 @@ internal import Glibc
 internal import MeshModel
 internal import MetricsModel
 
-/// The simulated service mesh of the demo, an online shop, and its scrape times.
+/// The demo's simulated service mesh (an online shop) and its scrape times.
 ///
 /// All times are milliseconds since the Unix epoch.
 struct DemoMesh: Sendable {
@@ -57,9 +57,9 @@ struct DemoMesh: Sendable {
 
     /// The workloads, routes and faults of the demo's mesh.
     ///
-    /// Since a rollout, one of the three pods of `ratings-v2` fails, and all three are slow. `reviews` hides most of
-    /// these failures from its callers, and `storefront` hides most of the rest. `payments` had failures some hours
-    /// earlier.
+    /// Ever since a simulated rollout, one of the three pods of `ratings-v2` has been failing, and all three have been
+    /// slow. `reviews` hides most of these failures from its callers, and `storefront` hides most of the rest.
+    /// `payments` had failures some hours earlier.
     private var plan: MeshPlan {
         var plan = MeshPlan()
         let gateway = plan.add(.init("istio-ingressgateway", in: "istio-system", pods: 1))

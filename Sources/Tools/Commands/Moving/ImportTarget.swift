@@ -47,7 +47,9 @@ struct ImportTarget {
 }
 
 extension StoreAccess {
-    /// Runs `body` with the store of the configuration, which is created if there is none, except in a dry run.
+    /// Runs `body` with the configured store.
+    ///
+    /// If the store does not exist, it is created, except in a dry run.
     static func openForImport(
         _ arguments: [String],
         isDryRun: Bool,

@@ -6,7 +6,7 @@ extension ComparedQuery {
     /// The maximum number of steps, the same as for a range query in Prometheus.
     private static let maximumStepCount: Int64 = 11_000
 
-    /// The query with a tolerance of 1e-14 if it is a bare selector; other queries are unchanged.
+    /// Returns the query with its tolerance set to 1e-14 if it is a bare selector; other queries are unchanged.
     ///
     /// The tolerance is not 0, because bucket bounds may still differ in the last digit.
     var strictForSamples: ComparedQuery {

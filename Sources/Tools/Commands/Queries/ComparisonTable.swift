@@ -2,7 +2,7 @@ internal import BlockInspection
 internal import OutgoingHTTP
 internal import QueryClient
 
-/// What `engram compare` prints: a line for each query as soon as it is known, and a summary.
+/// The output of `engram compare`: a line for each query as soon as its result is known, and a summary.
 struct ComparisonTable {
     private var agreeing = 0
     private var differing = 0

@@ -16,14 +16,16 @@ struct RuleBackfill {
         var queryOffset: Int64
         /// The maximum number of series per evaluation; 0 for no limit.
         var limit: Int
-        /// The series that had a sample at the last time that was written.
+        /// The series that had a sample at the most recent evaluation time written so far.
         var open: Set<Labels> = []
         var writtenCount = 0
         /// The number of samples that were not written because the server already had another value at their time.
         var keptCount = 0
     }
 
-    /// The evaluation interval in milliseconds of a group that sets none and that the server does not know.
+    /// The default evaluation interval, in milliseconds.
+    ///
+    /// It applies if neither the rule file nor a matching group on the server specifies an interval.
     private static let standardInterval: Int64 = 60_000
     /// The shortest window, in milliseconds.
     private static let shortestWindow: Int64 = 2 * 3_600_000
@@ -108,7 +110,9 @@ struct RuleBackfill {
 }
 
 extension RuleBackfill.Recording {
-    /// Evaluates the rule from `first` through `last` and writes the results; halves the range if it is too large.
+    /// Evaluates the rule from `first` through `last`, and writes the results.
+    ///
+    /// If the server rejects the range as too large, each half is processed separately.
     fileprivate mutating func fill(
         from first: Int64,
         through last: Int64,

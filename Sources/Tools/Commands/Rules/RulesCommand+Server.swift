@@ -159,7 +159,8 @@ private struct RuleChange: CustomStringConvertible {
         }
     }
 
-    /// The changes that make the server's rule groups equal to the files, within the namespaces of the files.
+    /// The changes that make the server's rule groups match the files; namespaces that are not in the files are
+    /// ignored.
     static func changes(by files: [String], on server: RuleServer) async throws -> [RuleChange] {
         let wanted = try groups(in: files)
         let yaml = try await server.groups(environment: ProcessInfo.processInfo.environment)

@@ -36,7 +36,7 @@ struct ServerOrStore: ParsableArguments {
             || namesStoreURL
     }
 
-    /// Whether the options give the URL of a store, but nothing from which the address of a server is known.
+    /// Whether the options specify a store URL, but no server address and no way to derive one.
     var namesOnlyStoreURL: Bool {
         get throws {
             guard try server == nil, !has(["--config", "--http-listen"]) else { return false }

@@ -8,9 +8,12 @@ internal import Settings
 internal import StorageSchema
 
 extension StoreAccess {
-    /// The configured bucket; invalid settings fail only the few commands that use it.
+    /// Returns the configured bucket.
+    ///
+    /// If its settings are invalid, each request to the bucket fails. Commands that do not use the bucket still work.
     static func bucket(_ settings: ObjectSettings, logger: Logger) -> (any ObjectStore)? {
-        // The client logs its settings at start, which does not belong in a command's output.
+        // Suppress info messages, because the client logs its settings at startup, and they would clutter a command's
+        // output.
         var logger = logger
         if logger.logLevel == .info { logger.logLevel = .warning }
         do {

@@ -15,7 +15,9 @@ extension StoreAccess {
         try await database.acknowledge(loss: number)
     }
 
-    /// Waits until all queriers have read the losses that are recorded now; call it before removing their samples.
+    /// Waits until all queriers have read the losses recorded so far.
+    ///
+    /// Call it before removing the samples that those losses cover.
     func awaitLossWarnings() async throws {
         let delay = settings.roles.membership.propagationDelay
         print(
@@ -24,7 +26,7 @@ extension StoreAccess {
         try await Task.sleep(for: delay)
     }
 
-    /// Records what is lost by the removal of dead ingesters.
+    /// Records the data loss that results from removing dead ingesters.
     func recordLoss(byRemoving gap: LogGap) async throws -> DataLoss {
         let loss = DataLoss(removing: gap, at: try await database.wallClock())
         try await database.record(loss)

@@ -23,7 +23,7 @@ struct StoreAccess: Sendable {
         }
     }
 
-    /// Another process compacts the embedded store.
+    /// The error that another process is already compacting the embedded store.
     struct Compacted: Error, CustomStringConvertible {
         let path: String
 
@@ -104,7 +104,7 @@ struct StoreAccess: Sendable {
 
     var store: any BlockStore & BlockCatalog & RingStore { opened.kind }
 
-    /// The store for commands that look after the database itself.
+    /// The store, as used by commands that administer the database itself.
     var database: any SQLStore & RoleStore { opened.kind }
 
     /// The URL at which a server with this configuration listens.
@@ -117,8 +117,9 @@ struct StoreAccess: Sendable {
     /// The limits from the configuration and the overrides file; ``loadLimits()`` adds the limits from the store.
     var limits: LimitsTable { limitsInForce.table }
 
-    /// An editor for the limits in the store that may change every limit, not only those that the overrides file
-    /// allows.
+    /// An editor for the limits in the store.
+    ///
+    /// It may change any limit, not only the limits that the overrides file allows to be changed.
     var overridesEditor: some OverridesEditing {
         OverridesEditor(
             store: opened.kind,
@@ -172,7 +173,7 @@ struct StoreAccess: Sendable {
         return Compactor(
             settings: compaction,
             store: opened.kind,
-            // Normal priority, unlike in a server, because a person waits for the command.
+            // Use normal thread priority, unlike a server, because a user is waiting for the command to finish.
             workers: WorkerThreads(count: settings.roles.compactor.concurrency),
             retention: Retention(policy: { limitsInForce.retention(of: $0) }, now: SystemClock.now),
             retentionSupport: .parsing(store: database.retention, onEvent: onRetention),

@@ -21,7 +21,7 @@ extension TokensCommand {
         }
 
         func run() async throws {
-            // A token can be created before the server starts for the first time.
+            // Create the store if it is missing, so that a token can be created before the server's first start.
             try await StoreAccess.open(flags.arguments, isNew: true) { access in
                 try await access.prepareIfEmpty()
                 let token = Self.newToken()

@@ -26,7 +26,9 @@ enum WebTokenCheck {
         return try caller(presenting: token, auth, bytes)
     }
 
-    /// Verifies the token; a separate function, because Swift 6.3 cannot optimise this error handling in async code.
+    /// Verifies the token.
+    ///
+    /// This is a separate function because Swift 6.3 cannot optimise its error handling in async code.
     @inline(never)
     private static func caller(
         presenting token: String,

@@ -1,4 +1,4 @@
-/// Why nothing of a file can be imported.
+/// An error that prevents the import of a whole file.
 package enum FileError: Error, Equatable, CustomStringConvertible {
     case unreadable(String)
     /// The compressed data is corrupt; its checksum is at the end, so the data before `offset` may be wrong too.

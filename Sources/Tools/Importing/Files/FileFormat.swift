@@ -7,7 +7,7 @@ enum FileFormat {
     /// JSON lines, as VictoriaMetrics or Engram export them.
     case jsonLines
     case influx
-    /// A request of OTLP in JSON on each line.
+    /// One OTLP request per line, encoded as JSON.
     case otlp
 
     var name: String {

@@ -1,7 +1,7 @@
 internal import Glibc
 internal import TextFormats
 
-/// The lines of a file; one that is larger than the buffer is collected in a temporary file.
+/// Reads the lines of a file; a line that is larger than the buffer is collected in a temporary file.
 final class FileLines {
     struct Line {
         /// The line without the line feed; valid until the next line is read.
@@ -12,7 +12,7 @@ final class FileLines {
         let hasEnd: Bool
     }
 
-    /// The maximum size in bytes of a line: some 200 million samples in JSON.
+    /// The maximum size of a line in bytes, enough for about 200 million samples in JSON.
     static let maximumLineSize = 4 << 30
 
     let content: FileContent
@@ -33,8 +33,8 @@ final class FileLines {
 
     /// Reads all lines; if compressed data is truncated, its incomplete last line is skipped.
     ///
-    /// - Parameter use: Called with each line and a function. For a long line that is mapped from a temporary file,
-    ///   that function frees the memory pages that have been read so far.
+    /// - Parameter use: Called with each line and a closure that releases memory. If the line is so long that it is
+    ///   mapped from a temporary file, calling the closure frees the memory pages that have been read so far.
     @inline(__always)
     func read(for context: ImportContext, _ use: (Line, () -> Void) throws -> Void) throws {
         var number = 1

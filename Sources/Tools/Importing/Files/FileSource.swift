@@ -2,11 +2,11 @@ package import OTLP
 internal import RemoteWrite
 internal import TextFormats
 
-/// A file in a ``FileFormat``; plain, gzip or zstd.
+/// An import source that reads a file in a ``FileFormat``, either uncompressed or compressed with gzip or zstd.
 ///
-/// It is read once from front to end, so it may be a pipe. Its samples may be in any order.
+/// The file is read once from start to end, so it may be a pipe. Its samples may be in any order.
 package final class FileSource: ImportSource {
-    /// The maximum number of labels of a series that are read; the limits of tenants are far lower.
+    /// The maximum number of labels that are read for one series; per-tenant limits are far lower.
     static let maximumLabels = WriteRequestLimits().maximumLabels
 
     /// How metrics of OTLP become series.

@@ -16,7 +16,7 @@ struct MetricPoint {
     private static let maximumKeysSize = 1 << 20
 
     private let spill: SampleSpill
-    /// Whether the current metric may have a line `_created`.
+    /// Whether the current metric may have a `_created` line.
     private var mayHaveStart = false
     private var timestamp: Int64 = 0
     private var held: [Held] = []
@@ -32,7 +32,9 @@ struct MetricPoint {
         mayHaveStart = kind == .counter || kind == .histogram || kind == .summary
     }
 
-    /// Clears the cached series; call it for a skipped sample, or the next sample could go to the wrong series.
+    /// Clears the cached series.
+    ///
+    /// Call it whenever a sample is skipped. Otherwise the next sample could be added to the wrong series.
     mutating func forgetSeries() { series = nil }
 
     @inline(__always)
@@ -53,7 +55,7 @@ struct MetricPoint {
         try spill.append(to: series, exemplar: exemplar)
     }
 
-    /// Passes on the held samples.
+    /// Passes the buffered samples to the spill.
     @inline(__always)
     mutating func flush() throws {
         guard !held.isEmpty else { return }

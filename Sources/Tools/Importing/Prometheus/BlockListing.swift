@@ -54,7 +54,9 @@ struct BlockListing {
         }
     }
 
-    /// The time before which WAL samples are ignored, because blocks have them too and record deletions more reliably.
+    /// The time before which WAL samples are ignored.
+    ///
+    /// The blocks contain these samples too, and they record deletions more reliably than the WAL does.
     var endOfBlocks: Int64 {
         (raw + marked).filter { !$0.meta.isPartOfHead }.map(\.meta.range.end).max() ?? .min
     }

@@ -27,7 +27,7 @@ final class DataFolder {
     /// The progress weight of a day (``SourceDay/work``) is measured in bytes for the WAL. This factor converts the
     /// chunk counts of blocks to bytes too.
     private static let workOfChunk = 200
-    /// The maximum number of successive compactions through which a block that has disappeared is followed.
+    /// The maximum number of successive compactions to trace when searching for the successors of a vanished block.
     private static let maximumMerges = 4
 
     /// Reads the log and the indexes.

@@ -45,7 +45,7 @@ struct Folder {
         [PrometheusLog.folderName, "wbl", "chunks_head"].contains(where: names.contains)
     }
 
-    /// Whether it has the files of a block itself.
+    /// Whether the folder is itself a block, judging by the files that it contains.
     var isBlock: Bool {
         names.contains(PrometheusBlockLayout.metaFile)
             || names.contains(PrometheusBlockLayout.chunksFolder)

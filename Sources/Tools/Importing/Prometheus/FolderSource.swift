@@ -1,6 +1,8 @@
 internal import MetricsModel
 
-/// History in a folder: a block, a data directory or snapshot of Prometheus, or a bucket of Thanos, Cortex or Mimir.
+/// An import source that reads history from a folder.
+///
+/// The folder may be a single block, a Prometheus data directory or snapshot, or a bucket of Thanos, Cortex or Mimir.
 package final class FolderSource: ImportSource {
     package let description: String
     private let kind: FolderKind

@@ -1,9 +1,9 @@
-/// The files of a log of Prometheus in the order of replay: the newest checkpoint, and the segments after it.
+/// The files of a Prometheus write-ahead log in replay order: the newest checkpoint, and the segments after it.
 struct LogSegments {
     struct Segment {
         let path: String
         let size: Int
-        /// Whether this is the newest segment, which Prometheus may have stopped writing in the middle of a record.
+        /// Whether this is the newest segment, which may end with an incomplete record.
         var isNewest = false
     }
 

@@ -3,7 +3,8 @@ internal import PrometheusBlocks
 
 /// A file that is open for reading; it stays readable if it is removed.
 ///
-/// It uses `pread` rather than `mmap`, with which an I/O error of a disk or mounted bucket would crash the process.
+/// It uses `pread` rather than `mmap`, because with `mmap` an I/O error of a disk or mounted bucket would crash the
+/// process.
 final class OpenFile: ByteSource {
     let name: String
     /// The size when the file was opened; a segment of a log may grow afterwards.

@@ -108,7 +108,7 @@ struct PrometheusLog {
             var done = 0
             for segment in log.segments {
                 progress(Double(done) / total)
-                // The data of a vanished segment is now in a checkpoint or in a block.
+                // Start over if the segment has vanished, because its data has moved into a checkpoint or a block.
                 guard try read(segment, isLate: isLate, into: &replay, context: context) else {
                     continue attempts
                 }

@@ -121,8 +121,8 @@ struct PrometheusLogReplay {
     private mutating func delete(_ times: ClosedRange<Int64>, of reference: UInt64) {
         guard let index = byReference[reference] else { return }
         var times = times
-        // A tombstone for all time marks a series that moved from the head to a block. End it at the newest sample,
-        // because the series may come back with later samples.
+        // A tombstone for all time marks a series that moved from the head to a block. Make the tombstone end at the
+        // series' newest sample, because the series may come back with later samples.
         if times == .min ... .max { times = .min...(series[index].newest ?? .min) }
         deletions[series[index].labels, default: []].append(times)
     }

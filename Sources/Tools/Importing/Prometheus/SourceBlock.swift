@@ -23,7 +23,7 @@ struct SourceBlock {
         meta = try BlockMeta(file)
     }
 
-    /// Whether its server has removed it since it was listed.
+    /// Whether the block's server has deleted the block since it was listed.
     var isGone: Bool { !Folder.exists(file(PrometheusBlockLayout.metaFile)) }
 
     /// The size of the tombstones file in bytes; nil if there is none.
@@ -49,7 +49,7 @@ struct SourceBlock {
                 continue
             }
             for chunk in series.chunks {
-                // In the snapshots of old versions, a chunk that was still open has no end.
+                // In snapshots from old Prometheus versions, a chunk that was still open has no end time.
                 let last =
                     chunk.maxTime == .max ? max(chunk.minTime, meta.range.end) : chunk.maxTime
                 guard let days = try days(chunk.minTime, last, range) else { continue }
@@ -74,7 +74,7 @@ struct SourceBlock {
         return counts
     }
 
-    /// Hands over the selected series with their samples in a range.
+    /// Reads the selected series, and passes each one to the caller with its samples in the time range.
     ///
     /// - Parameter progress: Called with the completed fraction of the block.
     /// - Returns: Messages about damaged data that was skipped.
@@ -120,7 +120,8 @@ struct SourceBlock {
     }
 
     private func open() throws(PrometheusFormatError) -> PrometheusBlockReader {
-        // Open the index last: if it still exists, a missing tombstones file is not due to the block being deleted.
+        // Open the index last. If it still exists, the block has not been deleted, so a missing tombstones file means
+        // that the block has no tombstones.
         let tombstones = try OpenFile.ifPresent(file(PrometheusBlockLayout.tombstonesFile))
         let index = try OpenFile.required(file(PrometheusBlockLayout.indexFile))
         return try PrometheusBlockReader(index: index, tombstones: tombstones) {

@@ -1,12 +1,12 @@
 internal import MetricsModel
 package import RemoteReading
 
-/// A running server, which is read by remote read.
+/// An import source that reads from a running server through the remote-read API.
 package final class RemoteReadSource: ImportSource {
     private let server: ReadServer
     private let now: Int64
     private var reader: HistoryReader?
-    /// The wanted part of each day, by its number.
+    /// The time range to import from each day, by day number.
     private var ranges: [Int64: TimeRange] = [:]
 
     /// - Parameter now: The current time in milliseconds since the Unix epoch.

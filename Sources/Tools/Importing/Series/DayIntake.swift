@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Takes the series of one day from a source: selects, relabels and checks them, and sorts them for the blocks.
+/// Receives one day's series from a source, and selects, relabels, validates and sorts them for writing to blocks.
 final class DayIntake {
     let sorter: PieceSorter
     private(set) var counts = ImportCounts()

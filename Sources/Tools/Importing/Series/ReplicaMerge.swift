@@ -8,7 +8,7 @@ internal import MetricsModel
 struct ReplicaMerge {
     /// The time range of the samples; times outside it are unknown and do not count as gaps.
     let range: TimeRange
-    /// Whether the name of the series is that of a counter.
+    /// Whether the series' metric name suggests that it is a counter.
     let isNamedAsCounter: Bool
 
     /// The scrape interval in milliseconds that is assumed for a replica that has only one sample.
@@ -133,10 +133,10 @@ private struct Line {
         }
     }
 
-    /// Whether inserting this replica's samples at the indexes `run` between the values `before` and `after` would
-    /// create a counter reset that this replica does not have.
+    /// Whether filling a gap with this replica's samples would create a counter reset that this replica does not have.
     ///
-    /// Such a reset means that the replicas count different things, as they do for the metrics of Prometheus itself.
+    /// `run` holds the indexes of the samples to insert, and `before` and `after` are the values on either side of the
+    /// gap. Such a reset means that the replicas count different things, as is the case for Prometheus' own metrics.
     func invents(resetWith run: Range<Int>, between before: Double, _ after: Double) -> Bool {
         let (first, last) = (run.lowerBound, run.upperBound - 1)
         let risesInto = first > 0 && values[first - 1] <= values[first]

@@ -14,12 +14,12 @@ extension SampleColumns {
     ///
     /// If samples have the same timestamp, the first one is kept, and a float takes precedence over a histogram.
     ///
-    /// - Parameter onRemoval: Called with the time of each sample that does not stay.
+    /// - Parameter onRemoval: Called with the time of each sample that is removed.
     mutating func putInOrder(onRemoval: (Int64) -> Void) {
         if !timestamps.isAscending { keepFloats(at: timestamps.ascendingIndexes(onRemoval)) }
         if !histograms.timestamps.isAscending {
             keepHistograms(at: histograms.timestamps.ascendingIndexes(onRemoval))
-            // These reset hints referred to a different predecessor before sorting.
+            // Clear the `notReset` hints, because sorting may have changed the predecessor that each hint refers to.
             for index in histograms.values.indices
             where histograms.values[index].resetHint == .notReset {
                 histograms.values[index].resetHint = .unknown
@@ -113,7 +113,7 @@ extension Array {
 }
 
 extension [Int64] {
-    /// Whether an ascending array has a time.
+    /// Whether the array, which must be in ascending order, contains `time`.
     func has(_ time: Int64) -> Bool { self[partitioningIndex { $0 >= time }...].first == time }
 
     fileprivate var isAscending: Bool {

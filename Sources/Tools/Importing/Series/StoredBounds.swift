@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// How the stored series of a day spell the bounds of their buckets and quantiles.
+/// Records how a day's stored series spell their `le` and `quantile` values.
 ///
 /// Prometheus 2 keeps `le="1"`, and Prometheus 3 normalises it to `le="1.0"`. If both spellings were stored, queries
 /// would count the bucket twice.
@@ -27,7 +27,7 @@ struct StoredBounds {
         }
     }
 
-    /// The labels of the stored series that differs only in the spelling of its bound; nil if there is none.
+    /// Returns `labels` with the `le` or `quantile` value spelled as in the store; nil if no respelling applies.
     func respelled(_ labels: Labels) -> Labels? {
         guard !spellings.isEmpty, let (name, text, key) = bound(of: labels),
             let stored = spellings[key], !stored.isEmpty, stored != text

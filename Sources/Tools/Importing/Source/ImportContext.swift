@@ -12,13 +12,14 @@ package final class ImportContext {
 
     /// The only tenant to read if the source has several; nil to read all of them.
     package let tenant: TenantID?
-    /// The wanted times.
+    /// The time range to import.
     ///
-    /// The importer cuts off other samples, so a source uses this only to save work.
+    /// The importer drops samples outside the range, so a source uses this only to save work.
     package let range: TimeRange
-    /// A series is wanted if its labels, including external labels, match any selector; empty selects all series.
+    /// The selectors of the series to import; an empty list selects all series.
     ///
-    /// The importer checks this too.
+    /// A series is wanted if its labels, including external labels, match any of the selectors. The importer also
+    /// applies the selectors itself.
     package let selectors: [[LabelMatcher]]
     /// A folder for temporary files.
     package let temporaryDirectory: String

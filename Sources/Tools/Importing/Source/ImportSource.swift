@@ -5,12 +5,13 @@ package import MetricsModel
 /// A source only reads. The ``Importer`` selects, relabels, checks, sorts, merges and stores. One task makes all calls,
 /// one after the other.
 package protocol ImportSource: AnyObject {
-    /// A description of the source, to follow "SOURCE is": `a data directory of Prometheus with 12 blocks`.
+    /// A phrase that completes the message "SOURCE is …", such as `a data directory of Prometheus with 12 blocks`.
     var description: String { get }
 
-    /// The days that may have selected samples, in any order, each of them once.
+    /// Returns the days that may have selected samples, in any order and without duplicates.
     ///
-    /// Called once. A source that cannot be read by day reads everything here, into a ``SampleSpill``.
+    /// The importer calls this method only once. A source that cannot be read by day reads everything here, into a
+    /// ``SampleSpill``.
     ///
     /// - Throws: If nothing can be imported. The description of the error is shown.
     func days(for context: ImportContext) async throws -> [SourceDay]
@@ -20,8 +21,9 @@ package protocol ImportSource: AnyObject {
     /// Series may come in any order and several times, even with the same samples. Samples outside the day are ignored.
     /// The importer reads days in order of tenant and time, and may skip some days.
     ///
-    /// - Throws: Any error that `receive` throws, or why the day cannot be read. Nothing of the day is stored then, and
-    ///   the import continues with the next day. To store the rest of the day, call ``ImportContext/fail(_:)`` instead.
+    /// - Throws: Any error that `receive` throws, or an error if the day cannot be read. Nothing of the day is stored
+    ///   then, and the import continues with the next day. To store the rest of the day, call
+    ///   ``ImportContext/fail(_:)`` instead.
     func read(
         _ day: SourceDay,
         for context: ImportContext,
@@ -37,9 +39,10 @@ package struct SourceDay: Sendable, Hashable {
     package var number: Int64
     /// How much there is to read compared with the other days, in any unit, such as bytes.
     package var work: Int
-    /// A text that changes whenever the day's content does, such as the IDs of its blocks; nil if there is none.
+    /// A string that changes whenever the day's content changes, such as the IDs of its blocks.
     ///
-    /// A day that was imported with the same version is not read again.
+    /// It is nil if the source cannot provide one. A day that was already imported with the same version is not read
+    /// again.
     package var version: String?
 
     package static let milliseconds: Int64 = 86_400_000
@@ -74,7 +77,7 @@ package struct SourceDay: Sendable, Hashable {
 /// The importer validates the labels, samples and exemplars, and counts what it omits.
 package struct SourceSeries: Sendable {
     package var labels: Labels
-    /// The labels of the server that collected the series, as Thanos has them.
+    /// The labels that identify the server that collected the series, like Thanos' external labels.
     ///
     /// They replace labels of the same name.
     package var externalLabels: Labels

@@ -15,7 +15,7 @@ package final class SampleSpill {
         let value: Double
     }
 
-    /// The data that a series has besides floats.
+    /// A series' data other than its float samples.
     private struct Others {
         var histograms = HistogramColumns()
         var exemplars: [Exemplar] = []
@@ -122,7 +122,9 @@ package final class SampleSpill {
         return days.list(tenant: tenant)
     }
 
-    /// Gives the series of a day to `receive`, after ``finish(tenant:)``; none if the spill does not have the day.
+    /// Passes the series of a day to `receive`; call it after ``finish(tenant:)``.
+    ///
+    /// If the spill has no data for the day, `receive` is not called.
     package func read(
         _ day: SourceDay,
         for context: ImportContext,

@@ -30,7 +30,7 @@ struct SpilledDays {
 
     init(file: TemporaryFile) { self.file = file }
 
-    /// Adds samples of any days, in any order.
+    /// Adds samples, which may belong to different days and be in any order.
     mutating func add(
         _ labels: Labels,
         _ samples: inout SampleColumns,

@@ -55,7 +55,8 @@ final class TemporaryFile {
 
     /// Maps the file, which must not be empty, into memory and calls `use` with its bytes.
     ///
-    /// - Parameter use: Also gets a function that frees the pages read so far; it is valid until `use` returns.
+    /// - Parameter use: Called with the bytes, and with a closure that frees the pages read so far. That closure is
+    ///   valid until `use` returns.
     func withBytes(_ use: (UnsafeBufferPointer<UInt8>, @escaping () -> Void) throws -> Void) throws
     {
         let size = size

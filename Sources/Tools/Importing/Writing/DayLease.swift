@@ -50,7 +50,7 @@ struct DayLease {
 
     /// Renews the lease.
     ///
-    /// The import calls this in its own loop, because on a single core a concurrent task would not be scheduled.
+    /// The import calls this from its main loop, because on a single core a separate renewal task would not get to run.
     ///
     /// - Throws: ``StoreError/leaseLost(_:)``.
     mutating func renew() async throws {

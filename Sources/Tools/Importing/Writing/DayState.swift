@@ -12,7 +12,7 @@ struct DayState {
     /// The number of the newest deletion request that is no longer pending, and so does not apply to imported samples.
     var deletionsSeen: Int64 = 0
 
-    /// The number of the tenant's newest deletion requests that are searched to find `deletionsSeen`.
+    /// How many of the tenant's newest deletion requests are searched to find `deletionsSeen`.
     private static let searchedDeletions = 64
 
     /// - Parameter store: Nil is treated as an empty store.

@@ -5,7 +5,8 @@ internal import MetricsModel
 
 /// Stores the samples of a day that the store does not have yet.
 ///
-/// Each block is published when it is full. A day that is cut short is therefore completed by the next import.
+/// Each block is published when it is full. So if the import of a day is interrupted, the next import only has to add
+/// the rest.
 struct DayWriter {
     let day: ImportDay
     let intake: DayIntake
@@ -154,9 +155,9 @@ struct DayWriter {
 
     /// Whether the samples seem to come from a different source than the stored samples.
     ///
-    /// That is assumed in two cases: if imported and stored values differ at equal timestamps, or if more imported
-    /// samples lie between stored samples than share a timestamp with one. Imported samples that fill a gap in the
-    /// stored series are not counted.
+    /// This is assumed in two cases. The first is that imported and stored values differ at equal timestamps. The
+    /// second is that the imported samples that lie between stored samples outnumber those that have the timestamp of a
+    /// stored sample. Imported samples that fill a gap in the stored series are not counted.
     private func isOfOtherSource(
         _ series: SeriesJoin.Series,
         _ unknown: SampleColumns,
@@ -180,7 +181,8 @@ struct DayWriter {
 
     /// Whether the imported and stored floats at equal timestamps disagree.
     ///
-    /// They do if at least ten of these pairs, and at least half of them, differ by more than rounding.
+    /// A pair of floats differs if rounding cannot explain the difference. The result is true if at least ten pairs
+    /// differ, and they make up at least half of all pairs.
     private static func contradicts(_ samples: SampleColumns, _ known: SampleColumns) -> Bool {
         var (index, equal, different) = (0, 0, 0)
         for (time, value) in zip(samples.timestamps, samples.values) {

@@ -1,7 +1,7 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Has the ingesters flush their samples to blocks, before a day of the import is compared with the store.
+/// Makes the ingesters flush their samples to blocks before an imported day is compared with the store.
 struct LiveSamples {
     private let settings: ImportSettings
     /// The last flush; its time is in milliseconds since the Unix epoch.

@@ -39,7 +39,7 @@ struct StoredSeries {
         }
     }
 
-    /// The samples of a series that no deletion hides, in order of time, and its exemplars.
+    /// Returns a series' stored samples in time order, without deleted samples, and its stored exemplars.
     mutating func find(_ labels: Labels) async throws -> (SampleColumns, [Exemplar]) {
         var (all, exemplars) = (SampleColumns(), [Exemplar]())
         for index in blocks.indices {
@@ -80,7 +80,7 @@ struct StoredSeries {
         }
     }
 
-    /// Passes over the series before the given one.
+    /// Advances a block's scan past all series that sort before `wanted`.
     ///
     /// - Returns: Whether the block has the series, which is then the current one.
     private mutating func seek(_ wanted: Labels, in index: Int) async throws -> Bool {

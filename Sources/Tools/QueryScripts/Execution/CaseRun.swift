@@ -37,9 +37,9 @@ struct CaseRun {
 
     /// Whether the variant's annotations must match the texts expected for the original query.
     ///
-    /// They need not match in range mode, because the additional steps add annotations. They also need not match if the
-    /// query runs at another time, or is printed and parsed again, because annotations contain evaluation times and
-    /// source positions.
+    /// They need not match if an instant query is run as a range query, because the additional steps add annotations.
+    /// They also need not match if the query runs at another time, or is printed and parsed again, because annotations
+    /// contain evaluation times and source positions.
     private func hasTextsOfOriginal(_ variant: ScriptVariant, _ source: any ScriptSource) -> Bool {
         if variant.isInRangeMode { return false }
         return variant.query.expression == nil

@@ -1,7 +1,7 @@
 internal import PromQL
 
 extension Expression {
-    /// Whether `@` on all selectors makes the result independent of the evaluation time.
+    /// Whether adding `@` to all selectors would make the result independent of the evaluation time.
     var allowsPinning: Bool {
         switch self {
         case .number, .string, .vectorSelector, .matrixSelector: return true

@@ -2,7 +2,7 @@ internal import MetricsModel
 internal import PromQL
 
 extension Histogram {
-    /// Whether two histograms are equal in a script: empty buckets are ignored, and floats may differ slightly.
+    /// Whether a script treats two histograms as equal: empty buckets are ignored, and floats may differ slightly.
     func isClose(to other: Histogram, comparingHints: Bool) -> Bool {
         schema == other.schema && zeroThreshold == other.zeroThreshold
             && customBounds == other.customBounds
@@ -35,9 +35,9 @@ extension SampleValue {
 }
 
 extension Double {
-    /// Whether two values differ relatively by at most a millionth.
+    /// Whether the relative difference between two values is at most one millionth.
     ///
-    /// NaN equals NaN, but not a staleness marker.
+    /// Two ordinary NaNs count as equal, but a staleness marker equals only another staleness marker.
     func isClose(to other: Double) -> Bool {
         if StaleMarker.isMarker(self) || StaleMarker.isMarker(other) {
             return bitPattern == other.bitPattern

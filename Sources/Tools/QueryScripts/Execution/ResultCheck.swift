@@ -3,7 +3,7 @@ internal import PromQL
 
 /// Compares the result of a query with the expectations of an `eval`.
 ///
-/// Methods return the difference, nil if there is none.
+/// Each method returns a fault that describes the difference, or nil if the result is as expected.
 struct ResultCheck {
     private let expected: ScriptEvaluation
 

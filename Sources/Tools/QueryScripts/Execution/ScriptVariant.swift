@@ -19,8 +19,9 @@ struct ScriptVariant {
 
     /// Returns the variants in which to run an `eval`.
     ///
-    /// For an instant query, these are the original query, copies that are pinned with `@` and run at other times, and
-    /// all of these in range mode, as far as the query allows that. A range query runs only in its original form.
+    /// An instant query runs in its original form, and as copies that are pinned with `@` and run at other times. Each
+    /// of these also runs in range mode (see ``comparedTime``). Variants that the query does not allow are omitted. A
+    /// range query runs only in its original form.
     ///
     /// - Parameter expression: The parsed query. If it is nil, only the original query is returned.
     static func all(of evaluation: ScriptEvaluation, _ expression: Expression?) -> [ScriptVariant] {

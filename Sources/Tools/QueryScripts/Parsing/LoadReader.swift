@@ -5,7 +5,7 @@ struct LoadReader {
     private var load: ScriptLoad
     /// The index of each series in `load.series`, by its labels.
     private var known: [Labels: Int] = [:]
-    /// The start timestamps of an `@st` line, which wait for the points of their series in the next line.
+    /// The start timestamps from an `@st` line, held until the next line supplies the points of their series.
     private var waiting: (labels: Labels, offsets: [Int64?])?
 
     /// - Parameter line: The first line, such as `load 5m`.

@@ -40,9 +40,9 @@ struct ScriptCursor {
         return value
     }
 
-    /// Reads a decimal number, `Inf` or `NaN` in any case, or a duration, which becomes seconds.
+    /// Reads a decimal number, `Inf`, `NaN`, or a duration, which is converted to seconds.
     ///
-    /// All may have a sign.
+    /// Each may have a sign. `Inf` and `NaN` are case-insensitive.
     mutating func number() -> Double? {
         var cursor = self
         let isNegative = cursor.accept("-")

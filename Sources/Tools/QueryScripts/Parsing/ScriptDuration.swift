@@ -4,7 +4,7 @@ internal import PromQL
 enum ScriptDuration {
     static let unitLetters = "ywdhms"
 
-    /// Reads a duration as queries have them, or a bare `0`; nil if it is neither.
+    /// Parses a duration in PromQL syntax, or a bare `0`; nil if the text is neither.
     static func milliseconds(_ text: Substring) -> Int64? {
         text == "0" ? 0 : DurationLiteral.milliseconds(String(text))
     }

@@ -1,6 +1,6 @@
 package import MetricsModel
 
-/// Series as scripts and test files of rules write them: `up{job="api"}` with the points `1 0x5 _ stale`.
+/// Parses the series notation of scripts and rule test files, such as `up{job="api"}` with the points `1 0x5 _ stale`.
 package enum SeriesNotation {
     /// - Parameters:
     ///   - start: The time of the first point, in milliseconds.

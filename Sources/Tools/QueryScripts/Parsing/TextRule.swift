@@ -22,8 +22,8 @@ enum TextRule: CustomStringConvertible {
 
     init(pattern: String) throws(SyntaxFault) {
         do throws(RegularExpressionError) {
-            // Compile the pattern alone first, so that an unbalanced parenthesis cannot pair with those that the next
-            // line adds.
+            // Compile the pattern alone first, so that an unbalanced parenthesis cannot pair with the parentheses that
+            // are wrapped around the pattern below.
             _ = try RegularExpression(pattern)
             self = .matches(pattern: pattern, try RegularExpression(".*(?:\(pattern)).*"))
         } catch {

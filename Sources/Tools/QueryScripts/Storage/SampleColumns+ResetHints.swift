@@ -20,8 +20,9 @@ extension HistogramColumns {
 }
 
 extension Histogram {
-    /// Whether this may be a later state of the same counter in one chunk: it has the same buckets, and none
-    /// has decreased.
+    /// Whether this histogram could follow `before` in the same chunk as a later state of the same counter.
+    ///
+    /// That requires the same bucket bounds, and no bucket count that has decreased.
     fileprivate func continues(_ before: Histogram) -> Bool {
         before.resetHint != .gauge && !before.isStaleMarker && !isStaleMarker
             && hasBounds(of: before) && !isReset(after: before)

@@ -10,10 +10,10 @@ public enum ScriptStorage: String, Sendable, CaseIterable {
     case head
     /// Blocks that were cut from a head, read through the querier.
     case blocks
-    /// Blocks up to the middle of the loaded time, and a head with the rest, read through the querier.
+    /// Blocks for the first half of the loaded time range and a head for the rest, read through the querier.
     case split
 
-    /// Stores samples, which are sorted by labels, in a new storage of this kind.
+    /// Creates a storage of this kind that holds the given series, which must be sorted by labels.
     func source(of series: [SeriesSamples], features: QueryFeatures) throws -> any ScriptSource {
         switch self {
         case .memory: InMemoryScriptSource(series: series, features: features)

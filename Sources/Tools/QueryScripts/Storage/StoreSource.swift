@@ -20,7 +20,7 @@ struct StoreSource: ScriptSource {
         let blocks = try end.map { try ingester.flush(before: $0) } ?? []
         self.features = features
         var settings = QueryingSettings()
-        // The result of a script must not depend on the speed of the machine.
+        // Use a long timeout, so that the result of a script does not depend on the speed of the machine.
         settings.timeout = 3_600_000
         querier = Querier(
             settings: settings,
