@@ -14,7 +14,10 @@ struct CapacityCommand: ParsableCommand {
 
     @Option(
         parsing: .unconditionalSingleValue,
-        help: ArgumentHelp("Active series; give it again for another column.", valueName: "n")
+        help: ArgumentHelp(
+            "Number of active series; repeat the option to add a column to the table.",
+            valueName: "n"
+        )
     )
     var series: [Double] = []
 

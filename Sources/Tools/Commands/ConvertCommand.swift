@@ -9,12 +9,13 @@ struct ConvertCommand: ParsableCommand {
         abstract: "Translate the configuration of Cortex or Mimir.",
         discussion: """
             Writes engram.yaml and, for a runtime configuration, engram-overrides.yaml. Values \
-            that mean something else here are translated. Prints what was added, because it is a \
-            default there, and what was left out, with the reason.
+            that have a different meaning in Engram are translated. The command lists the settings \
+            that it added to preserve defaults of Cortex or Mimir. It also lists the settings that \
+            it left out, each with the reason.
             """
     )
 
-    @Flag(help: "Use the defaults of Mimir, even if the configuration has none of its own keys.")
+    @Flag(help: "Use the defaults of Mimir, even if the configuration has no Mimir-specific keys.")
     var mimir = false
 
     @Option(help: "The folder for the new files.", completion: .directory)

@@ -76,7 +76,7 @@ extension TenantLimits {
         otlpSwitch(
             "otelPromoteScopeMetadata",
             \.otlp.promotesScopeMetadata,
-            "Whether name, version and attributes of an OTLP scope become labels `otel_scope_…`."
+            "Whether the name, version and attributes of an OTLP scope become labels named `otel_scope_…`."
         ),
         otlpSwitch(
             "otelConvertHistogramsToNhcb",
@@ -110,8 +110,9 @@ extension TenantLimits {
             "otelCreatedTimestampZeroIngestionEnabled",
             \.otlp.addsZeroAtStart,
             """
-            Whether a cumulative counter or histogram of OTLP that began in the last 5 minutes gets a sample of 0 \
-            at its start, so that `increase` counts its first value.
+            Whether a new cumulative OTLP counter or histogram gets a sample of 0 at its start \
+            time, so that `increase` counts its first value. This applies only if the start time \
+            is within the last 5 minutes.
             """
         ),
         otlpSwitch(

@@ -30,8 +30,9 @@ extension TenantLimits {
             .words(\.retentionSelectors, of: []),
             usedBy: [.querier],
             """
-            Selectors whose series are kept for a shorter or longer period than `retention`; the first one that \
-            matches decides. See [docs/operation/retention.md](../operation/retention.md).
+            Rules that keep the series of a selector for a shorter or longer period than \
+            `retention`. The first matching rule applies. See \
+            [docs/operation/retention.md](../operation/retention.md).
             """
         ),
         LimitDefinition(
@@ -48,7 +49,10 @@ extension TenantLimits {
             .duration(\.maxQueryLookbackMilliseconds, .zero ... .days(36_500)),
             usedBy: [.querier],
             isUnlimitedAtZero: true,
-            "How far back queries reach. Older samples are left out of answers, and requests for them get a warning; 0 is no limit."
+            """
+            How far back queries reach. Older samples are left out of results, and queries that \
+            ask for such samples get a warning. 0 is no limit.
+            """
         ),
         LimitDefinition(
             "maxQueryLength",

@@ -43,9 +43,9 @@ package struct CatalogAPI: Sendable {
                 parameters: [
                     .init(
                         "start",
-                        "a time of the first day; 6 days before the last one if it is missing"
+                        "any time on the first day; by default 6 days before the last day"
                     ),
-                    .init("end", "a time of the last day; today if it is missing"),
+                    .init("end", "any time on the last day; by default today"),
                     .init("metric_names[]", "only this metric; repeat it for several"),
                     .init(
                         "limit",

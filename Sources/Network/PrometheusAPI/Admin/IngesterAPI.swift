@@ -73,7 +73,7 @@ package struct IngesterAPI: Sendable {
                 for: .operators,
                 changesState: true,
                 "Shows or sets whether the ingester takes writes; the mode survives restarts.",
-                parameters: [.init("mode", "`READONLY` stops writes, `ACTIVE` takes them again")],
+                parameters: [.init("mode", "`READONLY` stops writes, `ACTIVE` resumes them")],
                 answers: [200: "the mode that is in force"]
             ) { Self.mode(try await FormParameters(of: $0, $1), control) },
             Route(

@@ -105,9 +105,9 @@ package struct OperationsAPI: Sendable {
                         "mode",
                         "`diff` leaves out what equals the defaults; `defaults` shows the limits of tenants without overrides"
                     ),
-                    .init("names", "`cortex` writes the names that Cortex has"),
+                    .init("names", "`cortex` uses Cortex's names for the limits"),
                 ],
-                [200: "YAML, as the overrides file takes it"]
+                [200: "YAML in the format of the overrides file"]
             ) {
                 .yaml(sources.overrides(try Self.shown($0), try Self.wantsNamesOfCortex($0)))
             },

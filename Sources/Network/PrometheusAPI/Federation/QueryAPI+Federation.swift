@@ -12,7 +12,7 @@ extension QueryAPI {
                 Route.prefixes.map { "\($0)/federate" },
                 for: .tenants,
                 showsOnlyVisible: true,
-                "Exposes the newest samples of series for another Prometheus that scrapes them.",
+                "Exposes the newest sample of each matching series, for a Prometheus to scrape (federation).",
                 parameters: [
                     .init(
                         "match[]",

@@ -21,7 +21,7 @@ extension QueryAPI {
         )
         let method = Route.Parameter(
             "count_method",
-            "`inmemory` counts the last 24 hours, `active` the last 20 minutes, if `start` is missing"
+            "sets the range if `start` is missing: `inmemory` is the last 24 hours, `active` the last 20 minutes"
         )
         let limit = Route.Parameter(
             "limit",
@@ -30,7 +30,7 @@ extension QueryAPI {
         return [
             route(
                 "status/tsdb",
-                "Counts series and label pairs, and ranks metrics, labels and pairs by their series.",
+                "Counts series and label pairs, and ranks metrics, labels and pairs by their number of series.",
                 parameters: [
                     .countedStart, .end, selector,
                     .init("limit", "maximum entries per list, up to 1,000,000; 10 without it"),
@@ -73,7 +73,10 @@ extension QueryAPI {
                 parameters: [
                     .init(
                         "metric_names[]",
-                        "a metric name to check also against the regular expressions that queries have used; repeat it for several"
+                        """
+                        a metric that also counts as used if a query's regular expression matches \
+                        its name; repeat it for several
+                        """
                     )
                 ],
                 answer:

@@ -82,9 +82,9 @@ extension QueryAPI {
                     .init("limit_per_metric", "maximum entries per metric; all if it is missing"),
                     .init(
                         "start",
-                        "blocks from this time on are read; a day before `end` if it is missing"
+                        "the start of the time range whose blocks are read; by default a day before `end`"
                     ),
-                    .init("end", "blocks up to this time are read; now if it is missing"),
+                    .init("end", "the end of the time range whose blocks are read; by default now"),
                 ],
                 answer: "`data` lists `type`, `help` and `unit` by metric",
                 metadata

@@ -32,7 +32,7 @@ extension QueryAPI {
                 [.get],
                 ["/api/v1/tenants/bytes"],
                 for: .operators,
-                "Lists the tenants with their bytes in blocks, by name.",
+                "Lists the tenants in order of name, each with the size of its blocks in bytes.",
                 parameters: [
                     .firstBlock, .lastBlock,
                     .init("after", "the last name of the page before"),

@@ -12,7 +12,7 @@ extension QueryAPI {
             Self.paths("export"),
             for: .tenants,
             showsOnlyVisible: true,
-            "Sends all samples of series in the JSON lines of VictoriaMetrics.",
+            "Returns all samples of the matching series in the JSON lines format of VictoriaMetrics.",
             parameters: [
                 .init("match[]", "a selector; repeat it for several", example: "up"),
                 .init("start", "the first time; by default the oldest"),

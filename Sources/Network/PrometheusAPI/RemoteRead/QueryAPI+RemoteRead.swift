@@ -18,7 +18,7 @@ extension QueryAPI {
                 changesState: false,
                 scope: .read,
                 showsOnlyVisible: true,
-                "Sends all samples of series to a Prometheus with remote read.",
+                "Returns the samples of the matching series by the remote read protocol of Prometheus.",
                 parameters: [
                     .init(
                         "start_timestamps",

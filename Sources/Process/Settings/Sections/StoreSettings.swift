@@ -34,7 +34,10 @@ package struct StoreSettings: Sendable, Equatable {
             "store.passwordFile",
             \.store.passwordFile,
             .optionalPath,
-            "File with the password for PostgreSQL, in place of that in the URL. It is read for each new connection."
+            """
+            File with the password for PostgreSQL, which replaces the password in the URL. The \
+            file is read for each new connection.
+            """
         ),
         ConfigurationKey(
             "store.poolSize",

@@ -17,9 +17,9 @@ struct BackupCommand: AsyncParsableCommand {
         abstract: "Copy and verify all data of a single engram while it runs.",
         discussion: """
             The backup has every sample that was acknowledged before the command began, and the \
-            rules, limits and tokens in the database. It has no file of the configuration, and not \
-            the bytes of blocks in a bucket. Give it the --data-directory or --config of the \
-            server. PostgreSQL is backed up with its own tools.
+            rules, limits and tokens in the database. It contains neither configuration files nor \
+            the blocks that are in a bucket. Give the command the --data-directory or --config of \
+            the server. PostgreSQL is backed up with its own tools.
             """
     )
 

@@ -18,11 +18,15 @@ struct RestoreCommand: AsyncParsableCommand {
         commandName: "restore",
         abstract: "Restore a backup, or prepare a restored PostgreSQL for use.",
         discussion: """
-            With a directory of engram backup, it verifies the files and puts them into the data \
-            directory; stop engram first. With PostgreSQL, run it without a directory, as the \
-            owner of the tables, once the database is restored: it updates the schema and removes \
-            ingesters that do not run. With a bucket, both then enter the blocks that have moved \
-            since the backup, as engram blocks recover does.
+            Given a directory that engram backup wrote, the command verifies the files and puts \
+            them into the data directory. Stop engram first.
+
+            With PostgreSQL, restore the database first, and then run the command without a \
+            directory, as the owner of the tables. It updates the schema and removes ingesters \
+            that are not running.
+
+            In both cases, blocks that have moved to a bucket since the backup are then added to \
+            the catalog, as with engram blocks recover.
             """
     )
 
@@ -38,7 +42,7 @@ struct RestoreCommand: AsyncParsableCommand {
     @Flag(help: "Set aside the data that is in the data directory.")
     var force = false
 
-    @Flag(help: "Do not repeat the deletions that the bucket has and the backup lacks.")
+    @Flag(help: "Do not repeat deletions that are recorded in the bucket but not in the backup.")
     var undoDeletions = false
 
     @OptionGroup var replication: RingCommand.Replication

@@ -12,8 +12,8 @@ extension BlocksCommand {
         static let configuration = CommandConfiguration(
             abstract: "Move all blocks that are due into the bucket, once.",
             discussion: """
-                Servers do this all the time; after move-back, they do so only once this command \
-                has run. With a store in an SQLite file, stop engram first.
+                Servers do this continuously. After move-back, they move no blocks until you run \
+                this command. With a store in an SQLite file, stop engram first.
                 """
         )
 
@@ -52,7 +52,7 @@ extension BlocksCommand {
             commandName: "move-back",
             abstract: "Bring the bytes of all blocks back from the bucket into the database.",
             discussion: """
-                Checks each block, and can be stopped and repeated. From its start on, no server \
+                Checks each block, and can be stopped and repeated. Once it has started, no server \
                 moves blocks until you run engram blocks move. With a store in an SQLite file, \
                 stop engram first.
                 """
@@ -78,7 +78,8 @@ extension BlocksCommand {
             abstract: "Compare the bucket with the catalog, and remove objects that are due.",
             discussion: """
                 Servers do this once a day. The exit status is 1 if an object is lost or damaged, \
-                if the catalog has never known one, or if another database owns the bucket.
+                if the bucket has an object that was never in the catalog, or if another database \
+                owns the bucket.
                 """
         )
 
@@ -145,8 +146,9 @@ extension BlocksCommand {
             commandName: "take-over",
             abstract: "Make this database the owner of the bucket.",
             discussion: """
-                Only the owner moves blocks and removes objects, and the former one stops. Use it \
-                after you have moved the database, and never in a copy beside the original.
+                Only the owner moves blocks and removes objects, so the former owner stops doing \
+                both. Use this command after you have moved the database. Never use it on a copy \
+                while the original database is still in use.
                 """
         )
 

@@ -14,8 +14,9 @@ extension BlocksCommand {
         static let configuration = CommandConfiguration(
             abstract: "Give up a block whose bytes are lost or damaged for good.",
             discussion: """
-                Needs --block, and refuses a block that is intact. Queries, merges and deletions \
-                of its time work again without its samples; engram losses lists the gap.
+                Needs --block, and refuses a block that is intact. Afterwards, queries, merges and \
+                deletions in the block's time range work again, without its samples. engram losses \
+                lists the gap.
                 """
         )
 

@@ -7,11 +7,12 @@ extension BlocksCommand {
     /// `engram blocks recover`.
     struct Recover: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Enter the blocks of the bucket that the catalog lacks.",
+            abstract: "Add missing blocks from the bucket to the database's catalog.",
             discussion: """
-                For a new database or a restored one. Deleted series stay deleted. It can run \
-                beside servers, and can be stopped and repeated. With objects.move and \
-                objects.remove false it only reads the bucket, as a rehearsal should.
+                Use this command on a new or restored database. Deleted series stay deleted. The \
+                command can run while servers are running, and can be stopped and repeated. To \
+                rehearse a recovery, set objects.move and objects.remove to false, so that the \
+                bucket is only read.
                 """
         )
 
@@ -20,18 +21,20 @@ extension BlocksCommand {
 
         @Option(
             help: ArgumentHelp(
-                "Take the objects of this store; its name begins their keys.",
+                "Adopt the objects of another database, whose name is the prefix of their keys.",
                 valueName: "store"
             )
         )
         var adopt: String?
 
-        @Flag(help: "Do not repeat the deletions that the database lacks.")
+        @Flag(
+            help: "Do not repeat deletions that are recorded in the bucket but not in the database."
+        )
         var undoDeletions = false
 
         @Option(
             help: ArgumentHelp(
-                "What to do with requests of a database that did not own the bucket yet.",
+                "What to do with deletion requests that a database made before it owned the bucket.",
                 valueName: "action"
             )
         )
@@ -39,7 +42,7 @@ extension BlocksCommand {
 
         @Option(
             help: ArgumentHelp(
-                "Unconfirmed requests that get the other action, with commas.",
+                "Requests that get the opposite of the --unconfirmed action, separated by commas.",
                 valueName: "names"
             ),
             transform: { $0.lowercased().split(separator: ",").map(String.init) }
@@ -57,7 +60,10 @@ extension BlocksCommand {
         @Option(
             name: .customLong("tenants"),
             help: ArgumentHelp(
-                "Tenants of undescribed objects whose keys do not spell them, with commas.",
+                """
+                Tenant names with special characters, which the keys of undescribed objects \
+                replace with _; separated by commas.
+                """,
                 valueName: "names"
             ),
             transform: { try $0.split(separator: ",").map { try TenantID(String($0)) } }

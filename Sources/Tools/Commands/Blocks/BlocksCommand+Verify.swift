@@ -10,8 +10,8 @@ extension BlocksCommand {
         static let configuration = CommandConfiguration(
             abstract: "Read all bytes of the blocks, and check them.",
             discussion: """
-                Checks checksums, structure, order, times, digests and the catalog. Prints each \
-                damage and where it is, and ends with status 1 if there is any.
+                Checks checksums, structure, order, times, digests and the catalog. Prints what is \
+                damaged and where. The exit status is 1 if anything is damaged.
                 """
         )
 

@@ -86,7 +86,7 @@ struct BlocksCommand: ParsableCommand {
 
     /// The option for the output format.
     struct Format: ParsableArguments {
-        @Flag(help: "Print a JSON object a line.")
+        @Flag(help: "Print one JSON object per line.")
         var json = false
     }
 

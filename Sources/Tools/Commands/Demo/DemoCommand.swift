@@ -10,8 +10,8 @@ struct DemoCommand: AsyncParsableCommand {
         commandName: "demo",
         abstract: "Run a server with a made-up mesh and an incident.",
         discussion: """
-            The server has a small Istio mesh with its past, rules and an incident that goes on. \
-            Its data is in a temporary folder, which is removed when it stops.
+            The server has a small Istio mesh with history, rules and an ongoing incident. Its \
+            data is in a temporary folder, which is removed when it stops.
 
             It takes flags of the server, such as --http-listen and --ui-trace-link, but none that \
             name a store, and no configuration file. Of the ENGRAM_ variables it reads only those \
@@ -19,7 +19,9 @@ struct DemoCommand: AsyncParsableCommand {
             """
     )
 
-    @Option(help: ArgumentHelp("How much past to make up, from 30m to 31d.", valueName: "duration"))
+    @Option(
+        help: ArgumentHelp("How much history to generate, from 30m to 31d.", valueName: "duration")
+    )
     var past = "7d6h"
 
     @OptionGroup(visibility: .hidden) var flags: ConfigurationFlags

@@ -14,12 +14,14 @@ struct ExportCommand: ServerCommand {
         commandName: "export",
         abstract: "Write a tenant's samples as blocks of Prometheus, or as text.",
         discussion: """
-            The command reads from a running server, so it has the newest samples too. It replaces \
-            no file, and what it writes looks whole only when it is.
+            The command reads from a running server, so the export includes the newest samples. It \
+            never overwrites a file. Files and blocks get their final names only after they are \
+            fully written.
 
-            blocks is a folder that Prometheus opens. json has the lines of VictoriaMetrics, and \
-            loses nothing, so it suits a backup. The command says what a format leaves out. The \
-            exit status is 3 if the export is written, but is not complete.
+            --format blocks writes a folder that Prometheus can open. --format json writes the \
+            JSON lines of VictoriaMetrics and loses nothing, so it is suitable for a backup. The \
+            command says what a format leaves out. The exit status is 3 if the export is written, \
+            but is not complete.
 
             \(TimeText.explanation)
             """
@@ -70,11 +72,11 @@ struct ExportCommand: ServerCommand {
 
     @Flag(
         help:
-            "Keep start timestamps in blocks, which older versions of Prometheus then cannot read."
+            "Keep start timestamps in blocks. Older versions of Prometheus cannot read such blocks."
     )
     var startTimestamps = false
 
-    @Flag(help: "Write deltas of OTLP as counters, so that rate works in other stores.")
+    @Flag(help: "Write OTLP delta metrics as counters, so that rate() works in other stores.")
     var runningTotals = false
 
     private static let incomplete = ArgumentParser.ExitCode(3)

@@ -14,13 +14,13 @@ internal import PrometheusAPI
 struct ImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "import",
-        abstract: "Store the history of Prometheus or another store.",
+        abstract: "Import historical samples from Prometheus or another store.",
         discussion: """
             \(ImportCommand.sources)
 
-            The command writes blocks into the store, also beside running servers. It can be \
-            stopped and repeated: samples that the store has stay as they are. Temporary files are \
-            in TMPDIR, or in /var/tmp.
+            The command writes blocks into the store, even while servers are running. It can be \
+            stopped and repeated, because it never changes samples that are already stored. \
+            Temporary files are in TMPDIR, or in /var/tmp.
 
             \(TimeText.explanation)
             """
@@ -38,7 +38,8 @@ struct ImportCommand: AsyncParsableCommand {
 
     @Option(
         parsing: .unconditional,
-        help: "The tenant that gets the samples; of a folder with tenants, the only one to take.",
+        help:
+            "The tenant to import into. If the source is a folder of tenants, only this tenant is imported.",
         transform: TenantID.init
     )
     var tenant: TenantID?
@@ -76,13 +77,16 @@ struct ImportCommand: AsyncParsableCommand {
     @Option(
         parsing: .unconditionalSingleValue,
         help: ArgumentHelp(
-            "Remove a label. Series that become equal are replicas, which fill each other's gaps.",
+            """
+            Remove a label. If several series then have the same labels, one is imported and the \
+            others fill its gaps.
+            """,
             valueName: "name"
         )
     )
     var dropLabel: [String] = []
 
-    @Flag(help: "Take the source for a replica of what is stored, and only fill gaps.")
+    @Flag(help: "Treat the source as a replica of the stored series, and only fill their gaps.")
     var fillGaps = false
 
     @Flag(help: "Also store samples that lie between the stored samples of their series.")

@@ -9,14 +9,20 @@ internal import RemoteReading
 struct RemoteSourceOptions: ParsableArguments {
     @Option(
         parsing: .unconditional,
-        help: ArgumentHelp("The tenant at the server, if it has another name.", valueName: "tenant")
+        help: ArgumentHelp(
+            "The tenant's name on the source server, if it differs from --tenant.",
+            valueName: "tenant"
+        )
     )
     var sourceTenant: String?
 
     @Option(
         parsing: .unconditional,
         help: ArgumentHelp(
-            "A file with the access token for the server. A user goes into the URL: https://USER:PASSWORD@HOST.",
+            """
+            A file with the access token for the server. For basic authentication, use the URL \
+            https://USER:PASSWORD@HOST.
+            """,
             valueName: "file"
         ),
         completion: .file()
@@ -25,7 +31,10 @@ struct RemoteSourceOptions: ParsableArguments {
 
     @Option(
         parsing: .unconditional,
-        help: ArgumentHelp("The authorities of the server's certificate.", valueName: "file"),
+        help: ArgumentHelp(
+            "A file with the certificate authorities to trust for the source server.",
+            valueName: "file"
+        ),
         completion: .file()
     )
     var sourceCaFile: String?

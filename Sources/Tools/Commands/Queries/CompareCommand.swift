@@ -13,16 +13,17 @@ struct CompareCommand: ServerCommand {
             engram compare --with URL --start TIME [--end TIME] [<options>]
             """,
         discussion: """
-            A is the server of --url, B that of --with: Engram, Cortex, Mimir, Thanos or \
-            Prometheus. Without a file, they are asked the queries that cost A the most lately. A \
-            file has one query a line, or JSON lines, as the query log of Prometheus does. Ends \
-            with status 1 if an answer differs, or if none has series.
+            --url names server A, and --with names server B. The servers may be Engram, Cortex, \
+            Mimir, Thanos or Prometheus. The file of --queries has one query per line, or JSON \
+            lines as in the query log of Prometheus. Without this file, the command runs the most \
+            expensive recent queries of server A. The exit status is 1 if any results differ, or \
+            if no query returns series.
 
-            Queries without a time are evaluated five minutes ago, unless there is a --time. Times \
-            are as in engram query. The order of series does not matter.
+            Queries without a time are evaluated at --time, which defaults to five minutes ago. \
+            Times are as in engram query. The order of series does not matter.
 
-            A selector with a range, such as up[1h], compares the samples themselves; with \
-            --start, at each step.
+            A selector with a range, such as up[1h], compares the raw samples. With --start, they \
+            are compared at each step.
             """
     )
 
@@ -40,7 +41,10 @@ struct CompareCommand: ServerCommand {
 
     @Option(
         parsing: .unconditional,
-        help: ArgumentHelp("How many queries A names without a file.", valueName: "n")
+        help: ArgumentHelp(
+            "How many of server A's most expensive queries to compare if --queries is not given.",
+            valueName: "n"
+        )
     )
     var last = 100
 
@@ -71,7 +75,7 @@ struct CompareCommand: ServerCommand {
     @Option(
         parsing: .unconditional,
         help: ArgumentHelp(
-            "Largest relative difference of equal values (default: 1e-6; for samples, 1e-14).",
+            "Largest relative difference at which values count as equal (default: 1e-6; for raw samples, 1e-14).",
             valueName: "share"
         )
     )

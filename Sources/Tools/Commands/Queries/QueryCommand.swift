@@ -17,8 +17,9 @@ struct QueryCommand: ServerCommand {
 
             \(TimeText.explanation)
 
-            In a terminal, values are rounded, shared labels stand once, and a range is a small \
-            graph. Otherwise each series is a line with all its labels.
+            In a terminal, values are rounded, labels common to all series are printed once, and a \
+            range query is shown as a small graph. Otherwise each series is a line with all its \
+            labels.
 
             The variables http_proxy, https_proxy, all_proxy and no_proxy choose a proxy; \
             SSL_CERT_FILE names a PEM file with trusted authorities.
@@ -39,10 +40,10 @@ struct QueryCommand: ServerCommand {
     )
     var timeout = 150.0
 
-    @Flag(help: "Print the plan of the query, and about how much it would read.")
+    @Flag(help: "Print the query plan, and an estimate of how much the query would read.")
     var explain = false
 
-    @Flag(help: "Print as in a terminal, also into a pipe.")
+    @Flag(help: "Use the terminal format even if the output is a pipe.")
     var pretty = false
 
     @Flag(help: "Print the answer of the server as it is.")

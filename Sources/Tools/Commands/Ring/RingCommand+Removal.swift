@@ -11,8 +11,9 @@ extension RingCommand {
         static let configuration = CommandConfiguration(
             abstract: "Remove a dead ingester from the ring.",
             discussion: """
-                Without --force, it does so only if other ingesters or the store have all samples \
-                of it. --replication-factor counts only if the ring does not know it.
+                Without --force, the ingester is removed only if all its samples are also in other \
+                ingesters or in the store. --replication-factor is used only if the ring does not \
+                record the replication factor.
                 """
         )
 
@@ -55,8 +56,9 @@ extension RingCommand {
         static let configuration = CommandConfiguration(
             abstract: "Prepare a restored database for a cluster.",
             discussion: """
-                Removes the ingesters that do not run, and skips numbers that later states had. \
-                Use the role that owns the tables, and --force if ingesters run already.
+                Removes ingesters that are not running. Also advances the database's \
+                counters, so that numbers issued after the backup are not used again. Connect as \
+                the role that owns the tables. Add --force if ingesters are already running.
                 """
         )
 

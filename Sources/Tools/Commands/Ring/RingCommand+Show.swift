@@ -9,8 +9,8 @@ extension RingCommand {
         static let configuration = CommandConfiguration(
             abstract: "List the ingesters, and say why dead ones are still on the ring.",
             discussion: """
-                OWNS is the share of all tokens, COPIES the share of new samples, which is what an \
-                ingester has to do. Zones share it equally.
+                OWNS is the ingester's share of all tokens. COPIES is its share of new samples, \
+                and thus of the write load. The zones share this load equally.
 
                 With --tenant, lists only the ingesters that hold series of the tenant, by \
                 limits.ingestionTenantShardSize.

@@ -6,7 +6,8 @@ struct RingCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "ring",
         abstract: "Show the ingesters of a cluster, or remove a dead one.",
-        discussion: "A cluster removes dead ingesters by itself as soon as no samples can be lost.",
+        discussion:
+            "A cluster removes dead ingesters by itself as soon as their removal cannot lose samples.",
         subcommands: [Show.self, Forget.self, Clear.self, Simulate.self],
         defaultSubcommand: Show.self
     )
@@ -45,7 +46,10 @@ struct RingCommand: ParsableCommand {
 
     /// The option that allows dead ingesters to be removed even if samples are then missing.
     struct Removal: ParsableArguments {
-        @Flag(help: "Remove dead ingesters even if samples are missing until they come back.")
+        @Flag(
+            help:
+                "Remove dead ingesters even if samples will be missing until those ingesters return."
+        )
         var force = false
     }
 

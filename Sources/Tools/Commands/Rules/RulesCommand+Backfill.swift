@@ -10,11 +10,11 @@ extension RulesCommand {
     /// `engram rules backfill`.
     struct Backfill: ServerCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Write the past of new recording rules.",
+            abstract: "Compute and store past results of new recording rules.",
             discussion: """
-                Evaluates the recording rules of a file at all their times between start and end, \
-                and writes the results. Rules that read the results of others come after them. \
-                Alerting rules are left out.
+                Evaluates the recording rules of a file at each evaluation time between start and \
+                end, and writes the results. A rule that reads the results of other rules is \
+                evaluated after those rules. Alerting rules are left out.
 
                 The command can be repeated, for example after an interruption: samples that are \
                 there already stay as they are. The server must accept old samples, see \
@@ -29,7 +29,7 @@ extension RulesCommand {
         @Option(
             parsing: .unconditional,
             help: ArgumentHelp(
-                "The server that takes writes, if it is another one, as in a cluster.",
+                "The server to write to, if it differs from the server to query, as in a cluster.",
                 valueName: "url"
             )
         )

@@ -13,8 +13,8 @@ extension RulesCommand {
         static let configuration = CommandConfiguration(
             abstract: "Show what a push would change.",
             discussion: """
-                Compares rule files with the server; the namespaces are those of push. The status \
-                is 1 if there is a difference.
+                Compares rule files with the rules on the server. Groups get their namespaces as \
+                in engram rules push. The status is 1 if there is a difference.
                 """
         )
 
@@ -36,8 +36,9 @@ extension RulesCommand {
             abstract: "Make the rules on the server the same as in files.",
             discussion: """
                 The namespace of a group is the field namespace of its file, NAMESPACE/NAME of its \
-                PrometheusRule, or else the name of its file without the ending. Groups of these \
-                namespaces that are in no file are deleted; other namespaces stay as they are.
+                PrometheusRule, or else the name of its file without the ending. In these \
+                namespaces, groups that appear in none of the files are deleted from the server. \
+                Other namespaces stay as they are.
                 """
         )
 
@@ -66,8 +67,9 @@ extension RulesCommand {
         static let configuration = CommandConfiguration(
             abstract: "Write the rules on the server to files.",
             discussion: """
-                Writes a file for each namespace, such as NAMESPACE.yml. A namespace that cannot \
-                be the name of a file is escaped, and the file has it in the field namespace.
+                Writes a file for each namespace, such as NAMESPACE.yml. If a namespace is not a \
+                valid file name, the file name is escaped, and the file's namespace field holds \
+                the original name.
                 """
         )
 

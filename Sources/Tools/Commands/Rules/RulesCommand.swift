@@ -20,7 +20,7 @@ struct RulesCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Check rule files.",
             discussion: """
-                Prints everything that is wrong with line, rule and reason. The status is 1 if \
+                Prints each mistake with its line, its rule and the reason. The status is 1 if \
                 there is a mistake or a file cannot be read.
                 """
         )

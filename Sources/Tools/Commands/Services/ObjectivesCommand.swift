@@ -9,7 +9,10 @@ struct ObjectivesCommand: ServerCommand {
         commandName: "objectives",
         abstract: "Show how much of each error budget is left.",
         discussion:
-            "Objectives are defined in rule files; see docs/guides/objectives.md. The status is 1 if one of them cannot be counted."
+            """
+            Objectives are defined in rule files; see docs/guides/objectives.md. The exit status \
+            is 1 if an objective cannot be evaluated.
+            """
     )
 
     @Argument(help: "Show only this objective, with its incidents and earlier periods.")
@@ -19,7 +22,7 @@ struct ObjectivesCommand: ServerCommand {
 
     @Option(
         parsing: .unconditional,
-        help: "Report a month such as 2026-03 in place of each period."
+        help: "Report a month such as 2026-03 instead of each objective's own period."
     )
     var month: String?
 

@@ -9,8 +9,8 @@ struct ServicesCommand: ServerCommand {
         abstract: "Show which workloads failed or were slow, and when.",
         discussion: """
             The numbers are those of the page Services, for the last hour unless a range is given. \
-            In a strip, # is failing, ~ slow, ! a warning, _ healthy, . idle, and ? a time without \
-            samples.
+            In a workload's timeline, # is failing, ~ slow, ! a warning, _ healthy, . idle, and ? \
+            a time without samples.
 
             \(TimeText.explanation)
             """

@@ -10,8 +10,9 @@ extension StatusCommand {
         static let configuration = CommandConfiguration(
             abstract: "Show how long series are kept, or what would be removed.",
             discussion: """
-                --rules and --period imply --dry-run; the tenant's own limit stands for a missing \
-                one. Nothing is changed. A dry run counts the samples in blocks.
+                --rules and --period imply --dry-run. If you omit one of them, the tenant's \
+                current setting is used for it. Nothing is changed. A dry run counts the samples \
+                in blocks.
                 """
         )
 
@@ -22,13 +23,19 @@ extension StatusCommand {
 
         @Option(
             parsing: .unconditional,
-            help: ArgumentHelp("Other rules, as in limits.retentionRules.", valueName: "yaml")
+            help: ArgumentHelp(
+                "Retention rules to try, in the form of limits.retentionRules.",
+                valueName: "yaml"
+            )
         )
         var rules: String?
 
         @Option(
             parsing: .unconditional,
-            help: ArgumentHelp("Another period for all other series.", valueName: "duration")
+            help: ArgumentHelp(
+                "A retention period to try for series that match no rule.",
+                valueName: "duration"
+            )
         )
         var period: String?
 

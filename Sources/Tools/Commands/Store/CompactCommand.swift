@@ -14,7 +14,7 @@ struct CompactCommand: AsyncParsableCommand {
             """
     )
 
-    @Flag(help: "Also write old blocks again that have no summaries for long queries.")
+    @Flag(help: "Also rewrite old blocks that lack the summaries that speed up long queries.")
     var rewrite = false
 
     @OptionGroup var flags: ConfigurationFlags

@@ -26,7 +26,7 @@ struct DoctorCommand: AsyncParsableCommand {
     @Option(
         parsing: .unconditional,
         help: ArgumentHelp(
-            "Copies of each series; that of the processes' /config, or else 3, unless given.",
+            "Copies of each series. The default is the value in the processes' /config, or else 3.",
             valueName: "n"
         )
     )

@@ -6,7 +6,7 @@ internal import OutgoingHTTP
 struct ServerOrStore: ParsableArguments {
     @Option(
         parsing: .unconditional,
-        help: "The server; ENGRAM_URL or that of the configuration unless given."
+        help: "The server's URL. The default is ENGRAM_URL, or the address in the configuration."
     )
     var url: String?
 

@@ -7,11 +7,11 @@ internal import MetricsModel
 struct OverridesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "overrides",
-        abstract: "Show or change the limits that the store has for a tenant.",
+        abstract: "Show or change a tenant's limit overrides in the store.",
         discussion: """
             Servers apply a change within limits.overridesReloadInterval. You can set all limits \
-            here, whatever api_allowed_limits says; hard limits apply if --limits-overrides-file \
-            names the file that has them.
+            here, regardless of api_allowed_limits. Hard limits apply only if \
+            --limits-overrides-file names the file that defines them.
             """,
         subcommands: [Show.self, Set.self, Clear.self, History.self, Rollback.self]
     )

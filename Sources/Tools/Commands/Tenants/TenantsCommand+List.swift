@@ -12,18 +12,19 @@ extension TenantsCommand {
     /// `engram tenants list`.
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List the tenants with what they use.",
+            abstract: "List the tenants and their usage.",
             discussion: """
-                SERIES are in memory, each counted once. REFUSED are samples since the start of \
-                the process that is asked; in a cluster, ask a distributor. BYTES are those of \
-                blocks, and need the store: --config, --data-directory or --store-url. A dash is a \
-                number that is not known. A token needs the scopes read and admin.
+                SERIES counts the series in memory, each once. REFUSED counts the samples that the \
+                queried process has refused since it started; in a cluster, query a distributor. \
+                BYTES is the size of the blocks, and is shown only if --config, --data-directory \
+                or --store-url names the store. A dash means that the number is unknown. A token \
+                needs the scopes read and admin.
                 """
         )
 
         @OptionGroup var target: ServerOrStore
 
-        @Flag(help: "Print a JSON object a line.")
+        @Flag(help: "Print one JSON object per line.")
         var json = false
 
         func run() async throws {

@@ -64,7 +64,7 @@ extension TokensCommand {
 
         @Option(
             parsing: .unconditional,
-            help: "Show only series that match, such as '{team=\"a\"}'."
+            help: "Let the token read only series that match this selector, such as '{team=\"a\"}'."
         )
         var selector: String?
 

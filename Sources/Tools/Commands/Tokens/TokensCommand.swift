@@ -99,7 +99,7 @@ struct TokensCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Say what a JSON Web Token allows, or why servers refuse it.",
             discussion: """
-                Give it the configuration of the servers. The token is sent nowhere.
+                Run this command with the configuration of the servers. The token is sent nowhere.
                 """
         )
 
