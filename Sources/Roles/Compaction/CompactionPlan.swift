@@ -16,7 +16,7 @@ public struct CompactionPlan: Sendable, Equatable {
         case promote(BlockRecord)
     }
 
-    /// The level of a block that was merged within its window.
+    /// The level of a block that was merged from only some of a day's blocks, such as those of one window.
     public static let windowLevel = 1
     /// The level of a block that holds a day.
     public static let dayLevel = 2
