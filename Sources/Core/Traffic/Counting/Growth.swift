@@ -41,6 +41,8 @@ struct Growth {
     var shares: (cells: Slots, values: [Double])?
     /// The time in milliseconds after which samples are ignored.
     var end = Int64.max
+    /// The time of the target's last scrape before the series' first sample; nil if it is one ``interval`` earlier.
+    var previousScrape: Int64?
     /// The timestamps of the samples whose increase is not counted in full, because the target was not scraped before
     /// them.
     ///
@@ -132,7 +134,10 @@ struct Growth {
         var peak = (value: 0.0, until: Int64.min)
         for point in reading.points where point.time <= end {
             defer { previous = point }
-            var step = Step(start: previous?.time ?? point.time - interval, point: point)
+            var step = Step(
+                start: previous?.time ?? previousScrape ?? point.time - interval,
+                point: point
+            )
             let distance = point.time - step.start
             switch (form, previous) {
             case (.delta, _): break

@@ -55,6 +55,7 @@ struct SeriesCounting {
                 counts.addDoubt(StalledSeries.warning, in: span)
             }
         }
+        try notePauses(of: decided.lazy.map(\.entry), survey, check: check)
         counts.vanishedTargets.formUnion(stalled.silentTargets)
         if [.requests, .durations, .connections].contains(selection.measure),
             let flow = survey.comparison.undercounted.first
@@ -103,6 +104,22 @@ struct SeriesCounting {
             try countNativeBuckets(entry, growth, flow)
         } else {
             try counts.add(row, to: flow)
+        }
+    }
+
+    private mutating func notePauses(
+        of entries: some Sequence<Entry>,
+        _ survey: SeriesSurvey,
+        check: () throws -> Void
+    ) throws {
+        var seen = Set<Labels>()
+        for entry in entries where selection.matchers.allMatch(entry.report.flow.labels) {
+            try check()
+            guard case (true, let target) = seen.insert(entry.instrument.target) else { continue }
+            let interval = survey.births.interval(of: target)
+            for pause in survey.pauses.noticeablePauses(of: target, times, interval: interval) {
+                counts.addDoubt(TargetPauses.warning, in: pause.clamped(to: times.slots.range))
+            }
         }
     }
 

@@ -42,6 +42,7 @@ struct SeriesSurvey {
 
     private(set) var entries: [Entry] = []
     private(set) var births = Births()
+    private(set) var pauses = TargetPauses()
     private(set) var comparison: ReporterComparison
     private let selection: TrafficSelection
     private let times: CountingTimes
@@ -68,7 +69,11 @@ struct SeriesSurvey {
         for (instrument, deleted) in zip(instruments, deleted) {
             try check()
             try reading.readTotal(of: instrument, within: times.samples)
-            guard let life = try Lifetime(reading, deleted: deleted, in: memory) else { continue }
+            guard var life = try Lifetime(reading, deleted: deleted, in: memory) else { continue }
+            if metric.form == .counter, !instrument.isOfDeltas {
+                try life.findPauses(in: reading, memory)
+                pauses.add(life, of: instrument.target)
+            }
             add(instrument, life, of: metric, number)
         }
     }
@@ -136,6 +141,7 @@ struct SeriesSurvey {
             births,
             times
         )
+        growth.previousScrape = pauses.start(ofPauseEndingAt: life.start, on: target)
         for (before, after) in zip(life.runs, life.runs.dropFirst()) {
             let middle = (before.upperBound + after.lowerBound) / 2
             if hasOtherReporter(than: entry, at: middle), !births.isScraped(target, at: middle) {

@@ -110,8 +110,81 @@ import Testing
         #expect(reports.map(\.failures) == [120, 120, 120, 120])
     }
 
-    /// The caller is scraped throughout, or misses ten minutes of scrapes without a restart, or ends with its requests.
-    @Test(arguments: [0...0, -2900...(-2300), -1500...1] as [ClosedRange<Double>])
+    /// A job runs for five minutes in each quarter of an hour, and one in ten of its requests is retried once.
+    ///
+    /// The job ends up to 10 s after its last scrape, and the destination reports those last requests in two scrapes.
+    /// The job ends in the middle of a cell, so these requests are too few to count as those of an unscraped caller.
+    @Test(arguments: Effort.seeds(0..<8 as Range<UInt64>))
+    func `the retries just after the last scrape of a job do not count`(seed: UInt64) async throws {
+        var random = SeededGenerator(seed: seed)
+        let starts = stride(from: -6750.0, to: -400, by: 900).map {
+            $0 + Double(Int.random(in: 6...10, using: &random))
+        }
+        func requests(since start: Double, at second: Double) -> Double {
+            min(max(0, second - start), 300)
+        }
+        let jobs = starts.map { start in
+            Input.series(["pod": "job\(start)"]) {
+                $0 > start && $0 < start + 300 ? 10 * ($0 - start) : nil
+            }
+        }
+        let phase = Int64.random(in: 25..<30, using: &random)
+        let destination = [("200", 10.0), ("503", 1)].map { code, rate in
+            var series = Input.series(Self.destination.setting("response_code", to: code)) {
+                second in
+                1e6 + rate * starts.map { requests(since: $0, at: second - Double(phase)) }.sum
+            }
+            series.samples.timestamps = series.samples.timestamps.map { $0 - 1000 * phase }
+            return series
+        }
+        for (index, report) in try await reports(of: jobs + destination).enumerated() {
+            #expect(report.failures == 0, "report \(index)")
+        }
+    }
+
+    /// The caller's series of failures appears only after the pause, with all failures of the pause.
+    @Test(arguments: [-2280.0, -2400, -2505], [420.0, 720])
+    func `failures count once if their caller pauses without a restart`(
+        stop: Double,
+        length: Double
+    ) async throws {
+        let end = stop + length
+        let caller = [
+            Input.series(every: 15) { $0 <= stop ? 1e6 + $0 : $0 <= end ? nil : 1e6 + $0 - length },
+            Input.series(["response_code": "503"], every: 15) { $0 <= end ? nil : length },
+        ]
+        for (index, report) in try await reports(of: caller + proxy(outage: stop...end))
+            .enumerated()
+        {
+            #expect(report.failures == length, "report \(index)")
+            #expect(report.warnings.contains("count at their next scrape"), "report \(index)")
+        }
+    }
+
+    @Test(arguments: [-2280.0, -2400, -2520])
+    func `a waypoint with retries adds nothing while the caller pauses`(stop: Double) async throws {
+        let node = MeshNode()
+        try await node.write(
+            [Input.series { $0 > stop && $0 < stop + 720 ? nil : 1e6 + $0 }]
+                + proxy(
+                    ["pod": "waypoint-1", "reporter": "waypoint"],
+                    outage: 0...0,
+                    retries: -7200...0
+                )
+        )
+        #expect(try await node.report().row("cart")?.counts == [3600, 0])
+    }
+
+    @Test func `a range that ends during a pause of the caller has a warning`() async throws {
+        let node = MeshNode()
+        var caller = Input.series { $0 > -900 && $0 < -300 ? nil : 1e6 + $0 }
+        caller.samples.timestamps = caller.samples.timestamps.map { $0 + 7 * MeshNode.minute }
+        try await node.write([caller, Input.steady(1, Self.destination)])
+        #expect(try await node.report().text(of: "warnings").contains("may lie outside the range"))
+    }
+
+    /// The caller is scraped throughout, or misses four minutes of scrapes without a restart, or ends with its requests.
+    @Test(arguments: [0...0, -2900...(-2660), -1500...1] as [ClosedRange<Double>])
     func `retries neither count nor have a warning if the caller reports all its requests`(
         unscraped: ClosedRange<Double>
     ) async throws {

@@ -67,6 +67,7 @@ struct EdgeActivity {
     mutating func add(_ other: EdgeActivity, shares: [Double]?) {
         times.add(other.times)
         for cell in exact.indices {
+            origins[cell] = min(origins[cell], other.origins[cell])
             exact[cell].add(other.exact[cell], times: shares?[cell] ?? 1)
             possible[cell].add(
                 other.possible[cell],
@@ -98,7 +99,8 @@ struct EdgeActivity {
             var (known, most) = (earlier.exact[cell], earlier.possible[cell])
             known.successes += missed.successes
             most.all += missed.all
-            if mayBeBypassed, 2 * possible[cell].successes < known.successes,
+            if mayBeBypassed,
+                2 * successes(since: earlier.origins[cell], through: cell) < known.successes,
                 own.failures > tolerance * most.failures + TrafficCounts.roundingError * most.all
             {
                 return 1
@@ -141,5 +143,10 @@ struct EdgeActivity {
             missed.successes += earlier.exact[index].successes - exact[index].successes
         }
         return Events(all: max(0, missed.all), successes: max(0, missed.successes))
+    }
+
+    /// The most successes that this reporter may have seen from the cell `first` through the cell `last`.
+    private func successes(since first: Int, through last: Int) -> Double {
+        exact[first..<last].reduce(possible[last].successes) { $0 + $1.successes }
     }
 }

@@ -8,10 +8,16 @@ struct GapFailures {
     /// The bytes of memory charged for each of the ``parts``.
     static let bytesPerPart = 96
 
-    /// The cells of the comparison, divided further at the ends of the gaps.
+    /// The cells of the comparison, divided further at the ends of the gaps and their cores.
     let parts: Slots
     private let cells: Slots
     private let gaps: [ClosedRange<Int64>]
+    /// For each gap, the part that is more than one scrape interval away from both of its ends.
+    ///
+    /// A pod makes requests shortly before its first scrape and shortly after its last one. The retries of a healthy
+    /// job therefore reach into a gap, but not into its core. A gap counts only if its core has failures.
+    private let cores: [ClosedRange<Int64>]
+    /// The ends of all gaps and cores.
     private let gapEnds: Slots
     /// For each gap, the failures that the preferred reporters report themselves when they are scraped again.
     private let reported: [Double]
@@ -36,14 +42,17 @@ struct GapFailures {
     ) {
         let (cells, all) = (times.cells, times.samples.start...times.samples.end)
         let gaps = earlier.times.coverage.gaps(within: all).filter { gap in
-            later.times.coverage.length(within: gap) > CountingTimes.usualDelay(interval: reach)
+            gap.length > 2 * reach
+                && later.times.coverage.length(within: gap)
+                    > CountingTimes.usualDelay(interval: reach)
                 && cells.indices(in: gap).clamped(to: 1..<cells.count).contains {
                     later.ignoresFailures(in: $0, beyond: earlier, share: shares[$0])
                 }
         }
         guard !gaps.isEmpty else { return nil }
         (self.cells, self.gaps) = (cells, gaps)
-        gapEnds = Slots(edges: gaps.flatMap { [$0.lowerBound, $0.upperBound] })
+        cores = gaps.map { $0.lowerBound + reach...$0.upperBound - reach }
+        gapEnds = Slots(edges: (gaps + cores).flatMap { [$0.lowerBound, $0.upperBound] }.sorted())
         parts = Slots(edges: Set(cells.edges + gapEnds.edges).sorted())
         reported = earlier.times.failures(after: gaps, reach: reach)
         seen = Array(repeating: 0, count: parts.count)
@@ -70,8 +79,9 @@ struct GapFailures {
         let cellOf = parts.edges.dropFirst().map(cells.slot(of:))
         var shares = cellOf.map { $0 < cells.count ? cellShares[$0] : 0 }
         var (outside, added) = (seen, Array(repeating: 0.0, count: cells.count + 1))
-        for (gap, reported) in zip(gaps, reported) {
-            let inGap = parts.indices(in: gap)
+        for index in gaps.indices
+        where parts.indices(in: cores[index]).contains(where: { seen[$0] > 0 }) {
+            let (inGap, reported) = (parts.indices(in: gaps[index]), reported[index])
             let total = inGap.map { seen[$0] }.sum
             for part in inGap {
                 let share = max(shares[part], total > reported ? 1 - reported / total : 0)
