@@ -112,7 +112,7 @@ extension TenantLimits {
             """
             Whether a new cumulative OTLP counter or histogram gets a sample of 0 at its start \
             time, so that `increase` counts its first value. This applies only if the start time \
-            is within the last 5 minutes.
+            is at most 5 minutes before the data point.
             """
         ),
         otlpSwitch(

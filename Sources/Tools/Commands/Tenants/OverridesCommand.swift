@@ -11,7 +11,7 @@ struct OverridesCommand: ParsableCommand {
         discussion: """
             Servers apply a change within limits.overridesReloadInterval. You can set all limits \
             here, regardless of api_allowed_limits. Hard limits apply only if \
-            --limits-overrides-file names the file that defines them.
+            the setting limits.overridesFile names the file that defines them.
             """,
         subcommands: [Show.self, Set.self, Clear.self, History.self, Rollback.self]
     )

@@ -16,9 +16,9 @@ extension TenantsCommand {
             discussion: """
                 SERIES counts the series in memory, each once. REFUSED counts the samples that the \
                 queried process has refused since it started; in a cluster, query a distributor. \
-                BYTES is the size of the blocks, and is shown only if --config, --data-directory \
-                or --store-url names the store. A dash means that the number is unknown. A token \
-                needs the scopes read and admin.
+                BYTES is the size of the blocks, and is shown only if you name the store, for \
+                example with --config, --data-directory or --store-url. A dash means that the \
+                number is unknown. A token needs the scopes read and admin.
                 """
         )
 
