@@ -109,7 +109,7 @@ extension TenantLimits {
             isUnlimitedAtZero: true,
             refusals: ["per_user_metadata_limit"],
             """
-            Maximum number of metrics whose metadata all ingesters together keep, replicas counted once; 0 is no \
+            Maximum number of metrics with metadata in all ingesters together. Replicas count once, and 0 is no \
             limit. The limit is divided among the ingesters.
             """
         ),

@@ -15,7 +15,10 @@ extension QueryAPI {
             "Lists the UTC days that may have samples.",
             parameters: [.start, .end],
             answer:
-                "`data` lists each day's `start` and stored `samples`; `warnings` names lost or hidden samples",
+                """
+                `data` lists each day's `start` and its number of stored `samples`; `warnings` says if samples \
+                were lost, or are older than `limits.maxQueryLookback` allows
+                """,
             days
         )
     }

@@ -6,7 +6,7 @@ internal import StorageSchema
 /// The leases by which processes announce digests of their shard sizes.
 struct ShardLeases: Sendable {
     static let prefix = "processes/shards/"
-    /// A digest that differs from the digest of any shard sizes, so that announcing it makes every querier ask all
+    /// A value that differs from every real digest of shard sizes, so that announcing it makes every querier ask all
     /// ingesters; see ``StrayWriteWatch``.
     static let strayDigest = "stray"
 

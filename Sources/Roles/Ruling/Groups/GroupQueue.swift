@@ -116,7 +116,7 @@ package struct GroupQueue: Sendable {
         return current.subtracting(partitions.values)
     }
 
-    /// Begins to evaluate the groups of partitions.
+    /// Begins to evaluate the rule groups that belong to the `new` partitions.
     ///
     /// - Parameter states: The stored states of the groups, from whichever worker evaluated them.
     /// - Returns: The groups that are quarantined, with their states.

@@ -172,8 +172,10 @@ package struct BucketSweep: Sendable {
         }
     }
 
-    /// Removes each unconfirmed request if it came from a copy of the database, or if the bucket already records its
-    /// outcome.
+    /// Removes the requests to delete series or to undo a deletion that are unconfirmed and no longer needed.
+    ///
+    /// An ``UnconfirmedRequest`` is not needed if it came from a copy of the database, or if the bucket already records
+    /// its outcome.
     private func removeSettledRequests(_ survey: BucketSurvey, _ state: BucketState) async throws {
         let listed = survey.unconfirmed.filter { state.keys.owns(store: $0.store) }
         guard !listed.isEmpty else { return }
