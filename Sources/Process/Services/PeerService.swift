@@ -41,11 +41,16 @@ struct PeerService: Service {
             logger: logger
         )
         let (clients, newClients) = AsyncStream.makeStream(of: RemoteQuerierClient.self)
-        async let _ = withDiscardingTaskGroup { group in
-            for await client in clients { group.addTask { await client.run() } }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            defer { group.cancelAll() }
+            group.addTask {
+                await withDiscardingTaskGroup { connections in
+                    for await client in clients { connections.addTask { await client.run() } }
+                }
+            }
+            group.addTask { await follow(beside: address) { newClients.yield($0) } }
+            try await presence.run()
         }
-        async let _ = follow(beside: address) { newClients.yield($0) }
-        try await presence.run()
     }
 
     private func follow(

@@ -26,14 +26,17 @@ package final class ReloadSignal: Sendable {
             of: Void.self,
             bufferingPolicy: .bufferingNewest(1)
         )
-        // Start each wait only after the body has returned.
-        async let _ = {
-            for await _ in pauses where (try? await wait()) != nil { feed.yield() }
-        }()
-        pause.yield()
-        for await _ in reasons {
-            await body()
+        await withTaskGroup(of: Void.self) { group in
+            // Start each wait only after the body has returned.
+            group.addTask {
+                for await _ in pauses where (try? await wait()) != nil { feed.yield() }
+            }
             pause.yield()
+            for await _ in reasons {
+                await body()
+                pause.yield()
+            }
+            group.cancelAll()
         }
     }
 }

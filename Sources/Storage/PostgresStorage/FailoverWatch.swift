@@ -30,7 +30,14 @@ package final class FailoverWatch: Service {
     }
 
     package func run() async throws {
-        async let _ = survey()
+        await withTaskGroup(of: Void.self) { group in
+            group.addTask { await self.survey() }
+            await savePositions()
+            group.cancelAll()
+        }
+    }
+
+    private func savePositions() async {
         var saved = file?.read()
         let job = PeriodicJob(every: Self.positionInterval, startsAtOnce: true, on: SystemClock())
         await job.run { [self] in

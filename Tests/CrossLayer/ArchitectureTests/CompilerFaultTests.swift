@@ -1,6 +1,6 @@
 import Testing
 
-/// Code that Swift 6.3 compiles wrongly in ways that other tests would not notice.
+/// Code that Swift 6.3 compiles or runs wrongly in ways that other tests would not notice.
 @Suite struct CompilerFaultTests {
     /// A task that returns `(index, await value())` may lose the index: https://github.com/swiftlang/swift/pull/91911.
     @Test func `no tuple is built around an await`() throws {
@@ -10,6 +10,13 @@ import Testing
                 !Self.awaitsInTuple(file.text),
                 "\(file.path): await first, then build the tuple"
             )
+        }
+    }
+
+    /// The runtime may read such a task after its parent has freed it: https://github.com/swiftlang/swift/pull/89883.
+    @Test func `no task is started with async let`() throws {
+        for file in try SourceTree.read().files.values.joined() {
+            #expect(!file.text.hasBytes(of: "async let "), "\(file.path): use a task group")
         }
     }
 

@@ -34,13 +34,17 @@ struct TrafficCounter: Sendable {
         }
         // The halves of a long range are counted on two cores.
         let middle = (range.lowerBound + range.length / 2).roundedDown(to: Slots.day) + Slots.day
-        async let later = countInOrder(selection, in: slots.cut(to: middle...range.upperBound))
-        var counts = TrafficCounts(slots, in: storage.memory)
-        try counts.add(
-            try await countInOrder(selection, in: slots.cut(to: range.lowerBound...middle))
-        )
-        try counts.add(try await later)
-        return counts
+        return try await withThrowingTaskGroup(of: TrafficCounts.self) { group in
+            group.addTask {
+                try await countInOrder(selection, in: slots.cut(to: middle...range.upperBound))
+            }
+            var counts = TrafficCounts(slots, in: storage.memory)
+            try counts.add(
+                try await countInOrder(selection, in: slots.cut(to: range.lowerBound...middle))
+            )
+            for try await later in group { try counts.add(later) }
+            return counts
+        }
     }
 
     private func countInOrder(

@@ -56,12 +56,16 @@ package final class RemoteIngesterClient: IngesterClient {
     ///
     /// Cancelling the task ends all calls at once.
     package func run() async {
-        async let _ = pushes.expireWrites()
-        async let connections: Void = client.run()
-        await keepStreamOpen()
-        client.shutdown()
-        await connections
-        pushes.abandon()
+        await withTaskGroup(of: Void.self) { expiry in
+            expiry.addTask { await self.pushes.expireWrites() }
+            await withTaskGroup(of: Void.self) { connections in
+                connections.addTask { await self.client.run() }
+                await keepStreamOpen()
+                client.shutdown()
+            }
+            pushes.abandon()
+            expiry.cancelAll()
+        }
     }
 
     /// Whether a write may succeed.
@@ -123,11 +127,15 @@ package final class RemoteIngesterClient: IngesterClient {
             return try await client.call(IngesterMethod.write.path, headers, isPatient: isRetry) {
                 call in
                 await call.onLoop {
-                    async let _ = self.send(on: call)
-                    let result = await self.receive(call)
-                    // Abandon the call, or the sending task could keep waiting for a server that has stopped reading.
-                    call.abandon()
-                    return result
+                    await withTaskGroup(of: Void.self) { sending in
+                        sending.addTask { await self.send(on: call) }
+                        let result = await self.receive(call)
+                        // Abandon the call, or the sending task could keep waiting for a server that has stopped
+                        // reading.
+                        call.abandon()
+                        sending.cancelAll()
+                        return result
+                    }
                 }
             }
         } catch {

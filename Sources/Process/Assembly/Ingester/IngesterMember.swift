@@ -107,7 +107,14 @@ final class IngesterMember: RingParticipant {
     }
 
     func flushAll() async -> Bool {
-        async let _ = reportWaiting()
+        await withTaskGroup(of: Void.self) { group in
+            defer { group.cancelAll() }
+            group.addTask { await self.reportWaiting() }
+            return await flushOnce()
+        }
+    }
+
+    private func flushOnce() async -> Bool {
         let report = await node.ingester.flushAll()
         guard !report.failures.isEmpty else { return await removeMissedDeletions() }
         logger.warning(

@@ -42,8 +42,11 @@ package final class BlockingPool<Worker>: Sendable {
         let id = try queue.reserve()
         return try await withTaskCancellationHandler {
             guard let limit else { return try await finish(prepare, work, id) }
-            async let _: Void = giveUp(id, after: limit)
-            return try await finish(prepare, work, id)
+            return try await withThrowingTaskGroup(of: Void.self) { group in
+                defer { group.cancelAll() }
+                group.addTask { await self.giveUp(id, after: limit) }
+                return try await finish(prepare, work, id)
+            }
         } onCancel: {
             queue.giveUp(id, CancellationError())
         }
