@@ -106,19 +106,21 @@ extension IntegrationTests.OverridesTests {
         #expect(stale.status == 412, "\(stale.text)")
 
         let second = try version(
-            try querier.send(change(#"{"max_global_series_per_user": 100, "ingestion_rate": 50}"#))
+            try querier.send(change(#"{"max_global_series_per_user": 100, "ingestion_rate": 1}"#))
         )
         #expect(second > first)
         try self.await(second, in: cluster.all)
-        #expect(try push(0..<7).status == 204)
-        #expect(try push(0..<101).status == 429)
+        // A full token bucket accepts any request. This one empties the bucket for 90 s, so that even on a busy machine
+        // the next request is refused.
+        #expect(try push(0..<90).status == 204)
+        #expect(try push(0..<1).status == 429)
 
         let history = try querier.send(.get(Self.path + "/history").tenant("few")).text
         for part in [
             #""author":"ann","comment":"trial""#,
             #"{"limit":"max_global_series_per_user","from":null,"to":5}"#,
             #"{"limit":"max_global_series_per_user","from":5,"to":100}"#,
-            #"{"limit":"ingestion_rate","from":null,"to":50}"#,
+            #"{"limit":"ingestion_rate","from":null,"to":1}"#,
         ] {
             #expect(history.contains(part), "\(history)")
         }
@@ -130,7 +132,7 @@ extension IntegrationTests.OverridesTests {
         )
         #expect(back > second)
         try self.await(back, in: cluster.all)
-        #expect(try push(0..<9).status == 400)
+        #expect(try push(0..<99).status == 400)
 
         // Without the database all limits stay in force, and none can be changed.
         func failures() -> [Double] {
@@ -141,7 +143,7 @@ extension IntegrationTests.OverridesTests {
         try eventually(within: Self.promise, "a read that failed") {
             zip(before, failures()).allSatisfy { $0 < $1 }
         }
-        let away = try push(0..<9)
+        let away = try push(0..<99)
         #expect(away.status == 400 && away.text.contains("per_user_series_limit"), "\(away.text)")
         #expect(try querier.send(change(#"{"ingestion_rate": 7}"#)).status == 503)
         #expect(try querier.send(.get(Self.path).tenant("few")).text.contains(":5}"))
@@ -151,7 +153,7 @@ extension IntegrationTests.OverridesTests {
             try eventuallyChanged(by: querier, HTTPRequest(method: "DELETE", target: Self.path))
         )
         try self.await(cleared, in: cluster.all)
-        #expect(try push(0..<9).status == 204)
+        #expect(try push(0..<99).status == 204)
         #expect(try querier.send(.get(Self.path).tenant("few")).text == "{}")
         #expect(try cluster.stop().allSatisfy { $0 == 0 })
     }
