@@ -30,6 +30,12 @@ struct ChaosReader: Sendable {
         }
     }
 
+    /// The warnings of a query during which the database was away: before its blocks were read, or afterwards.
+    private static let outageWarnings = [
+        "from the memory of the ingesters",
+        "cannot read whether samples are lost: the store does not answer",
+    ]
+
     let books: [SampleBook]
     let ports: [Int]
 
@@ -95,7 +101,7 @@ struct ChaosReader: Sendable {
         else { return outcome.faults.append("not an answer: \(answer.text.prefix(200))") }
         outcome.answered += 1
         for warning in decoded.warnings ?? [] {
-            if warning.contains("from the memory of the ingesters") {
+            if Self.outageWarnings.contains(where: { warning.contains($0) }) {
                 outcome.withoutStore += 1
             } else {
                 outcome.faults.append("unexpected warning: \(warning)")
