@@ -47,8 +47,11 @@ struct SimulatedDelivery: Service {
 
     func run() async {
         await GracefulStop.cancelling {
-            async let _ = receivers[0].run { try await send($0.alerts, $1, false) }
-            await receivers[1].run { try await send($0.alerts, $1, true) }
+            await withTaskGroup(of: Void.self) { group in
+                group.addTask { await receivers[0].run { try await send($0.alerts, $1, false) } }
+                await receivers[1].run { try await send($0.alerts, $1, true) }
+                group.cancelAll()
+            }
         }
     }
 }
