@@ -52,9 +52,10 @@ package struct SeriesServer: Sendable {
     /// The longest wait between two tries, in seconds.
     private static let maximumPause = 30
 
-    private let client: HTTPClient
     private let reading: ServerURL
     private let writing: ServerURL
+    /// Each server has its own client, because a client has one proxy, and the servers may need different ones.
+    private let clients: (reading: HTTPClient, writing: HTTPClient)
     private let tenant: String?
     private let token: String?
 
@@ -62,7 +63,7 @@ package struct SeriesServer: Sendable {
     ///
     /// - Parameters:
     ///   - reading: The server that receives queries.
-    ///   - writing: The server that receives samples; it is reached through the same proxy as `reading`, if any.
+    ///   - writing: The server that receives samples.
     ///   - environment: The environment variables that name proxies, such as `https_proxy`, and trusted certificate
     ///     authorities (`SSL_CERT_FILE`).
     package static func connect(
@@ -73,20 +74,20 @@ package struct SeriesServer: Sendable {
         environment: [String: String],
         _ body: (SeriesServer) async throws -> Void
     ) async throws {
-        let configuration = try HTTPClient.Configuration.single(
-            for: reading,
-            environment: environment
-        )
-        try await HTTPClient.withHTTPClient(configuration: configuration) { client in
-            try await body(
-                SeriesServer(
-                    client: client,
-                    reading: reading,
-                    writing: writing,
-                    tenant: tenant,
-                    token: token
+        let forReads = try HTTPClient.Configuration.single(for: reading, environment: environment)
+        let forWrites = try HTTPClient.Configuration.single(for: writing, environment: environment)
+        try await HTTPClient.withHTTPClient(configuration: forReads) { reader in
+            try await HTTPClient.withHTTPClient(configuration: forWrites) { writer in
+                try await body(
+                    SeriesServer(
+                        reading: reading,
+                        writing: writing,
+                        clients: (reader, writer),
+                        tenant: tenant,
+                        token: token
+                    )
                 )
-            )
+            }
         }
     }
 
@@ -101,7 +102,7 @@ package struct SeriesServer: Sendable {
     {
         var request = HTTPClientRequest(url: "\(reading)/api/v1/\(path)")
         authorize(&request, for: reading)
-        let answer = try await send(request, to: reading)
+        let answer = try await send(request, to: reading, with: clients.reading)
         guard answer.status == 200 else { throw Self.failure(answer, of: reading) }
         return try JSONDecoder().decode(ServerAPI.Envelope<Content>.self, from: Data(answer.body))
             .data
@@ -124,7 +125,7 @@ package struct SeriesServer: Sendable {
         )
         query.tenant = tenant
         query.token = token
-        let answer = try await send(query.request, to: reading)
+        let answer = try await send(query.request, to: reading, with: clients.reading)
         // 422 means that the query exceeded a server limit on data read, memory or response size.
         if answer.status == 422 {
             throw TooLarge(description: "\(Self.failure(answer, of: reading))")
@@ -154,7 +155,7 @@ package struct SeriesServer: Sendable {
         request.headers.add(name: "X-Prometheus-Remote-Write-Version", value: "0.1.0")
         authorize(&request, for: writing)
         request.body = .bytes(ByteBuffer(bytes: body))
-        let answer = try await send(request, to: writing)
+        let answer = try await send(request, to: writing, with: clients.writing)
         if (200..<300).contains(answer.status) { return WriteAnswer() }
         let text = String(decoding: answer.body, as: UTF8.self)
             .trimmingCharacters(in: .whitespacesAndNewlines)
@@ -190,7 +191,8 @@ package struct SeriesServer: Sendable {
     /// Sends a request, and retries it after status 429 or 503, up to `maximumTries` attempts.
     private func send(
         _ request: HTTPClientRequest,
-        to server: ServerURL
+        to server: ServerURL,
+        with client: HTTPClient
     ) async throws -> (status: Int, body: [UInt8]) {
         for attempt in 1... {
             let response: ServerResponse
