@@ -7,6 +7,8 @@ import TestSupport
 final class ChaosCluster {
     /// Shown in reports.
     static let blockSeconds = 60
+    /// The longest time that a querier may take to use the database again after an outage.
+    static let reconnectSeconds = 20.0
 
     /// The server that accepts writes.
     private(set) var postgres: ThrowawayPostgres

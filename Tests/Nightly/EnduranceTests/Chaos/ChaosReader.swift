@@ -9,6 +9,8 @@ struct ChaosReader: Sendable {
         var answered = 0
         /// Successful answers without the store.
         var withoutStore = 0
+        /// For each answer that warned of a database outage, the time from the query to the answer.
+        var warnedQueries: [ClosedRange<ContinuousClock.Instant>] = []
         /// Failed queries by reason, with the first text of each.
         var failures: [String: (count: Int, text: String)] = [:]
         /// Wrong answers: samples that are missing, twice or wrong.
@@ -20,6 +22,7 @@ struct ChaosReader: Sendable {
         mutating func add(_ other: Outcome) {
             answered += other.answered
             withoutStore += other.withoutStore
+            warnedQueries += other.warnedQueries
             failures.merge(other.failures) { ($0.count + $1.count, $0.text) }
             faults += other.faults
             durations += other.durations
@@ -30,11 +33,11 @@ struct ChaosReader: Sendable {
         }
     }
 
-    /// The warnings of a query during which the database was away: before its blocks were read, or afterwards.
-    private static let outageWarnings = [
-        "from the memory of the ingesters",
-        "cannot read whether samples are lost: the store does not answer",
-    ]
+    /// The warning of a query that could not read the blocks, because the database was away.
+    private static let withoutStoreWarning = "from the memory of the ingesters"
+    /// The warning of a query during which the database went away after the blocks were read.
+    private static let unreadLossesWarning =
+        "cannot read whether samples are lost: the store does not answer"
 
     let books: [SampleBook]
     let ports: [Int]
@@ -101,8 +104,10 @@ struct ChaosReader: Sendable {
         else { return outcome.faults.append("not an answer: \(answer.text.prefix(200))") }
         outcome.answered += 1
         for warning in decoded.warnings ?? [] {
-            if Self.outageWarnings.contains(where: { warning.contains($0) }) {
-                outcome.withoutStore += 1
+            let isWithoutStore = warning.contains(Self.withoutStoreWarning)
+            if isWithoutStore { outcome.withoutStore += 1 }
+            if isWithoutStore || warning.contains(Self.unreadLossesWarning) {
+                outcome.warnedQueries.append(began...ContinuousClock.now)
             } else {
                 outcome.faults.append("unexpected warning: \(warning)")
             }

@@ -20,12 +20,16 @@ final class ChaosRun {
         case loseDisk
         /// Once in a run, because the former primary must stay down.
         case failOver
+
+        var stopsDatabase: Bool { [.restartDatabase, .crashDatabase, .failOver].contains(self) }
     }
 
     private let cluster: ChaosCluster
     private let report: ChaosReport
     private var random: SeededGenerator
     private(set) var counts: [Event: Int] = [:]
+    /// The times of the events that stopped the database, each until the queriers must have connected again.
+    private(set) var databaseOutages: [ClosedRange<ContinuousClock.Instant>] = []
 
     /// The maximum number of additional ingesters.
     private static let mostAdded = 2
@@ -45,7 +49,11 @@ final class ChaosRun {
             let event = waiting.removeFirst()
             guard isPossible(event) else { continue }
             counts[event, default: 0] += 1
+            let start = ContinuousClock.now
             try carryOut(event)
+            if event.stopsDatabase {
+                databaseOutages.append(start...(.now + .seconds(ChaosCluster.reconnectSeconds)))
+            }
             let began = report.seconds
             try cluster.awaitReady()
             report.note("  all are ready again after \(Int(report.seconds - began)) s")

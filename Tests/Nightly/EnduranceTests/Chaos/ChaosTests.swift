@@ -37,6 +37,7 @@ extension EnduranceTests.ChaosTests {
         )
         #expect(Set(writes.refusals.keys).isSubset(of: [429, 503]), "\(writes.texts)")
         #expect(reads.faults.isEmpty)
+        #expect(reads.warnedQueries.allSatisfy { run.databaseOutages.contains(where: $0.overlaps) })
         #expect(Set(reads.failures.keys).isSubset(of: ["503", "no connection"]))
         #expect(reads.answered > reads.failedCount)
         #expect(load.books.allSatisfy { $0.acknowledgedCount == $0.count })
@@ -64,6 +65,7 @@ extension EnduranceTests.ChaosTests {
         }
         #expect(before.writes.refusals.isEmpty, "\(before.writes.texts)")
         #expect(before.reads.faults.isEmpty && before.reads.failures.isEmpty)
+        #expect(before.reads.warnedQueries.isEmpty)
         let old = 0...8
         // The flushed samples end with these windows.
         let flushed = load.books[0].count
@@ -128,7 +130,11 @@ extension EnduranceTests.ChaosTests {
         try cluster.awaitReady()
         // A querier stays ready during an outage, and may take a second to reconnect.
         for querier in cluster.queriers {
-            try eventually(within: 20, "the store in \(querier.log)", every: 0.1) {
+            try eventually(
+                within: ChaosCluster.reconnectSeconds,
+                "the store in \(querier.log)",
+                every: 0.1
+            ) {
                 var read = ChaosReader.Outcome()
                 load.reader.ask("count_over_time", of: books[0], old, port: querier.port, &read)
                 #expect(read.faults.isEmpty)
