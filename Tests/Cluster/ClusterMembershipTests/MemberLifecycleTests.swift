@@ -117,11 +117,11 @@ import Testing
         let store = store
         let participant = Participant { store.remove("a") }
         let lifecycle = lifecycle(participant)
-        async let running = lifecycle.run()
+        let running = Task { try await lifecycle.run() }
         // An ingester that is told to leave earlier need not register again.
         try await eventually { store.calls.count { $0.hasPrefix("register") } >= 2 }
         lifecycle.stop()
-        let reason = try await running
+        let reason = try await running.value
         #expect(reason == .left)
         #expect(participant.log.withLock { $0 }.contains("forgotten"))
         #expect(

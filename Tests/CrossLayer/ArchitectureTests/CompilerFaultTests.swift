@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 /// Code that Swift 6.3 compiles or runs wrongly in ways that other tests would not notice.
@@ -15,7 +16,9 @@ import Testing
 
     /// The runtime may read such a task after its parent has freed it: https://github.com/swiftlang/swift/pull/89883.
     @Test func `no task is started with async let`() throws {
-        for file in try SourceTree.read().files.values.joined() {
+        let tests = try SourceTree.files(in: Checkout.file("Tests"))
+            .filter { !$0.path.hasSuffix("/CompilerFaultTests.swift") }
+        for file in try SourceTree.read().files.values.joined() + tests {
             #expect(!file.text.hasBytes(of: "async let "), "\(file.path): use a task group")
         }
     }

@@ -410,15 +410,16 @@ final class RestoredDatabaseTests {
         let check = Task { try await keeper.check() }
         try await eventually { held.isHolding }
         let isPublished = Mutex(false)
-        async let flush: Void = {
+        let flush = Task { @Sendable in
             _ = try await keeper.publish(Self.block(1))
             isPublished.withLock { $0 = true }
-        }()
+        }
         try await eventually {
             keeper.changingNotes.waitingCount == 1 || isPublished.withLock { $0 }
         }
         held.release()
-        _ = try await (check.value, flush)
+        _ = try await check.value
+        try await flush.value
         #expect(try FlushDirectory(path: directory).load().notes.completeSince == nil)
         await store.close()
     }

@@ -194,12 +194,12 @@ import Testing
             $0.maximumBackgroundWrites = 0
         }
         cluster.ingesters[1].set { $0.isClosed = true }
-        async let outcome = cluster.push(TestCluster.request(series: 0..<5))
+        let outcome = Task { try await cluster.push(TestCluster.request(series: 0..<5)) }
         while cluster.ingesters[0].samples.count + cluster.ingesters[2].samples.count < 10 {
             await Task.yield()
         }
         cluster.ingesters[1].open()
-        #expect(try await outcome.samplesWritten == 5)
+        #expect(try await outcome.value.samplesWritten == 5)
         #expect(cluster.ingesters[1].samples.count == 5)
     }
 
@@ -209,7 +209,7 @@ import Testing
             $0.maximumInFlightBytes = request.bytes.count
         }
         cluster.ingesters[0].set { $0.isClosed = true }
-        async let first = cluster.push(request)
+        let first = Task { try await cluster.push(request) }
         try await eventually { cluster.ingesters[0].hasWaitingWrites }
         // The first request holds its body of 96 bytes, and 128 bytes for each of its series.
         await #expect(
@@ -221,7 +221,7 @@ import Testing
             )
         ) { try await cluster.push(request) }
         cluster.ingesters[0].open()
-        #expect(try await first.samplesWritten == 5)
+        #expect(try await first.value.samplesWritten == 5)
         #expect(try await cluster.push(request).samplesWritten == 5)
     }
 
@@ -240,11 +240,11 @@ import Testing
         }
         #expect(request.bytes.count < 80 * DistributorSettings.bytesPerSeries)
         cluster.ingesters[0].set { $0.isClosed = true }
-        async let first = cluster.push(request)
+        let first = Task { try await cluster.push(request) }
         try await eventually { cluster.ingesters[0].hasWaitingWrites }
         await #expect(throws: PushError.self) { try await cluster.push(request) }
         cluster.ingesters[0].open()
-        #expect(try await first.samplesWritten == 100)
+        #expect(try await first.value.samplesWritten == 100)
     }
 
     @Test(arguments: [

@@ -209,13 +209,17 @@ import Testing
     @Test func `distributors that first see different replicas agree on one`() async throws {
         for _ in 0..<20 {
             let replicas = HAReplicas(distributors: 2)
-            async let first = replicas.push(HAReplicas.scrape(by: "a", at: start), at: start)
-            async let second = replicas.push(
-                HAReplicas.scrape(by: "b", at: start),
-                at: start,
-                through: 1
-            )
-            let outcomes = try await [first, second]
+            let first = Task {
+                try await replicas.push(HAReplicas.scrape(by: "a", at: start), at: start)
+            }
+            let second = Task {
+                try await replicas.push(
+                    HAReplicas.scrape(by: "b", at: start),
+                    at: start,
+                    through: 1
+                )
+            }
+            let outcomes = try await [first.value, second.value]
             #expect(outcomes.count { $0.isDeduplicated } == 1)
             #expect(replicas.store.rowCount == 1 && replicas.store.history.count == 1)
             let elected = replicas.distributors.flatMap { $0.haClusters.map(\.replica) }

@@ -174,12 +174,12 @@ import Testing
         small.series([("__name__", "up")], [(Self.now, 1, 0)])
         // The labels exceed the limit. The request is accepted because it is alone, and leaves no room for another.
         cluster.ingesters[0].set { $0.isClosed = true }
-        async let large = { [writer] in try await cluster.push(writer) }()
+        let large = Task { [writer] in try await cluster.push(writer) }
         try await eventually { cluster.ingesters[0].hasWaitingWrites }
         let error = await #expect(throws: PushError.self) { try await cluster.push(small) }
         #expect(error?.description.contains("bytes of requests in flight") == true)
         cluster.ingesters[0].open()
-        #expect(try await large.samplesWritten == 30)
+        #expect(try await large.value.samplesWritten == 30)
         // The bytes are released afterwards.
         #expect(try await cluster.push(small).samplesWritten == 1)
     }

@@ -30,12 +30,12 @@ import Testing
         let ledger = cluster.distributor.ledger
         let received = ledger.size(of: .writes)
         cluster.ingesters[0].set { $0.isClosed = true }
-        async let outcome = router.send(divided)
+        let outcome = Task { try await router.send(divided) }
         try await eventually {
             cluster.ingesters[0].hasWaitingWrites && ledger.size(of: .writes) > received + 100_000
         }
         cluster.ingesters[0].open()
-        #expect(try await outcome.samplesWritten == 1200)
+        #expect(try await outcome.value.samplesWritten == 1200)
         #expect(ledger.peak(of: .writes) < received + 200_000)
     }
 

@@ -42,9 +42,9 @@ import Testing
         }
         let service = Hanging()
         let group = ServiceGroup(services: [service], logger: Logger(label: "test"))
-        async let running: Void = group.run()
+        let running = Task { try await group.run() }
         for await _ in service.begun.stream {}
         await group.triggerGracefulShutdown()
-        try await running
+        try await running.value
     }
 }

@@ -93,16 +93,18 @@ import Testing
             // Its work ends only after the store was told to close.
             let (closing, close) = AsyncStream.makeStream(of: Void.self)
             let mayEnd = DispatchSemaphore(value: 0)
-            async let first: Void = store.transaction(.cluster, readOnly: false) { _ in
-                close.finish()
-                mayEnd.wait()
+            let first = Task {
+                try await store.transaction(.cluster, readOnly: false) { _ in
+                    close.finish()
+                    mayEnd.wait()
+                }
             }
             for await _ in closing {}
-            async let closed: Void = store.close()
+            let closed = Task { await store.close() }
             while (try? await store.schemaVersion()) != nil { await Task.yield() }
             mayEnd.signal()
-            try await first
-            await closed
+            try await first.value
+            await closed.value
         }
     }
 

@@ -59,8 +59,10 @@ import Testing
             version: "1",
             now: { TestNode.now }
         )
-        async let rule = try? TenantQuerier(querier: querier, limits: LimitsTable())
-            .evaluate("slow", of: TenantID("ops"), reading: [TenantID("a")], at: TestNode.now)
+        let rule = Task {
+            try? await TenantQuerier(querier: querier, limits: LimitsTable())
+                .evaluate("slow", of: TenantID("ops"), reading: [TenantID("a")], at: TestNode.now)
+        }
         for await _ in events { break }
         let shown = #""tenant":"a","rule_tenant":"ops","query":"slow""#
         let none = #"{"status":"success","data":[]}"#
@@ -71,7 +73,7 @@ import Testing
             #expect(try await client.post(path + "/cancel", "id=1", tenant: "a").status == 404)
             #expect(try await client.post(path + "/cancel", "id=1", tenant: "ops").status == 200)
         }
-        #expect(await rule == nil)
+        #expect(await rule.value == nil)
         try await Client.serve(api.runningRoutes, authentication: .header) { client async throws in
             let path = "/api/v1/status/top_queries"
             #expect(try await client.get(path, tenant: "a").body == none)

@@ -274,10 +274,10 @@ import Testing
         let fixture = Fixture()
         try await write(fixture, [start])
         fixture.log.hold()
-        async let flush = fixture.ingester.flushAll()
+        let flush = Task { await fixture.ingester.flushAll() }
         try await eventually { fixture.log.waitingCount == 1 }
         fixture.log.fail()
-        let failed = await flush
+        let failed = await flush.value
         #expect(failed.failures.count == 1)
         #expect(try await memory(fixture).count == 1)
         let report = await fixture.ingester.flushAll()

@@ -61,16 +61,16 @@ import Testing
         let fixture = Fixture { $0.minimumLogPerCheckpoint = 1 }
         fixture.log.hold()
         let batch = WriteBatch(.anonymous, Fixture.labels(1), [(Fixture.start, 1)])
-        async let answer = fixture.ingester.write(batch)
+        let answer = Task { try await fixture.ingester.write(batch) }
         try await eventually { fixture.log.waitingCount == 1 }
-        async let isWritten = fixture.ingester.checkpointIfDue()
+        let isWritten = Task { try await fixture.ingester.checkpointIfDue() }
         try await eventually {
             fixture.log.waitingCount == 2 || fixture.log.journal.events.checkpoint != nil
         }
         #expect(fixture.log.journal.events.checkpoint == nil)
         fixture.log.release()
-        #expect(try await answer.refusals.isEmpty)
-        #expect(try await isWritten)
+        #expect(try await answer.value.refusals.isEmpty)
+        #expect(try await isWritten.value)
     }
 
     @Test func `a tenant is copied again if a flush interrupts it`() async throws {

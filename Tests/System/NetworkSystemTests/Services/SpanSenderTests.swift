@@ -63,11 +63,11 @@ import Testing
             )
         )
         let group = ServiceGroup(services: [sender], logger: logger)
-        async let running: Void = group.run()
+        let running = Task { try await group.run() }
         try await wait { logged.contains("sending traces") }
         try await body()
         await group.triggerGracefulShutdown()
-        try await running
+        try await running.value
         #expect(!logged.contains("secret"))
     }
 

@@ -27,15 +27,19 @@ import Testing
         let cache = try BlockFileCache(directory: blocks, limit: 16 << 20)
         let store = try Self.mainWriter(file)
 
-        async let ofLog = Self.failure { _ = try FileLog(directory: wal) }
-        async let ofReplay = Self.failure { _ = try FileLog.replay(directory: wal) { _, _ in } }
-        async let ofCache = Self.failure {
-            _ = try BlockFileCache(directory: blocks, limit: 16 << 20)
+        let ofLog = Task { await Self.failure { _ = try FileLog(directory: wal) } }
+        let ofReplay = Task {
+            await Self.failure { _ = try FileLog.replay(directory: wal) { _, _ in } }
         }
-        async let ofStore = Self.failure { _ = try Self.mainWriter(file) }
-        let failures = await [ofLog, ofReplay, ofCache].map { $0 as? FileLogError }
+        let ofCache = Task {
+            await Self.failure { _ = try BlockFileCache(directory: blocks, limit: 16 << 20) }
+        }
+        let ofStore = Task { await Self.failure { _ = try Self.mainWriter(file) } }
+        let failures = await [ofLog.value, ofReplay.value, ofCache.value].map {
+            $0 as? FileLogError
+        }
         #expect(failures == [wal, wal, blocks].map { FileLogError.locked(directory: $0) })
-        let inUse = await ofStore as? StoreInUse
+        let inUse = await ofStore.value as? StoreInUse
         #expect(inUse?.path == file)
 
         log.close()

@@ -75,7 +75,9 @@ struct OutageTests {
             let locker = try PostgresLocker(url: database.url)
             try locker.lock("ring_members")
             // Uses the only connection and waits for the lock.
-            async let blocked: Void = Self.untilBegun { try await store.heartbeat(registered) }
+            let blocked = Task {
+                try await Self.untilBegun { try await store.heartbeat(registered) }
+            }
             try await Self.untilSomeoneWaits(database)
             let error = await #expect(throws: StoreError.self) { try await store.members() }
             #expect(
@@ -86,7 +88,7 @@ struct OutageTests {
             cancelled.cancel()
             await #expect(throws: CancellationError.self) { try await cancelled.value }
             locker.unlock()
-            try await blocked
+            try await blocked.value
             let members = try await Self.untilBegun { try await store.members() }
             #expect(members.count == 1)
             await store.close()
