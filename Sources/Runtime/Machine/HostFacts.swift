@@ -17,8 +17,16 @@ package struct HostFacts: Sendable {
     /// Reads the facts of this machine.
     package static func current() -> Self { Self(name: hostName(), address: firstAddress()) }
 
-    /// The wildcard address to listen on: `::` if sockets are dual-stack or the host has only IPv6, else `0.0.0.0`.
+    /// The wildcard address to listen on.
+    ///
+    /// It is `::` if the host has IPv6 and its sockets are dual-stack, or if the host has only IPv6. Otherwise it is
+    /// `0.0.0.0`.
     package static var wildcard: String {
+        // The HTTP server resolves its address with the default hints, and these refuse every IPv6 address on a host
+        // that has only IPv4 besides its loopback addresses.
+        var resolved: UnsafeMutablePointer<addrinfo>?
+        guard getaddrinfo("::", nil, nil, &resolved) == 0 else { return "0.0.0.0" }
+        freeaddrinfo(resolved)
         let descriptor = socket(AF_INET6, Int32(SOCK_STREAM.rawValue), 0)
         guard descriptor >= 0 else { return "0.0.0.0" }
         defer { close(descriptor) }

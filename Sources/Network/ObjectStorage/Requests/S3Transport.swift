@@ -8,6 +8,7 @@ internal import NIOPosix
 internal import NIOSSL
 internal import OutgoingHTTP
 internal import Synchronization
+internal import Telemetry
 
 /// Sends individual requests to one service over persistent connections, and enforces their timeouts.
 final class S3Transport: Sendable {
@@ -139,7 +140,9 @@ final class S3Transport: Sendable {
         case ChannelError.connectTimeout:
             return explained(client: .connectTimeout, firstByte: firstByte)
         case let error as NIOConnectionError:
-            let reason = error.connectionErrors.first.map { "\($0.error)" }
+            let reason = error.connectionErrors.first.map {
+                ReadableLog.plain(error: "\($0.error)")
+            }
             return AttemptFailure(
                 .fault,
                 "no connection to \(origin): \(reason ?? "\(error.host) has no address")"
@@ -154,7 +157,9 @@ final class S3Transport: Sendable {
             )
         case is NIOSSLError where "\(error)".contains("WRONG_VERSION_NUMBER"):
             return AttemptFailure(.refusal, "\(origin) has no TLS; its URL must begin with http://")
-        default: return AttemptFailure(.fault, "the connection to \(origin) failed: \(error)")
+        default:
+            let reason = ReadableLog.plain(error: "\(error)")
+            return AttemptFailure(.fault, "the connection to \(origin) failed: \(reason)")
         }
     }
 

@@ -90,13 +90,25 @@ package final class HTTPServer: Service {
     }
 
     package func run() async throws {
+        let cause: String
         do {
-            try await serve()
-        } catch let error as IOError where error.errnoCode == EADDRINUSE {
-            throw ListenError(address: "\(host):\(port)", cause: "the address is in use")
+            return try await serve()
         } catch let error as IOError {
-            throw ListenError(address: "\(host):\(port)", cause: "\(error)")
+            cause =
+                switch error.errnoCode {
+                case EADDRINUSE: "the address is in use"
+                case EADDRNOTAVAIL: "this machine does not have the address"
+                default: ReadableLog.plain(error: "\(error)")
+                }
+        } catch is SocketAddressError.UnknownHost {
+            cause =
+                host.contains(":")
+                ? "this machine has no IPv6 network" : "the host name cannot be resolved"
         }
+        throw ListenError(
+            address: "\(host.contains(":") ? "[\(host)]" : host):\(port)",
+            cause: cause
+        )
     }
 
     /// A connection without traffic for this long is closed, even while a request is being received.

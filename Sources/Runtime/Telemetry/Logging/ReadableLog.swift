@@ -4,7 +4,7 @@ internal import MetricsModel
 /// Makes the fields of log lines in the text format easier for people to read.
 ///
 /// JSON lines are not rewritten, so that their fields stay as programs expect them.
-enum ReadableLog {
+package enum ReadableLog {
     typealias Field = (key: String, value: Logger.MetadataValue)
 
     /// The keys that identify the subject of a line, and so come first.
@@ -63,7 +63,7 @@ enum ReadableLog {
     }
 
     /// Reduces SwiftNIO's errors for failed system calls to the `errno` description, such as `connection refused`.
-    static func plain(error text: String) -> String {
+    package static func plain(error text: String) -> String {
         guard text.utf8.count <= 4 * LogLine.maxValueSize, text.contains("(errno: ") else {
             return text
         }

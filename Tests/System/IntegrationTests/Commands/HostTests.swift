@@ -78,4 +78,42 @@ extension IntegrationTests.HostTests {
             }
         }
     }
+
+    @Test func `a port without a host works on a machine that has only IPv4`() throws {
+        let host: IsolatedHost
+        do {
+            host = try IsolatedHost()
+            let setting = "/proc/sys/net/ipv6/conf/eth0/disable_ipv6"
+            try Command.run(host.prefix + ["sh", "-c", "echo 1 >\(setting)"])
+        } catch {
+            try Test.cancel("the machine allows no network of its own: \(error)")
+        }
+        let folder = try ScratchFolder("version-4")
+        func start(at address: String) throws -> RunningProgram {
+            try RunningProgram(
+                command: host.prefix + [
+                    try Executable.engram.path, "--http-listen", address, "--data-directory",
+                    folder.file("data"),
+                ],
+                log: folder.file("log")
+            )
+        }
+        for (address, cause) in [
+            ("[fd00::7]:9009", "this machine has no IPv6 network"),
+            ("192.0.2.77:9009", "this machine does not have the address"),
+        ] {
+            let refused = try start(at: address)
+            defer { refused.killNow() }
+            try eventually(within: 60, "an error about \(address)") {
+                try Command.run(["cat", folder.file("log")])
+                    .contains("cannot listen on \(address) (http.listen): \(cause)")
+            }
+        }
+        let engram = try start(at: ":9009")
+        defer { engram.killNow() }
+        try eventually(within: 60, "an answer") {
+            let curl = ["curl", "-sf", "--noproxy", "*", "http://\(host.address):9009/ready"]
+            return (try? Command.run(host.prefix + curl)) != nil
+        }
+    }
 }
