@@ -110,6 +110,13 @@ package struct DeletionAPI: Sendable {
         _ tenant: TenantID,
         _ parameters: QueryParameterReader
     ) async throws -> Response {
+        try IgnoredRestriction.refuse(
+            in: parameters.undeclaredNames,
+            hint: "the parameters are match[], start, end and dry_run"
+        )
+        guard !parameters.bareNames.contains("dry_run") else {
+            throw APIError.badParameter("dry_run", "the value is missing; write dry_run=1")
+        }
         let selectors = try parameters.selectors()
         let texts = try parameters.selectorTexts()
         guard !selectors.isEmpty else { throw APIError(.badData, "no match[] parameter provided") }
@@ -150,6 +157,10 @@ package struct DeletionAPI: Sendable {
         _ tenant: TenantID,
         _ parameters: QueryParameterReader
     ) async throws -> Response {
+        try IgnoredRestriction.refuse(
+            in: parameters.undeclaredNames,
+            hint: "this route always deletes the whole tenant"
+        )
         _ = try await order(
             [],
             of: tenant,

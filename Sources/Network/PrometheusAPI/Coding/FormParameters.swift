@@ -4,6 +4,8 @@ internal import Hummingbird
 struct FormParameters {
     /// The parameters; they are few and each is read once, so a linear search costs less than a dictionary.
     private var pairs: [(name: String, value: String)] = []
+    /// The names that were sent without an equals sign.
+    private(set) var bareNames: [String] = []
     /// The parameters that the route declares, which are the only ones that may be read; nil if any may be read.
     private let declared: [Route.Parameter]?
 
@@ -24,7 +26,9 @@ struct FormParameters {
         // Split by bytes, because a split by characters would miss a separator that is followed by a combining mark.
         for pair in text.utf8.split(separator: UInt8(ascii: "&")) {
             let end = pair.firstIndex(of: UInt8(ascii: "=")) ?? pair.endIndex
-            pairs.append((Self.decode(pair[..<end]), Self.decode(pair[end...].dropFirst())))
+            let name = Self.decode(pair[..<end])
+            pairs.append((name, Self.decode(pair[end...].dropFirst())))
+            if end == pair.endIndex { bareNames.append(name) }
         }
     }
 
@@ -45,8 +49,8 @@ struct FormParameters {
         return pairs.filter { $0.name == name }.map(\.value)
     }
 
-    /// The first name that the route does not declare.
-    var firstUndeclared: String? { pairs.first { !isDeclared($0.name) }?.name }
+    /// The names that the route does not declare, in the order of the request.
+    var undeclaredNames: [String] { pairs.map(\.name).filter { !isDeclared($0) } }
 
     private func isDeclared(_ name: String) -> Bool {
         declared?.contains { $0.name == name } ?? true

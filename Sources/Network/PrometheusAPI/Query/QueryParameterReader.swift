@@ -33,7 +33,8 @@ struct QueryParameterReader {
     /// All values of the parameter `name`, in order.
     func all(_ name: String) -> [String] { form.all(name) }
 
-    var firstUndeclared: String? { form.firstUndeclared }
+    var undeclaredNames: [String] { form.undeclaredNames }
+    var bareNames: [String] { form.bareNames }
 
     /// True for `1` and `true`; false for `0`, `false` and a missing parameter.
     func flag(_ name: String) throws -> Bool {

@@ -134,7 +134,11 @@ enum TemporaryStore {
         arguments: [
             ("match[]=up", nil, 401), ("match[]=up", "a|b", 400), ("", "a", 400),
             ("match[]=%7B", "a", 400), ("match[]=up&start=99999999999", "a", 400),
-            ("match[]=up&dry_run=x", "a", 400),
+            ("match[]=up&dry_run=x", "a", 400), ("match[]=up&dry_run", "a", 400),
+            ("match[]=up&dry", "a", 400), ("match[]=up&--dry-run", "a", 400),
+            ("match[]=up&dryRun=true", "a", 400), ("match[]=up&from=1", "a", 400),
+            ("match[]=up&to=1", "a", 400), ("match[]=up&Start=1", "a", 400),
+            ("match[]=up&end_time=1", "a", 400), ("match[]=up&extra_label=a=b", "a", 400),
         ] as [(String, String?, Int)]
     )
     func `a wrong request deletes nothing`(
@@ -146,6 +150,22 @@ enum TemporaryStore {
             #expect(try await client.post(Self.path, form, tenant: tenant).status == status)
             let list = try await client.get("/api/v1/admin/tsdb/deletions", tenant: "a")
             #expect(list.body.contains(#""data":[]"#))
+        }
+    }
+
+    @Test(arguments: ["dry_run=1", "match[]=up", "end=1"])
+    func `a tenant is not deleted if the request asks for less`(form: String) async throws {
+        try await serve { client async throws in
+            #expect(try await client.post("/purger/delete_tenant", form, tenant: "a").status == 400)
+            let list = try await client.get("/api/v1/admin/tsdb/deletions", tenant: "a")
+            #expect(list.body.contains(#""data":[]"#))
+        }
+    }
+
+    @Test func `parameters that restrict nothing are ignored`() async throws {
+        try await serve { client async throws in
+            let form = "match[]=up&timeout=30s&_=1&token=x&endpoint=a&dry_run="
+            #expect(try await client.post(Self.path, form, tenant: "a").status == 204)
         }
     }
 }
