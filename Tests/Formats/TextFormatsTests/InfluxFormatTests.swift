@@ -63,6 +63,20 @@ import TextFormats
         }
     }
 
+    @Test(arguments: [
+        ("m a=1,b=2", "m a=1,b=2", 2), ("m a=1,b=2", "m a=1", 1), ("m a=1", "m b=2,a=1", 1),
+        ("m a=1", "m_a value=1", 1), ("m a=1", "m b=1", 0), ("m,t=1 a=1", "m,t=2 a=1", 0),
+    ])
+    func `only a second sample of a series in one millisecond is refused`(
+        first: String,
+        second: String,
+        refused: Int
+    ) throws {
+        let reading = try read("\(first) 1699999200000000001\n\(second) 1699999200000000002")
+        let sent = try read("\(first)\n\(second)").lines.count
+        #expect(reading.refusedCount == refused && reading.lines.count == sent - refused)
+    }
+
     @Test func `a wrong precision is named`() throws {
         #expect(InfluxPrecision(parameter: "days") == nil)
         #expect(try read("m v=1 1700000000", .nanoseconds).reason.contains("precision=s"))

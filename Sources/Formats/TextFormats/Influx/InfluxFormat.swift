@@ -100,15 +100,6 @@ package final class InfluxFormat: WriteFormat {
                 )
                 continue
             }
-            guard !clashes.note(parser) else {
-                series.refuse(
-                    samples: parser.fields.count { $0.value != nil },
-                    because:
-                        "line \(number): its series has another sample in this millisecond, and keeps only one; "
-                        + "send sums instead of single events, for example by OTLP"
-                )
-                continue
-            }
             for field in parser.fields {
                 guard let value = field.value else {
                     strings = SkippedStrings(
@@ -130,6 +121,19 @@ package final class InfluxFormat: WriteFormat {
                 key.removeAll(keepingCapacity: true)
                 name.withUnsafeBufferPointer {
                     SeriesKey.copy(parser.key, setting: LabelList.metricName, to: $0, behind: &key)
+                }
+                let isClash = key.withUnsafeBufferPointer {
+                    parser.timestamp != nil
+                        && clashes.note(key: $0, time: time, timestampText: parser.timestampText)
+                }
+                guard !isClash else {
+                    series.refuse(
+                        samples: 1,
+                        because:
+                            "line \(number): its series has another sample in this millisecond, and keeps only one; "
+                            + "send sums instead of single events, for example by OTLP"
+                    )
+                    continue
                 }
                 // Each field repeats all tags of its line. The limit on a request's label bytes bounds this expansion.
                 try key.withUnsafeBufferPointer { key throws(WriteRequestError) in
