@@ -143,7 +143,7 @@ struct TenantQueues: Sendable {
     /// Records a failed request, and schedules its retry.
     ///
     /// - Parameter cause: The error text that the tenant sees.
-    /// - Returns: Whether it is the first failure in a row.
+    /// - Returns: Whether the failure is the first in a row, or has another cause than the previous one.
     mutating func failed(
         _ batch: AlertBatch,
         of tenant: TenantID,
@@ -159,7 +159,7 @@ struct TenantQueues: Sendable {
             retryAt: now + Self.backoff.wait(afterFailures: count).milliseconds
         )
         finish(batch, .failed, of: tenant, at: now)
-        return last == nil
+        return last?.cause != cause
     }
 
     mutating func forget(_ groups: Set<RuleGroupKey>, at now: Int64) {

@@ -61,6 +61,18 @@ import Testing
         )
     }
 
+    @Test mutating func `a failure is reported again only if its cause changes`() throws {
+        queues.add([alert(1)], of: .example, at: 0)
+        var reported: [Bool] = []
+        for (index, cause) in ["no answer", "no answer", "status 404", "status 404"].enumerated() {
+            let now = Int64(index) * 15_000
+            let next = queues.take(at: now)
+            let (tenant, batch) = try #require(next)
+            reported.append(queues.failed(batch, of: tenant, because: cause, at: now))
+        }
+        #expect(reported == [true, false, true, false])
+    }
+
     @Test func `a batch that is refused is halved, until only the bad alert is given up`() {
         func check(_ empty: some ReceiverQueue) {
             var queues = TenantQueues(empty)

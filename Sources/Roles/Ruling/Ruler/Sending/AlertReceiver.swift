@@ -163,10 +163,10 @@ package final class AlertReceiver: AlertSink {
         metrics.failures.increment()
         // Tenants see this text, so it contains neither addresses nor the receiver's response body.
         let cause = (error as? AlertsRefused).map { "status \($0.status)" } ?? "it does not answer"
-        let isFirst = state.withLock {
+        let isNew = state.withLock {
             $0.queues.failed(batch, of: tenant, because: cause, at: clock.wallClock)
         }
-        guard isFirst else { return }
+        guard isNew else { return }
         logger.warning(
             "alerts have to wait",
             metadata: ["tenant": "\(tenant.name)", "error": "\(error)"]
