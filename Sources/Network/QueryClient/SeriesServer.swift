@@ -6,9 +6,9 @@ internal import NIOCore
 internal import NIOHTTP1
 package import OutgoingHTTP
 
-/// A client that runs range queries and writes samples over the HTTP API of a server.
+/// A client that runs queries and writes samples over the HTTP API of a server.
 package struct SeriesServer: Sendable {
-    /// One series in the result of a range query.
+    /// One series in the result of a query.
     package struct Series: Sendable {
         package var labels: Labels
         /// The timestamps in milliseconds since the Unix epoch, ascending.
@@ -108,7 +108,9 @@ package struct SeriesServer: Sendable {
             .data
     }
 
-    /// Runs a range query; `start`, `end` and `step` are in milliseconds.
+    /// Evaluates an expression at each step; `start`, `end` and `step` are in milliseconds.
+    ///
+    /// If `start` equals `end`, the request is an instant query, and otherwise a range query.
     ///
     /// - Throws: ``TooLarge`` or ``QueryFailure``.
     package func evaluate(
@@ -116,13 +118,12 @@ package struct SeriesServer: Sendable {
         from start: Int64,
         through end: Int64,
         step: Int64
-    ) async throws -> [Series] {
+    ) async throws -> (series: [Series], warnings: [String]) {
         var query = Query(expression, server: reading)
-        query.time = .range(
-            start: Self.seconds(start),
-            end: Self.seconds(end),
-            step: Self.seconds(step)
-        )
+        query.time =
+            start == end
+            ? .instant(Self.seconds(start))
+            : .range(start: Self.seconds(start), end: Self.seconds(end), step: Self.seconds(step))
         query.tenant = tenant
         query.token = token
         let answer = try await send(query.request, to: reading, with: clients.reading)
@@ -131,17 +132,9 @@ package struct SeriesServer: Sendable {
             throw TooLarge(description: "\(Self.failure(answer, of: reading))")
         }
         guard answer.status == 200, let content = try? QueryAnswer(answer.body),
-            case .matrix(let series)? = content.data?.result
+            let result = content.data?.result
         else { throw Self.failure(answer, of: reading) }
-        return series.map { one in
-            let points = one.values ?? []
-            return Series(
-                labels: one.metric.labels,
-                timestamps: points.map { Int64(($0.time * 1000).rounded()) },
-                values: points.map { Double($0.text) ?? .nan },
-                hasHistograms: one.histograms?.isEmpty == false
-            )
-        }
+        return (Series.all(in: result), content.warnings ?? [])
     }
 
     /// Writes samples.
@@ -233,5 +226,29 @@ package struct SeriesServer: Sendable {
     /// Formats milliseconds as seconds with three decimals.
     private static func seconds(_ milliseconds: Int64) -> String {
         String(format: "%.3f", Double(milliseconds) / 1000)
+    }
+}
+
+extension SeriesServer.Series {
+    fileprivate static func all(in result: QueryAnswer.Result) -> [Self] {
+        switch result {
+        case .matrix(let series):
+            series.map { Self($0.metric.labels, $0.values ?? [], $0.histograms?.isEmpty == false) }
+        case .vector(let elements):
+            elements.map {
+                Self($0.metric.labels, $0.value.map { [$0] } ?? [], $0.histogram != nil)
+            }
+        case .single(let point): [Self([:], [point], false)]
+        case .none: []
+        }
+    }
+
+    private init(_ labels: Labels, _ points: [QueryAnswer.FloatPoint], _ hasHistograms: Bool) {
+        self.init(
+            labels: labels,
+            timestamps: points.map { Int64(($0.time * 1000).rounded()) },
+            values: points.map { Double($0.text) ?? .nan },
+            hasHistograms: hasHistograms
+        )
     }
 }

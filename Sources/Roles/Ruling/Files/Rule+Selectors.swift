@@ -4,7 +4,7 @@ internal import PromQL
 extension Rule {
     /// The matchers of each selector in the expression; none if the expression is not valid.
     var selectors: [[LabelMatcher]] {
-        guard let parsed = try? Parser.parse(expression, features: .all),
+        guard let parsed,
             let plan = try? QueryPlan(
                 expression: parsed,
                 text: expression,
@@ -13,6 +13,14 @@ extension Rule {
         else { return [] }
         return plan.selectors.map(\.matchers)
     }
+
+    /// Whether a range query could give other results than the evaluations of the rule, as it does with `@ end()`.
+    package var needsInstantQueries: Bool { parsed?.differsFromInstantQuery ?? true }
+
+    /// Whether the expression gives an instant vector or a scalar; every evaluation of any other rule fails.
+    package var hasRecordableResult: Bool { [.vector, .scalar].contains(parsed?.valueType) }
+
+    private var parsed: Expression? { try? Parser.parse(expression, features: .all) }
 }
 
 extension [LabelMatcher] {

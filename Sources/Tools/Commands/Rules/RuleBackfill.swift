@@ -21,6 +21,9 @@ struct RuleBackfill {
         var writtenCount = 0
         /// The number of samples that were not written because the server already had another value at their time.
         var keptCount = 0
+        /// The distinct warnings of the rule's queries, up to `maximumWarnings`.
+        var warnings: [String] = []
+        var hasMoreWarnings = false
     }
 
     /// The default evaluation interval, in milliseconds.
@@ -31,6 +34,8 @@ struct RuleBackfill {
     private static let shortestWindow: Int64 = 2 * 3_600_000
     /// A write request is sent once it has at least this many samples.
     fileprivate static let requestSize = 20_000
+    /// The maximum number of distinct warnings that are shown for each rule.
+    fileprivate static let maximumWarnings = 20
     /// The rejection reason for a timestamp that already has a sample; it does not fail the backfill.
     fileprivate static let harmless = "new-value-for-timestamp"
 
@@ -68,6 +73,9 @@ struct RuleBackfill {
         guard !recordings.isEmpty else {
             throw CommandFailure("\(fileName) has no recording rules")
         }
+        if let invalid = recordings.first(where: { !$0.rule.hasRecordableResult }) {
+            throw invalid.failure("result is not a vector or scalar")
+        }
         self.recordings = try RecordingOrder(recordings.map(\.rule)).positions.map {
             recordings[$0]
         }
@@ -79,6 +87,14 @@ struct RuleBackfill {
             let kept = recording.keptCount
             return "\(recording.rule.name): samples: \(recording.writtenCount)"
                 + (kept > 0 ? ", there before with another value: \(kept)" : "")
+        }
+    }
+
+    /// The warnings of the queries so far, each with the name of its rule.
+    var warnings: [String] {
+        recordings.flatMap { recording in
+            let rest = recording.hasMoreWarnings ? ["further warnings are not shown"] : []
+            return (recording.warnings + rest).map { "\(recording.rule.name): \($0)" }
         }
     }
 
@@ -100,8 +116,14 @@ struct RuleBackfill {
                 let schedule = recordings[index].schedule
                 let first = schedule.latest(at: next - 1) + schedule.interval
                 guard first <= last else { continue }
-                let latest = schedule.latest(at: last)
-                try await recordings[index].fill(from: first, through: latest, on: server)
+                guard recordings[index].rule.needsInstantQueries else {
+                    let latest = schedule.latest(at: last)
+                    try await recordings[index].fill(from: first, through: latest, on: server)
+                    continue
+                }
+                for time in stride(from: first, through: last, by: Int(schedule.interval)) {
+                    try await recordings[index].fill(from: time, through: time, on: server)
+                }
             }
             next = last + 1
         }
@@ -119,12 +141,13 @@ extension RuleBackfill.Recording {
         on server: SeriesServer
     ) async throws {
         do {
-            let series = try await server.evaluate(
+            let (series, warnings) = try await server.evaluate(
                 rule.expression,
                 from: first - queryOffset,
                 through: last - queryOffset,
                 step: schedule.interval
             )
+            note(warnings)
             let times = first - queryOffset...last - queryOffset
             let samples = try samples(of: series, times)
             try await write(samples, on: server)
@@ -132,6 +155,16 @@ extension RuleBackfill.Recording {
             let half = (last - first) / schedule.interval / 2 * schedule.interval
             try await fill(from: first, through: first + half, on: server)
             try await fill(from: first + half + schedule.interval, through: last, on: server)
+        }
+    }
+
+    private mutating func note(_ new: [String]) {
+        for warning in new where !warnings.contains(warning) {
+            if warnings.count < RuleBackfill.maximumWarnings {
+                warnings.append(warning)
+            } else {
+                hasMoreWarnings = true
+            }
         }
     }
 
@@ -237,7 +270,7 @@ extension RuleBackfill.Recording {
                 : "")
     }
 
-    private func failure(_ reason: String) -> CommandFailure {
+    fileprivate func failure(_ reason: String) -> CommandFailure {
         CommandFailure("\(rule.name): \(reason)")
     }
 }

@@ -101,15 +101,26 @@ extension RulesCommand {
                     )
                 }
                 var progress = BackfillProgress(isTerminal: isatty(STDERR_FILENO) == 1)
-                defer { StandardError.write(progress.end()) }
-                try await backfill.run(
-                    from: times.lowerBound,
-                    through: times.upperBound,
-                    on: connection
-                ) { time in
-                    StandardError.write(progress.show(time, in: times))
+                do {
+                    // The warnings matter after a failure too, because the results until then are stored.
+                    defer {
+                        StandardError.write(progress.end())
+                        for text in backfill.warnings {
+                            printError("Warning: \(TerminalText.field(text))\n")
+                        }
+                    }
+                    try await backfill.run(
+                        from: times.lowerBound,
+                        through: times.upperBound,
+                        on: connection
+                    ) { time in
+                        StandardError.write(progress.show(time, in: times))
+                    }
+                } catch let failure as QueryFailure where failure.isNotFound {
+                    throw CommandFailure(
+                        "\(failure)\nIn a cluster, --url must name a querier, and --write-url a distributor."
+                    )
                 }
-                StandardError.write(progress.end())
                 for line in backfill.summary { print(line) }
             }
         }

@@ -80,6 +80,50 @@ extension IntegrationTests.BackfillTests {
         #expect(try client.instant("total{job=\"b\"}", at: middle).isEmpty)
     }
 
+    @Test func `each result is that of an instant query, and warnings are shown once`() throws {
+        let expressions = [
+            "load", "load @ end()", "load @ start()", "scalar(sum(load @ end()))",
+            "max_over_time(load[10m:] @ start())", "load + step()", "load + range()",
+            "sum_over_time(load[step() + 1m])", "load offset (range() + 1m)",
+            "quantile by (job) (2, load)",
+        ]
+        let engram = try EngramProcess.single([
+            "--limits-promql-features", "promql-experimental-functions",
+        ])
+        let folder = try ScratchFolder("backfill")
+        let rules = expressions.enumerated().map { "{record: r\($0), expr: '\($1)'}" }
+        try folder.write(
+            "groups: [{name: g, interval: 20m, rules: [\(rules.joined(separator: ", "))]}]",
+            to: "new.yml"
+        )
+        let now = Moment.now / Self.minute * Self.minute
+        let start = now - 180 * Self.minute
+        #expect(try engram.send(Self.load(from: start, minutes: 180)).status == 204)
+        let run = try CommandRun([
+            "rules", "backfill", folder.file("new.yml"), "--url", "http://127.0.0.1:\(engram.port)",
+            "--start", "\((start + Self.minute) / 1000)", "--end", "\(now / 1000)",
+        ])
+        #expect(run.status == 0, "\(run.text)")
+        let warnings = run.text.split(separator: "\n").filter { $0.hasPrefix("Warning:") }
+        #expect(warnings.count == 1 && warnings[0].contains("r9: "), "\(run.text)")
+        let client = engram.queries()
+        let times = try #require(client.samples("r0", start...now).first?.values).map(\.timestamp)
+        #expect(times.count >= 8)
+        // The last rule is there only for its warning.
+        for (index, expression) in expressions.dropLast().enumerated() {
+            // A sum turns a scalar into a vector, and has the same labels for the rule and for its expression.
+            let total = expression.hasPrefix("scalar") ? "vector" : "sum"
+            for time in times {
+                let stored = try client.instant("sum(r\(index))", at: time)
+                #expect(
+                    try stored == client.instant("\(total)(\(expression))", at: time),
+                    "\(expression)"
+                )
+            }
+        }
+        #expect(try engram.stop() == 0)
+    }
+
     @Test func `too old samples and rules that read themselves are explained`() throws {
         let engram = try EngramProcess.single(["--limits-late-window", "10m"])
         let folder = try ScratchFolder("backfill")
@@ -100,6 +144,8 @@ extension IntegrationTests.BackfillTests {
         #expect(old.status == 1 && old.text.contains("Set limits.lateWindow"), "\(old.text)")
         let cycle = try backfill("groups: [{name: g, rules: [{record: a, expr: a + 1}]}]")
         #expect(cycle.status == 1 && cycle.text.contains("reads its own results"), "\(cycle.text)")
+        let range = try backfill("groups: [{name: g, rules: [{record: a, expr: 'b[5m] @ end()'}]}]")
+        #expect(range.status == 1 && range.text.contains("not a vector"), "\(range.text)")
         let none = try backfill("groups: []")
         #expect(none.text.contains("new.yml has no recording rules"), "\(none.text)")
         #expect(try engram.stop() == 0)
