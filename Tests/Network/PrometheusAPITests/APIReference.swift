@@ -18,7 +18,7 @@ enum APIReference {
 
         ## Paths of Cortex and Mimir without a counterpart
 
-        The answer is 404, and its text has this advice.
+        Requests for these paths get status 404. The response body contains the advice shown in the table.
 
         | Path | Advice |
         | --- | --- |
@@ -39,22 +39,24 @@ enum APIReference {
 
         - **Tenant.** If `auth.mode` is `header`, the header `X-Scope-OrgID` names the tenant. Some routes take several
           tenants, as in `a|b`. If `auth.mode` is `none`, the header is ignored. Clients that cannot send the header can
-          name the tenant in the path: `/t/team-a/prometheus/api/v1/query`. If a request has both, they must be equal.
+          name the tenant in the path: `/t/team-a/prometheus/api/v1/query`. If a request names a tenant in both
+          places, the names must be equal.
         - **Scope.** If `auth.mode` is `token`, each request needs an [access token](../operation/access.md) with the scope of its
           route.
-        - **Operators.** Routes for operators need no tenant, and show or change data of the whole process. An access token
-          for them must be for all tenants. In the other modes, the proxy in front should keep tenants away from them, and
-          from all routes with the scope `admin`.
+        - **Operators.** Routes for operators need no tenant, and show or change data of the whole process. If
+          `auth.mode` is `token`, these routes need an access token that is valid for all tenants. In the other modes, a
+          proxy in front of Engram should keep tenants away from these routes, and from all routes with the scope
+          `admin`.
         - **Parameters** are in the URL or, with POST, in a form of at most 4 MiB
-          (`application/x-www-form-urlencoded` or `multipart/form-data`; other bodies are answered 415). URL and headers
-          may have 1 MiB together. A time is a number of seconds since 1970, with decimals if needed, or RFC 3339. A
-          duration is a number of seconds or text such as `1h30m`.
+          (`application/x-www-form-urlencoded` or `multipart/form-data`; other bodies are answered 415). The URL and
+          the headers together may be at most 1 MiB long. A time is a number of seconds since 1970, with decimals if
+          needed, or RFC 3339. A duration is a number of seconds or text such as `1h30m`.
         - **Methods.** HEAD works wherever GET does. If a path does not take a method, the answer is 405, and `Allow` lists
           the methods that it takes.
-        - **Web pages.** A request that can change something is answered 403 if a browser sent it for a page of another
-          origin. Scripts on such pages can read responses if [`http.corsOrigin`](configuration.md#httpcorsorigin) names
-          the origin.
-        - **Programs.** `/prometheus/api/v1/openapi.yaml` has the routes of a process as an OpenAPI document.
+        - **Web pages.** If a web page of another origin makes a browser send a request that can change something, the
+          response is 403. Scripts on a page of another origin can read responses if
+          [`http.corsOrigin`](configuration.md#httpcorsorigin) names that origin.
+        - **OpenAPI.** `/prometheus/api/v1/openapi.yaml` describes the routes of a process as an OpenAPI document.
         - **Compression.** Answers to queries are compressed with zstd or gzip if `Accept-Encoding` allows it.
 
         ## Errors

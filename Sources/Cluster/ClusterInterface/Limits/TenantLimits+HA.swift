@@ -32,8 +32,8 @@ extension TenantLimits {
             usedBy: [.distributor],
             isUnlimitedAtZero: true,
             """
-            Maximum number of HA clusters per tenant; 0 is no limit. Requests of further clusters are refused. A \
-            distributor tracks at most 100000 clusters across all tenants.
+            Maximum number of HA clusters per tenant; 0 is no limit. At the limit, write requests from new clusters \
+            are refused. A distributor tracks at most 100000 clusters across all tenants.
             """
         ),
     ]

@@ -39,8 +39,8 @@ extension TenantLimits {
             "otelMetricSuffixesEnabled",
             \.otlp.addsSuffixes,
             """
-            Whether metrics of OTLP get suffixes such as `_seconds_total`, unless `limits.otelTranslationStrategy` \
-            is set. In Mimir it is off by default.
+            Whether the names of OTLP metrics get suffixes such as `_seconds_total`. This setting is ignored if \
+            `limits.otelTranslationStrategy` is set. Mimir adds no suffixes by default.
             """
         ),
         LimitDefinition(
@@ -49,12 +49,12 @@ extension TenantLimits {
             usedBy: [.distributor],
             externalName: "promote_resource_attributes",
             otherNames: ["promote_otel_resource_attributes"],
-            "Resource attributes of OTLP that become labels of every series, such as `k8s.pod.name`."
+            "OTLP resource attributes, such as `k8s.pod.name`, that become labels of every series."
         ),
         otlpSwitch(
             "otelPromoteAllResourceAttributes",
             \.otlp.promotesAllResourceAttributes,
-            "Whether all resource attributes of OTLP become labels of every series."
+            "Whether all OTLP resource attributes become labels of every series."
         ),
         LimitDefinition(
             "otelIgnoreResourceAttributes",
@@ -104,7 +104,7 @@ extension TenantLimits {
             .boolean(\.otlp.addsTypeAndUnitLabels),
             usedBy: [.distributor],
             externalName: "enable_type_and_unit_labels",
-            "Whether series of OTLP get the labels `__type__` and `__unit__`."
+            "Whether series received over OTLP get the labels `__type__` and `__unit__`."
         ),
         otlpSwitch(
             "otelCreatedTimestampZeroIngestionEnabled",
@@ -119,8 +119,8 @@ extension TenantLimits {
             "otelNativeDeltaIngestion",
             \.otlp.leavesDeltasUnmarked,
             """
-            Whether OTLP metrics with delta temporality are stored without the label `__temporality__`, as in \
-            Prometheus and Mimir. Queries then need `sum_over_time` in place of `increase`.
+            Whether OTLP metrics with delta temporality are stored the way Prometheus and Mimir store them: without \
+            the label `__temporality__`. Queries of these metrics must then use `sum_over_time` instead of `increase`.
             """
         ),
     ]

@@ -23,16 +23,18 @@ extension TenantLimits {
             usedBy: [.querier],
             externalName: "compactor_blocks_retention_period",
             isUnlimitedAtZero: true,
-            "How long samples are kept, unless `retentionRules` has a period for them; 0 keeps them for ever."
+            """
+            How long samples are kept; 0 keeps them forever. Series that match a rule in `retentionRules` are kept for \
+            that rule's period instead.
+            """
         ),
         LimitDefinition(
             "retentionRules",
             .words(\.retentionSelectors, of: []),
             usedBy: [.querier],
             """
-            Rules that keep the series of a selector for a shorter or longer period than \
-            `retention`. The first matching rule applies. See \
-            [docs/operation/retention.md](../operation/retention.md).
+            Rules that override `retention`, with a shorter or longer period, for the series that match a selector. \
+            The first matching rule applies. See [docs/operation/retention.md](../operation/retention.md).
             """
         ),
         LimitDefinition(
@@ -81,8 +83,9 @@ extension TenantLimits {
             usedBy: [.querier],
             isUnlimitedAtZero: true,
             """
-            Maximum number of samples that one query may read, counting whole chunks; beyond it, the query fails with \
-            status 422. 0 is no limit, but `querier.maxSamples` still applies.
+            Maximum number of samples that one query may read. If the query reads part of a chunk, all samples of that \
+            chunk count. A query that exceeds the limit fails with status 422. 0 is no limit, but `querier.maxSamples` \
+            still applies.
             """
         ),
         LimitDefinition(

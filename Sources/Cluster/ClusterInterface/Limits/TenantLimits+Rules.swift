@@ -44,8 +44,9 @@ extension TenantLimits {
             externalName: "ruler_max_rule_evaluation_results",
             isUnlimitedAtZero: true,
             """
-            Maximum number of series per recording rule, and of alerts per alerting rule; with more, the rule \
-            fails. The `limit` of a group can only lower it. 0 is no limit.
+            Maximum number of series that a recording rule may produce, and of alerts that an alerting rule may \
+            produce. A rule that produces more fails. A rule group's own `limit` can lower this maximum, but cannot \
+            raise it. 0 is no limit.
             """
         ),
         LimitDefinition(
@@ -53,8 +54,8 @@ extension TenantLimits {
             .boolean(\.allowsRuleFederation),
             usedBy: [.querier],
             """
-            Whether the tenant's rule groups may read the data of other tenants, named in `source_tenants`. Whoever \
-            sets these rules can then read every tenant.
+            Whether the tenant's rule groups may read the data of other tenants, named in `source_tenants`. If this is \
+            on, anyone who can set the tenant's rules can read the data of every tenant.
             """
         ),
     ]

@@ -40,8 +40,8 @@ extension TenantLimits {
             refusals: ["sample-out-of-order", "sample-too-old"],
             cortexDefault: "0",
             """
-            The out-of-order window: samples out of order are accepted if they are at most this old; 0 \
-            accepts only samples in order. A large window allows backfilling data of any age.
+            The out-of-order window. Out-of-order samples are accepted if they are at most this old; with 0, all of \
+            them are refused. A large window allows backfilling data of any age.
             """
         ),
         LimitDefinition(
@@ -72,8 +72,8 @@ extension TenantLimits {
             ),
             """
             Maximum number of exemplars that each ingester keeps in memory for a tenant. At the limit, the oldest \
-            exemplars leave memory, and queries read them from blocks. 0 keeps none, unless \
-            `limits.maxGlobalExemplars` is set.
+            exemplars leave memory, and queries read them from blocks. If both this limit and \
+            `limits.maxGlobalExemplars` are 0, no exemplars are kept.
             """
         ),
         LimitDefinition(
@@ -96,8 +96,8 @@ extension TenantLimits {
             isForEachIngester: true,
             refusals: ["per_user_metadata_limit"],
             """
-            Maximum number of metrics whose metadata (type, help, unit) each ingester keeps; 0 is no limit other than \
-            the built-in maximum of 1000000. The metadata of further metrics is dropped, but their samples are \
+            Maximum number of metrics for which each ingester keeps metadata (type, help, unit). With 0, only the \
+            built-in maximum of 1000000 applies. The metadata of further metrics is dropped, but their samples are \
             accepted.
             """
         ),
@@ -121,9 +121,9 @@ extension TenantLimits {
             isForEachIngester: true,
             refusals: ["per_metric_metadata_limit"],
             """
-            Maximum number of distinct metadata entries that each ingester keeps for one metric, such as different \
-            help texts; 0 is no limit other than the built-in maximum of 1000. An entry that no sender has repeated \
-            for 15 minutes makes room for a new one.
+            Maximum number of distinct metadata entries, such as different help texts, that each ingester keeps for \
+            one metric. With 0, only the built-in maximum of 1000 applies. At the limit, a new entry can replace an \
+            entry that no client has sent for 15 minutes.
             """
         ),
         LimitDefinition(

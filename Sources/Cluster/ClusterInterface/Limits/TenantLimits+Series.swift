@@ -11,8 +11,8 @@ extension TenantLimits {
             refusals: ["per_user_series_limit"],
             cortexDefault: "5000000",
             """
-            Maximum number of in-memory series per ingester; 0 is no limit. Only samples of new series are refused. \
-            Series leave memory some hours after their last sample.
+            Maximum number of in-memory series per ingester; 0 is no limit. At the limit, samples of new series are \
+            refused, but existing series still accept samples. Series leave memory some hours after their last sample.
             """
         ),
         LimitDefinition(
@@ -71,7 +71,7 @@ extension TenantLimits {
             "dropLabels",
             .labelNames(\.dropLabels),
             usedBy: [.distributor],
-            "Labels that are removed from all series, after `limits.metricRelabelConfigs`."
+            "Labels that are removed from all series, after `limits.metricRelabelConfigs` has been applied."
         ),
         LimitDefinition(
             "metricRelabelConfigs",

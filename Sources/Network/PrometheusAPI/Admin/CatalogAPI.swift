@@ -49,12 +49,12 @@ package struct CatalogAPI: Sendable {
                     .init("metric_names[]", "only this metric; repeat it for several"),
                     .init(
                         "limit",
-                        "how many of the largest metrics to list for each day, up to 1,000,000; 20 without it"
+                        "how many of the largest metrics to list for each day, up to 1,000,000; 20 by default"
                     ),
                 ],
                 answers: [
                     200:
-                        "`data` lists the days; numbers of series are between `at_least` and `at_most`"
+                        "`data` lists the days; each series count is given as a range from `at_least` to `at_most`"
                 ]
             ) { .json(try await days($1, try await QueryParameterReader($0, $1, now: now()))) }
         ]
@@ -66,9 +66,9 @@ package struct CatalogAPI: Sendable {
                 [.get],
                 ["/api/v1/tenants"],
                 for: .operators,
-                "Lists the tenants that have blocks, by name.",
+                "Lists the tenants that have blocks, in order of name.",
                 parameters: [
-                    .init("after", "the last name of the page before"),
+                    .init("after", "the last tenant name on the previous page"),
                     .init("limit", "names per page; 10,000 is the default and the maximum"),
                 ],
                 answers: [

@@ -24,7 +24,7 @@ package struct DeletionAPI: Sendable {
     /// The maximum number of deletion requests in one response.
     private static let maximumListed = 1000
     private static let backlogIsFull =
-        "the tenant has too many unprocessed requests; nothing is deleted"
+        "the tenant has too many unprocessed deletion requests; nothing is deleted"
 
     /// - Parameter query: The query API, whose querier counts what a deletion request would delete.
     package init(_ query: QueryAPI, store: any DeletionStore) {
@@ -41,15 +41,21 @@ package struct DeletionAPI: Sendable {
                 QueryAPI.paths("admin/tsdb/delete_series"),
                 "Deletes the samples of series in a time range.",
                 parameters: [
-                    .init("match[]", "the series; repeat it for several selectors", example: "up"),
+                    .init(
+                        "match[]",
+                        "a selector for the series to delete; repeat it for several",
+                        example: "up"
+                    ),
                     .start, .end,
                     .init("dry_run", "`1` counts series and samples, and deletes nothing"),
                 ],
                 answers: [
-                    204:
-                        "the request is stored, `X-Engram-Deletion` has its number; queries no longer see the samples",
+                    204: """
+                    the deletion request is stored, and queries no longer see the samples; the header \
+                    `X-Engram-Deletion` has the request's number
+                    """,
                     200:
-                        "with `dry_run`: `data` has `series`, `samples`, `firstTime` and `lastTime`",
+                        "the result of a `dry_run`; `data` has `series`, `samples`, `firstTime` and `lastTime`",
                     429: Self.backlogIsFull,
                 ],
                 delete
@@ -58,7 +64,7 @@ package struct DeletionAPI: Sendable {
                 [.get],
                 QueryAPI.paths("admin/tsdb/deletions"),
                 "Lists the newest 1000 deletion requests of the tenant with their phase.",
-                answers: [200: "`data` lists them, newest first"],
+                answers: [200: "`data` lists the deletion requests, newest first"],
                 list
             ),
             route(
@@ -67,7 +73,7 @@ package struct DeletionAPI: Sendable {
                 ["/purger/delete_tenant", "/compactor/delete_tenant"],
                 "Deletes all samples that the tenant has now, and the rule groups that it stored through the API.",
                 answers: [
-                    200: "the request is stored; queries no longer see the samples",
+                    200: "the deletion request is stored; queries no longer see the samples",
                     429: Self.backlogIsFull,
                 ],
                 deleteTenant
@@ -76,7 +82,12 @@ package struct DeletionAPI: Sendable {
                 [.get],
                 ["/purger/delete_tenant_status", "/compactor/delete_tenant_status"],
                 "Shows how much of the tenant's data remains in the database.",
-                answers: [200: "`blocks_deleted`, and the number of `rows` by table"],
+                answers: [
+                    200: """
+                    JSON: `blocks_deleted` is true if no block remains; `rows` has the number of remaining rows in \
+                    each table
+                    """
+                ],
                 tenantStatus
             ),
         ]

@@ -15,11 +15,14 @@ package struct DiscardsAPI: Sendable {
                 [.get],
                 ["/api/v1/discarded"],
                 for: .tenant,
-                "Lists the last 100 series of the tenant with refused samples, exemplars or metadata.",
+                "Lists the tenant's last 100 series for which samples, exemplars or metadata were refused.",
                 parameters: [
                     .init("reason", "only this reason, such as `label_value_too_long`")
                 ],
-                answers: [200: "`data` lists them with reason, message and limit, newest first"]
+                answers: [
+                    200:
+                        "`data` lists the series, newest first, each with reason, message and limit"
+                ]
             ) { request, context in
                 let reason = try Self.reason(FormParameters(urlOf: request, context))
                 let all = distributor.discarded(of: try context.tenant, reason: nil)

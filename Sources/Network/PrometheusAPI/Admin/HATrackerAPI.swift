@@ -24,9 +24,12 @@ package struct HATrackerAPI: Sendable {
                 for: .operators,
                 "Shows the clusters of HA replicas, and which replica of each is elected.",
                 parameters: [
-                    .init("format", "`json` answers JSON, as does `Accept: application/json`")
+                    .init(
+                        "format",
+                        "`json` returns JSON; the header `Accept: application/json` has the same effect"
+                    )
                 ],
-                answers: [200: "a page, or JSON: `clusters`"],
+                answers: [200: "an HTML page, or JSON with the list `clusters`"],
                 handler: show
             ),
             Route(

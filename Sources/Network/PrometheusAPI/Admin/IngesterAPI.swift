@@ -53,8 +53,8 @@ package struct IngesterAPI: Sendable {
             [.get],
             ["/ingester/all_user_stats"],
             for: .operators,
-            "Tells how many series each tenant has in this ingester, and how many samples it sends.",
-            answers: [200: TenantStatisticsAPI.answer + ", with `userID`"]
+            "Tells how many series each tenant has in this ingester, and the tenant's ingestion rate.",
+            answers: [200: TenantStatisticsAPI.answer + ", for each tenant (`userID`)"]
         ) { _, _ in
             let tenants = try await ingester.statistics(of: nil)
             return .json(

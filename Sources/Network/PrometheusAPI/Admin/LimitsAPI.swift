@@ -79,11 +79,11 @@ package struct LimitsAPI: Sendable {
                 ),
                 .init(
                     "changeable",
-                    "with `sources=1`, `1` adds whether the API may change each limit"
+                    "`1` adds whether the API may change each limit; requires `sources=1`"
                 ),
                 .init(
                     "help",
-                    "with `sources=1`, `1` adds each limit's configuration `key` and `help` text"
+                    "`1` adds each limit's configuration `key` and `help` text; requires `sources=1`"
                 ),
             ],
             answers: [200: "JSON: limits by name; `ETag` is the version of the overrides"]

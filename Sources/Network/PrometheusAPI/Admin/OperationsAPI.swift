@@ -77,8 +77,10 @@ package struct OperationsAPI: Sendable {
                 scope: .read,
                 "Shows the metrics of the process.",
                 answers: [
-                    200:
-                        "the text format of Prometheus; with tracing, OpenMetrics with exemplars if `Accept` prefers it"
+                    200: """
+                    the text format of Prometheus. If tracing is on and `Accept` prefers OpenMetrics, the response \
+                    is OpenMetrics with exemplars
+                    """
                 ]
             ) { request, _ in metrics(accepting: request.headers[values: .accept]) },
             route(
@@ -86,7 +88,13 @@ package struct OperationsAPI: Sendable {
                 for: .operators,
                 "Shows the configuration that is in force, with masked secrets.",
                 parameters: [
-                    .init("mode", "`diff` leaves out the defaults, `defaults` shows only them"),
+                    .init(
+                        "mode",
+                        """
+                        `diff` omits settings that have their default value; `defaults` shows the default values \
+                        instead
+                        """
+                    ),
                     .init(
                         "names",
                         "`cortex` uses the section and key names of Cortex, and omits settings that Cortex lacks"
@@ -99,11 +107,14 @@ package struct OperationsAPI: Sendable {
             route(
                 ["/runtime_config"],
                 for: .operators,
-                "Shows the limits that are set for single tenants.",
+                "Shows the limits that are set for individual tenants.",
                 parameters: [
                     .init(
                         "mode",
-                        "`diff` leaves out what equals the defaults; `defaults` shows the limits of tenants without overrides"
+                        """
+                        `diff` omits limits that have their default value; `defaults` shows the limits of tenants \
+                        without overrides
+                        """
                     ),
                     .init("names", "`cortex` uses Cortex's names for the limits"),
                 ],

@@ -24,11 +24,11 @@ package struct OverridesAPI: Sendable {
     var routes: [Route] {
         let comment = Route.Parameter(
             "comment",
-            "the reason, for the history; the header `X-Engram-Author` names the author"
+            "the reason for the change, which is saved in the history; the header `X-Engram-Author` names the author"
         )
         let changed: KeyValuePairs = [
             200: "the limits are changed; `ETag` is their new version",
-            412: "the version of `If-Match` is not the newest one",
+            412: "the version in the `If-Match` header is not the newest one",
         ]
         return [
             Route(
@@ -69,7 +69,10 @@ package struct OverridesAPI: Sendable {
                 for: .tenant,
                 scope: .admin,
                 "Restores an earlier version of the tenant's limits, and saves it as a new version.",
-                parameters: [.init("version", "a version of the history", example: "3"), comment],
+                parameters: [
+                    .init("version", "the version to restore, from the history", example: "3"),
+                    comment,
+                ],
                 answers: changed,
                 handler: rollBack
             ),

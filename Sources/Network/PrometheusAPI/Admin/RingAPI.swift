@@ -39,8 +39,12 @@ package struct RingAPI: Sendable {
             for: .operators,
             "Shows the ring of ingesters as this process sees it.",
             answers: [
-                200:
-                    "JSON: `members` lists each ingester's state, zone, addresses, heartbeat age and `ownership` of the ring from 0 to 1. `unstored_age_ms` is the age of its oldest unflushed sample. `unreachable` gives the reason if this process cannot connect to it. `shards` lists the ingesters in the format of Cortex"
+                200: """
+                JSON: `members` lists each ingester's state, zone, addresses, heartbeat age and `ownership` of the \
+                ring from 0 to 1. `unstored_age_ms` is the age of the ingester's oldest unflushed sample. If this \
+                process cannot connect to the ingester, `unreachable` gives the reason. `shards` lists the \
+                ingesters in the format of Cortex
+                """
             ]
         ) { _, _ in .json(Self.json(await members(), now: now())) }
         return [shown] + (forget.map { [Self.forgetting($0, now: now)] } ?? [])

@@ -26,10 +26,10 @@ package struct TenantStatisticsAPI: Sendable {
                 [.get],
                 ["/api/v1/user_stats", "/api/prom/user_stats"],
                 for: .tenant,
-                "Tells how many series the tenant has in memory, and how many samples it sends.",
+                "Tells how many series the tenant has in memory, and the tenant's ingestion rate.",
                 answers: [
                     200: Self.answer + "; each series counts once",
-                    503: "an ingester does not answer, and its series are missing",
+                    503: "an ingester does not answer, so the counts would be incomplete",
                 ]
             ) { _, context in .json(try await one(try context.tenant)) },
             Route(

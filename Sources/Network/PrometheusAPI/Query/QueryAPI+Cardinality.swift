@@ -25,7 +25,7 @@ extension QueryAPI {
         )
         let limit = Route.Parameter(
             "limit",
-            "maximum entries per list, up to 1,000,000; 20 without it"
+            "maximum entries per list, up to 1,000,000; 20 by default"
         )
         return [
             route(
@@ -33,9 +33,12 @@ extension QueryAPI {
                 "Counts series and label pairs, and ranks metrics, labels and pairs by their number of series.",
                 parameters: [
                     .countedStart, .end, selector,
-                    .init("limit", "maximum entries per list, up to 1,000,000; 10 without it"),
+                    .init("limit", "maximum entries per list, up to 1,000,000; 10 by default"),
                 ],
-                answer: "`data` as in Prometheus, and `countedRange` in milliseconds",
+                answer: """
+                    `data` as in Prometheus, plus `countedRange`, the time range that the counts cover, in \
+                    milliseconds
+                    """,
                 seriesStatistics
             ),
             route(
@@ -59,8 +62,11 @@ extension QueryAPI {
                 "cardinality/active_series",
                 "Lists the series that have samples in a time range.",
                 parameters: [
-                    .init("selector", "the series", example: "up"),
-                    .init("start", "the first time; 20 minutes before `end` if it is missing"),
+                    .init("selector", "a selector for the series to list", example: "up"),
+                    .init(
+                        "start",
+                        "the start of the time range; by default 20 minutes before `end`"
+                    ),
                     .end, .limit,
                 ],
                 answer: "`data` lists the labels of each series",
@@ -74,13 +80,16 @@ extension QueryAPI {
                     .init(
                         "metric_names[]",
                         """
-                        a metric that also counts as used if a query's regular expression matches \
-                        its name; repeat it for several
+                        a metric name to test against the regular expressions of past queries; a match also counts as \
+                        a use of the metric. Repeat the parameter for several names
                         """
                     )
                 ],
                 answer:
-                    "`data.metrics` has the time of each metric's last use; other metrics were not queried by name after `data.since`",
+                    """
+                    `data.metrics` has the time of each metric's last use. A metric that is not listed has not been \
+                    queried by name since the time in `data.since`
+                    """,
                 metricUse
             ),
         ]
@@ -190,7 +199,7 @@ extension QueryAPI {
 extension Route.Parameter {
     fileprivate static let countedStart = Self(
         "start",
-        "the first time; 24 hours before `end` if it is missing"
+        "the start of the time range; by default 24 hours before `end`"
     )
 }
 

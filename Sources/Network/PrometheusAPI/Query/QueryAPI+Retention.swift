@@ -16,14 +16,18 @@ extension QueryAPI {
                 showsOnlyVisible: false,
                 "Shows the tenant's retention, and any pending change that will remove samples when it takes effect.",
                 answer:
-                    "`data` has `retention` and `retention_rules`; `pending` is null, or has `takes_effect_at` and the `earlier` values",
+                    """
+                    `data` has `retention` and `retention_rules`; `pending` is null unless a change is pending. It \
+                    then has `takes_effect_at`, and lists in `earlier` the previous retention settings that still keep \
+                    samples
+                    """,
                 retention
             ),
             route(
                 "retention/dry_run",
                 for: .tenant,
                 showsOnlyVisible: false,
-                "Counts what a retention would remove from blocks, and changes nothing.",
+                "Counts what the given retention settings would remove from blocks, without changing anything.",
                 parameters: [
                     .init(
                         "retention_rules",

@@ -7,7 +7,7 @@ extension QueryAPI {
             route(
                 "query",
                 "Evaluates a PromQL expression at one time.",
-                parameters: [.query, .init("time", "the time; now if it is missing")]
+                parameters: [.query, .init("time", "the evaluation time; by default now")]
                     + Self.evaluation,
                 answer: "`data` has `resultType` and `result`, as in Prometheus",
                 instantQuery
@@ -17,7 +17,7 @@ extension QueryAPI {
                 "Evaluates a PromQL expression at each step of a time range.",
                 parameters: [
                     .query,
-                    .init("start", "the first step", example: "2026-01-01T00:00:00Z"),
+                    .init("start", "the time of the first step", example: "2026-01-01T00:00:00Z"),
                     .init(
                         "end",
                         "the end of the range, inclusive",
@@ -25,7 +25,7 @@ extension QueryAPI {
                     ),
                     .init(
                         "step",
-                        "a duration, more than 0; `limits.maxPointsPerSeries` limits the steps",
+                        "the time between steps, above 0; `limits.maxPointsPerSeries` limits the number of steps",
                         example: "60s"
                     ),
                 ] + Self.evaluation,
@@ -78,8 +78,8 @@ extension QueryAPI {
                 "Lists type, help and unit of metrics.",
                 parameters: [
                     .init("metric", "only this metric"),
-                    .init("limit", "maximum number of metrics; all if it is missing"),
-                    .init("limit_per_metric", "maximum entries per metric; all if it is missing"),
+                    .init("limit", "maximum number of metrics; by default all"),
+                    .init("limit_per_metric", "maximum entries per metric; by default all"),
                     .init(
                         "start",
                         "the start of the time range whose blocks are read; by default a day before `end`"
@@ -110,11 +110,14 @@ extension QueryAPI {
 
     /// The parameters that instant and range queries share.
     private static let evaluation: [Route.Parameter] = [
-        .init("timeout", "a duration that shortens `querier.timeout`"),
-        .init("lookback_delta", "a duration in place of `querier.lookbackDelta`"),
+        .init("timeout", "the timeout of this query; it cannot exceed `querier.timeout`"),
+        .init("lookback_delta", "a duration that overrides `querier.lookbackDelta` for this query"),
         .limit,
-        .init("stats", "`true` adds timings and sample counts, `all` also the counts of each step"),
-        .init("trace", "`1` adds a breakdown of the query's time"),
+        .init(
+            "stats",
+            "`true` adds timings and sample counts; `all` also adds the counts of each step"
+        ),
+        .init("trace", "`1` adds a breakdown of where the query spent its time"),
         .init("explain", "`1` returns the query plan without running the query"),
         .init("nocache", "`1` bypasses the results cache"),
         .partialResponse,
@@ -154,8 +157,8 @@ extension Route.Parameter {
         "match[]",
         "only series that match this selector; repeat it for several"
     )
-    static let start = Self("start", "the first time; without it the range has no beginning")
-    static let end = Self("end", "the last time; without it the range has no end")
+    static let start = Self("start", "the start of the time range; by default unbounded")
+    static let end = Self("end", "the end of the time range; by default unbounded")
     static let limit = Self("limit", "maximum number of results; 0, the default, is no limit")
     static let partialResponse = Self(
         "partial_response",

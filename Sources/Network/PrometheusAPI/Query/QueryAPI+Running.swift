@@ -17,21 +17,21 @@ extension QueryAPI {
             active: "`data` lists the requests, the oldest first; durations are in seconds",
             top:
                 "`data` lists the queries by CPU time, highest first; durations are in seconds",
-            cancel: "the request ends, and its client gets an error"
+            cancel: "the query is cancelled, and the client that sent it gets an error"
         )
         return [
             route(
                 "status/active_queries",
                 by: [.get],
                 showsOnlyVisible: false,
-                "Lists the tenant's queries that run or wait in this querier.",
+                "Lists the tenant's running and queued queries in this querier.",
                 answer: answer.active
             ) { context, _ in activeQueries(try Self.own(context)) },
             route(
                 "status/top_queries",
                 by: [.get],
                 showsOnlyVisible: false,
-                "Lists what the tenant's last queries cost in this querier.",
+                "Lists the cost of the tenant's recent queries in this querier.",
                 parameters: [limit],
                 answer: answer.top
             ) { context, parameters in try topQueries(parameters, try Self.own(context)) },
@@ -39,27 +39,27 @@ extension QueryAPI {
                 "status/active_queries/cancel",
                 by: [.post],
                 showsOnlyVisible: false,
-                "Ends one of the tenant's queries.",
+                "Cancels one of the tenant's queries.",
                 parameters: [id],
                 answer: answer.cancel
             ) { context, parameters in try cancel(parameters, try Self.own(context)) },
             operatorRoute(
                 "",
                 by: .get,
-                "Lists the queries of all tenants that run or wait in this querier.",
+                "Lists the running and queued queries of all tenants in this querier.",
                 answer: answer.active
             ) { _, _ in activeQueries { _ in true } },
             operatorRoute(
                 "/top",
                 by: .get,
-                "Lists what the last queries of all tenants cost in this querier.",
+                "Lists the cost of all tenants' recent queries in this querier.",
                 parameters: [limit],
                 answer: answer.top
             ) { _, parameters in try topQueries(parameters) { _ in true } },
             operatorRoute(
                 "/cancel",
                 by: .post,
-                "Ends a query of any tenant.",
+                "Cancels a query of any tenant.",
                 parameters: [id],
                 answer: answer.cancel
             ) { _, parameters in try cancel(parameters) { _ in true } },

@@ -23,7 +23,7 @@ extension QueryAPI {
                 by: [.get],
                 "Tells how often the tenant's targets are scraped.",
                 answer:
-                    "`data.yaml` has `global.scrape_interval`, measured from the samples of the last minutes",
+                    "`data.yaml` has `global.scrape_interval`, measured from the last few minutes of samples",
                 configuration
             ),
             route(
@@ -38,7 +38,7 @@ extension QueryAPI {
                 by: [.get],
                 for: .anyone,
                 "Lists the query settings under the names of the equivalent Prometheus flags.",
-                answer: "`data` has a text for each flag",
+                answer: "`data` maps each flag to its value as a string",
                 flags
             ),
             route(

@@ -11,12 +11,12 @@ extension QueryAPI {
             route(
                 "cardinality/bytes",
                 showsOnlyVisible: false,
-                "Ranks metrics by their bytes in blocks.",
+                "Ranks metrics by the number of bytes that they occupy in blocks.",
                 parameters: [
                     .firstBlock, .lastBlock,
                     .init(
                         "limit",
-                        "how many of the largest metrics to list, up to 1,000,000; 20 without it"
+                        "how many of the largest metrics to list, up to 1,000,000; 20 by default"
                     ),
                 ],
                 answer:
@@ -35,7 +35,7 @@ extension QueryAPI {
                 "Lists the tenants in order of name, each with the size of its blocks in bytes.",
                 parameters: [
                     .firstBlock, .lastBlock,
-                    .init("after", "the last name of the page before"),
+                    .init("after", "the last tenant name on the previous page"),
                     .init("limit", "tenants per page; 10,000 is the default and the maximum"),
                 ],
                 answers: [

@@ -16,8 +16,8 @@ extension QueryAPI {
             parameters: [.start, .end],
             answer:
                 """
-                `data` lists each day's `start` and its number of stored `samples`; `warnings` says if samples \
-                were lost, or are older than `limits.maxQueryLookback` allows
+                `data` lists each day's `start` and its number of stored `samples`; `warnings` reports samples that \
+                were lost or that `limits.maxQueryLookback` hides
                 """,
             days
         )

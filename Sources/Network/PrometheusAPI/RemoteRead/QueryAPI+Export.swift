@@ -15,8 +15,11 @@ extension QueryAPI {
             "Returns all samples of the matching series in the JSON lines format of VictoriaMetrics.",
             parameters: [
                 .init("match[]", "a selector; repeat it for several", example: "up"),
-                .init("start", "the first time; by default the oldest"),
-                .init("end", "the last time; by default the newest"),
+                .init(
+                    "start",
+                    "the start of the time range; by default the time of the oldest sample"
+                ),
+                .init("end", "the end of the time range; by default the time of the newest sample"),
             ],
             answers: [200: "one or more lines for each series"],
             handler: export

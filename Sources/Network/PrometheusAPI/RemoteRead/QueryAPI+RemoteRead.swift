@@ -26,7 +26,8 @@ extension QueryAPI {
                     )
                 ],
                 answers: [
-                    200: "one message with samples, or a message with chunks for each series",
+                    200:
+                        "either a single message with all samples, or one message of chunks per series",
                     400:
                         "the request cannot be read, or accepts neither samples nor chunks as its response type",
                 ],

@@ -110,7 +110,8 @@ extension HTTPServer.Parts {
             RouteSection(
                 "Changes of limits",
                 on: [.querier],
-                note: "Let only operators reach these paths: a tenant could raise its own limits.",
+                note:
+                    "Let only operators reach these paths, because otherwise a tenant could raise its own limits.",
                 overrides?.routes
             ),
             RouteSection(

@@ -16,11 +16,12 @@ struct UnknownPaths: RouterMiddleware {
     static let absent = [
         Absent(
             paths: ["/distributor/ring", "/memberlist", "/services"],
-            advice: "`/ingester/ring` has the only ring, and `/ready` says what a process lacks."
+            advice:
+                "Engram has only one ring; see `/ingester/ring`. `/ready` says why a process is not ready."
         ),
         Absent(
             paths: ["/compactor/ring", "/store-gateway", "/parquet-converter"],
-            advice: "`/compactor/status` of queriers shows the work of compactors."
+            advice: "Compaction runs in the queriers; see `/compactor/status` on a querier."
         ),
         Absent(
             paths: ["/ruler", "/ruler_ring"],
@@ -32,20 +33,24 @@ struct UnknownPaths: RouterMiddleware {
         ),
         Absent(
             paths: ["/push", "/ingester/push"],
-            advice: "`/api/v1/push` of distributors takes samples."
+            advice: "Send samples to `/api/v1/push` on a distributor."
         ),
         Absent(
             paths: ["/api/v1/otlp", "/otlp", "/v1"],
-            advice: "`/otlp/v1/metrics` of distributors takes OTLP. Traces and logs are not stored."
+            advice:
+                "Send OTLP metrics to `/otlp/v1/metrics` on a distributor. Traces and logs are not stored."
         ),
         Absent(
             paths: ["/api/v1/upload"],
-            advice: "`engram import` takes blocks."
+            advice: "Import blocks with `engram import`."
         ),
         Absent(
             paths: ["/ingester/mode", "/ingester/shutdown", "/shutdown"],
             advice:
-                "Only `engram-ingester` has this route. Any process stops after SIGTERM, and stores or logs everything first."
+                """
+                Only `engram-ingester` has this route. To stop any Engram process, send SIGTERM. It first saves all \
+                samples in the store or in its write-ahead log.
+                """
         ),
         Absent(
             paths: [
@@ -53,7 +58,7 @@ struct UnknownPaths: RouterMiddleware {
                 "/ingester/prepare-instance-ring-downscale", "/ingester/renewTokens",
             ],
             advice:
-                "No preparation is needed: after SIGTERM, an ingester stores everything and leaves."
+                "No preparation is needed: after SIGTERM, an ingester flushes all samples and leaves the ring."
         ),
         Absent(
             paths: ["/debug/pprof", "/debug/fgprof"],

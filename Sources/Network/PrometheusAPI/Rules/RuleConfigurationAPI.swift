@@ -42,7 +42,10 @@ package struct RuleConfigurationAPI: Sendable {
         "the namespace, in the path",
         example: "node"
     )
-    private static let objectives = Route.Parameter("objectives", "`true` lists objectives too")
+    private static let objectives = Route.Parameter(
+        "objectives",
+        "`true` also lists service level objectives"
+    )
     private static let group = Route.Parameter("group", "the group, in the path", example: "disks")
 
     /// - Parameter states: The API for requests that want rule states in Prometheus' JSON format.
@@ -60,7 +63,10 @@ package struct RuleConfigurationAPI: Sendable {
             route(
                 [.get],
                 "",
-                "Lists the rule groups of the tenant as YAML, by namespace; all parameters except source and objectives apply only to responses in Prometheus' JSON format.",
+                """
+                Lists the rule groups of the tenant as YAML, by namespace. Parameters other than source and objectives \
+                apply only if the response is in Prometheus' JSON format.
+                """,
                 parameters: [
                     .init("source", "`api` omits the groups from files in `rules.directory`"),
                     Self.objectives,
@@ -142,7 +148,7 @@ package struct RuleConfigurationAPI: Sendable {
                 "Restores an earlier version of a rule group, and saves it as a new version.",
                 parameters: [
                     Self.namespace, Self.group,
-                    .init("version", "a version of the history", example: "3"),
+                    .init("version", "the version to restore, from the history", example: "3"),
                 ],
                 rollBack
             ),

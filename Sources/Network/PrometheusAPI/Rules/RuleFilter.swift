@@ -23,7 +23,7 @@ struct RuleFilter {
         .init("health", "only rules with this health: `ok`, `err` or `unknown`"),
         .init("exclude_alerts", "`true` leaves out the alerts of each rule"),
         .init("group_limit", "maximum number of groups"),
-        .init("group_next_token", "the `groupNextToken` of the page before"),
+        .init("group_next_token", "the `groupNextToken` of the previous page"),
     ]
 
     private let kind: Rule.Kind?

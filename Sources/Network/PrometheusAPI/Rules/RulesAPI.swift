@@ -23,12 +23,12 @@ package struct RulesAPI: Sendable {
                 parameters: RuleFilter.parameters,
                 answers: [
                     200: """
-                    `data.groups`, as in Prometheus; `file` is the file or the namespace. Each rule also has \
-                    `samplesRead`, the number of samples that its last evaluation read. Three fields count its \
-                    evaluations that failed (`evaluationsFailed`), ran late by an interval or more \
-                    (`evaluationsMadeUp`) or were skipped (`evaluationsMissed`). A rule has `noSeriesSince` if \
-                    its query has found no series for a day. \
-                    A group has `deliveryError` while its alerts do not reach a receiver
+                    `data.groups`, as in Prometheus; a group's `file` is its rule file or its namespace. Each rule \
+                    also has `samplesRead`, the number of samples that its last evaluation read. Three fields count \
+                    its evaluations that failed (`evaluationsFailed`), ran late by an interval or more \
+                    (`evaluationsMadeUp`) or were skipped (`evaluationsMissed`). A rule has `noSeriesSince` if its \
+                    query has found no series for a day. A group has `deliveryError` while its alerts do not reach a \
+                    receiver
                     """
                 ],
                 handler: groups

@@ -36,19 +36,22 @@ struct SearchRequest {
             "a text to search for; repeat it to match any of several; by default everything matches"
         ),
         .match,
-        .init("start", "the first time; an hour ago without it"),
-        .init("end", "the last time; now without it"),
+        .init("start", "the start of the time range; by default an hour ago"),
+        .init("end", "the end of the time range; by default now"),
         .init(
             "fuzz_alg",
-            "`subsequence` (the default) or `jarowinkler`, which also finds similar texts"
+            """
+            `subsequence` (the default) finds texts that contain the search text's characters in order. `jarowinkler` \
+            finds texts that contain the search text, and also similar texts if `fuzz_threshold` is above 0
+            """
         ),
-        .init("fuzz_threshold", "the lowest score of a result, from 0 to 100; 0 without it"),
+        .init("fuzz_threshold", "the minimum score of a fuzzy match, from 0 to 100; 0 by default"),
         .init("case_sensitive", "`false` ignores case"),
         .init("sort_by", "`alpha` (the default) or `score`"),
-        .init("sort_dir", "`asc` or, with `sort_by=alpha`, `dsc`"),
+        .init("sort_dir", "`asc` or `dsc`; `dsc` requires `sort_by=alpha`"),
         .init("include_score", "`true` adds the score of each result, which is at most 1"),
         .init("limit", "maximum number of results; 100 by default"),
-        .init("batch_size", "results on each line; 100 without it"),
+        .init("batch_size", "results per line; 100 by default"),
     ]
 
     init(_ parameters: QueryParameterReader) throws {

@@ -15,26 +15,38 @@ extension QueryAPI {
                 "objectives",
                 for: .tenant,
                 showsOnlyVisible: false,
-                "Reports how much of each error budget is left, the most endangered first.",
+                "Reports how much of each error budget is left, starting with the budget most at risk.",
                 parameters: [
                     .init(
                         "time",
-                        "the end of the reported period; now if it is missing or in the future"
+                        "the end of the reported period; the current time is used if `time` is missing or in the future"
                     ),
                     .init(
                         "month",
-                        "a month such as `2026-03` to report instead of each objective's own period, in the objective's time zone"
+                        """
+                        report on this calendar month, such as `2026-03`, instead of each objective's own period. The \
+                        month is taken in each objective's time zone
+                        """
                     ),
-                    .init("namespace", "only the objectives of this namespace of rules"),
-                    .init("name", "only this objective, with the history of one budget"),
+                    .init("namespace", "only the objectives in this rule namespace"),
+                    .init(
+                        "name",
+                        "only this objective; the response then includes the history of one of its error budgets"
+                    ),
                     .init(
                         "budget",
-                        "with `name`, the `budget` whose history is returned; by default the worst one"
+                        """
+                        with `name`, selects the error budget whose history is returned, by the `budget` field of its \
+                        row; by default the worst budget
+                        """
                     ),
-                    .init("workloads", "`true` for only the objectives of workloads"),
+                    .init(
+                        "workloads",
+                        "`true` returns only the objectives that measure a workload"
+                    ),
                     .init(
                         "preview",
-                        "an objective as YAML, which is reported with its history but not stored"
+                        "an objective as YAML; Engram reports on it, including its history, without storing it"
                     ),
                 ],
                 answer:

@@ -9,11 +9,14 @@ extension QueryAPI {
         [
             route(
                 "services",
-                "Reports requests, failures, durations and incidents of all workloads, or of one.",
+                "Reports the requests, failures, request durations and incidents of all workloads, or of one workload.",
                 parameters: Self.serviceTimes + [
                     .init(
                         "kind",
-                        "the kind of request metrics to use, as an `id` from `services/kinds`; if it is missing or has no samples, the first kind with samples is used"
+                        """
+                        which request metrics to use, given as an `id` from `services/kinds`. If the parameter is \
+                        missing or that kind has no samples, the first kind with samples is used
+                        """
                     ),
                     .init("workload", "only this workload, with its pods, callers and callees"),
                     .init("namespace", "the namespace of `workload`"),
@@ -23,11 +26,14 @@ extension QueryAPI {
                     ),
                     .init(
                         "service",
-                        "in place of `workload`: a host whose requests reach no known workload"
+                        "instead of `workload`, report on this host name, for which requests reach no known workload"
                     ),
                     .init(
                         "passthrough",
-                        "in place of `workload`: `PassthroughCluster` or `BlackHoleCluster`"
+                        """
+                        instead of `workload`, report on hosts that the mesh does not know: `PassthroughCluster` or \
+                        `BlackHoleCluster`
+                        """
                     ),
                 ],
                 answer:
@@ -45,8 +51,11 @@ extension QueryAPI {
     }
 
     static let serviceTimes: [Route.Parameter] = [
-        .init("start", "an hour before `end` if it is missing"),
-        .init("end", "now if it is missing or in the future"),
+        .init("start", "the start of the time range; by default an hour before `end`"),
+        .init(
+            "end",
+            "the end of the time range; the current time is used if `end` is missing or in the future"
+        ),
     ]
 
     func serviceRange(_ context: APIContext, _ parameters: QueryParameterReader) throws -> TimeRange

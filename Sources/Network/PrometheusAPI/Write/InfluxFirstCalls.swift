@@ -14,11 +14,11 @@ struct InfluxFirstCalls: RouterMiddleware {
                 [.get, .post],
                 ["/influx/query"],
                 for: .anyone,
-                "Lets a client of InfluxDB create and list databases, which Engram ignores.",
+                "Accepts an InfluxDB client's statements to create and list databases, but does nothing.",
                 parameters: [
                     .init("q", "`CREATE DATABASE …` or `SHOW DATABASES`", example: "SHOW+DATABASES")
                 ],
-                answers: [200: "the result is empty", 400: "other statements are not supported"]
+                answers: [200: "the result is empty", 400: "`q` is not a supported statement"]
             ) { request, context in
                 // Limit the size, because the request needs no authentication and is parsed on the event loop.
                 guard request.uri.string.utf8.count <= maximumSize,
@@ -38,7 +38,7 @@ struct InfluxFirstCalls: RouterMiddleware {
                 ["/influx/health"],
                 for: .anyone,
                 "Tells a client of InfluxDB 2 that the server runs.",
-                answers: [200: "JSON with the `status` `pass`"]
+                answers: [200: "JSON in which `status` is `pass`"]
             ) { _, _ in health },
         ]
     }

@@ -19,7 +19,7 @@ extension PushAPI {
                 ],
                 for: .tenant,
                 scope: .write,
-                "Stores samples in the line protocol of InfluxDB.",
+                "Stores samples sent in the InfluxDB line protocol.",
                 parameters: [
                     Route.Parameter(
                         "precision",

@@ -15,10 +15,10 @@ extension PushAPI {
             ["/opentelemetry.proto.collector.metrics.v1.MetricsService/Export"],
             for: .tenant,
             scope: .write,
-            "Stores metrics of OpenTelemetry that come by gRPC.",
+            "Stores OpenTelemetry metrics sent over gRPC.",
             answers: [
                 200:
-                    "always; `grpc-status` is `UNAVAILABLE` if the HTTP route would return 429 or 503"
+                    "always, even for errors; `grpc-status` is `UNAVAILABLE` if OTLP over HTTP would return 429 or 503"
             ],
             failure: { error, _ in
                 let failure = WriteFailure(error)
@@ -38,7 +38,7 @@ extension PushAPI {
             ],
             for: .tenant,
             scope: .write,
-            "Stores metrics of OpenTelemetry, in protobuf or JSON.",
+            "Stores OpenTelemetry metrics sent as protobuf or JSON.",
             answers: [
                 200: "everything is stored, except what `partial_success` counts",
                 400: "the body cannot be read; nothing is stored",

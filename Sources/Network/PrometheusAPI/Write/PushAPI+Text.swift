@@ -17,7 +17,7 @@ extension PushAPI {
                 ],
                 for: .tenant,
                 scope: .write,
-                "Stores samples in the text format of Prometheus or in OpenMetrics.",
+                "Stores samples sent in the Prometheus text format or in OpenMetrics.",
                 parameters: [Self.extraLabel, Self.timestamp],
                 answers: WriteResponse.answers,
                 failure: WriteResponse.response(to:of:),
@@ -28,7 +28,7 @@ extension PushAPI {
                 QueryAPI.paths("import").reversed(),
                 for: .tenant,
                 scope: .write,
-                "Stores samples in the JSON lines of VictoriaMetrics.",
+                "Stores samples sent in the JSON lines format of VictoriaMetrics.",
                 parameters: [Self.extraLabel],
                 answers: WriteResponse.answers,
                 failure: WriteResponse.response(to:of:),
@@ -44,7 +44,7 @@ extension PushAPI {
 
     private static let timestamp = Route.Parameter(
         "timestamp",
-        "milliseconds since 1970, for samples without a time; by default now"
+        "the timestamp for samples that have none, in milliseconds since 1970; by default now"
     )
 
     static func extraLabels(in parameters: FormParameters) throws(WriteFailure) -> Labels {

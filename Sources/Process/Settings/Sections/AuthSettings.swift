@@ -120,7 +120,10 @@ package struct AuthSettings: Sendable, Equatable {
             "auth.jwtScopeSuffix",
             \.auth.jwt.scopeSuffix,
             .text,
-            "The suffix of each scope in a JSON Web Token, such as `:metrics` for `read:metrics`."
+            """
+            The suffix that scopes in a JSON Web Token must have. With the suffix `:metrics`, the value `read:metrics` \
+            grants the scope `read`.
+            """
         ),
         ConfigurationKey(
             "auth.jwtDefaultScopes",

@@ -53,9 +53,9 @@ extension DistributorSettings {
             .duration(.milliseconds(100)...Duration.seconds(300)),
             for: writers + [.ingester],
             """
-            How long a write waits for a quorum of ingesters before it is answered with status \
-            503. To let in-flight writes finish, an ingester also waits for this timeout before it \
-            flushes new samples, and after it starts with a new disk.
+            How long a write waits for a quorum of ingesters before it is answered with status 503. Ingesters also use \
+            this timeout to let in-flight writes finish. They wait at least this long before they flush a new sample, \
+            and before they finish the recovery of an ingester that has started with a new disk.
             """
         ),
         ConfigurationKey(

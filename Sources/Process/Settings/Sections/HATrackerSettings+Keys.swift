@@ -13,8 +13,8 @@ extension HATrackerSettings {
             .milliseconds(.milliseconds(100)...Duration.seconds(3600)),
             for: writers,
             """
-            How long the elected HA replica must have sent nothing before Engram fails over to another replica. It \
-            must be longer than the time between a replica's write requests, and longer than the sum of \
+            Engram fails over to another HA replica once the elected replica has sent nothing for this long. The \
+            timeout must be longer than the time between a replica's write requests, and longer than the sum of \
             `haTracker.updateTimeout`, `haTracker.updateJitter` and `haTracker.pollInterval`.
             """
         ),
@@ -25,8 +25,8 @@ extension HATrackerSettings {
             for: writers,
             """
             Prevents a failover to an HA replica that lags behind. A replica can take over only if its newest sample \
-            is more than this far ahead of the elected replica's last sample; 0 turns the check off. \
-            `haTracker.failoverTimeout` must have passed too.
+            is ahead of the elected replica's last sample by more than this duration; 0 turns the check off. In either \
+            case, the elected replica must also have sent nothing for `haTracker.failoverTimeout`.
             """
         ),
         ConfigurationKey(
@@ -34,7 +34,7 @@ extension HATrackerSettings {
             \.roles.haTracker.updateTimeoutMilliseconds,
             .milliseconds(.milliseconds(100)...Duration.seconds(3600)),
             for: writers,
-            "How often a distributor writes to the store that an elected replica is alive."
+            "How often a distributor records in the store that an elected HA replica is still sending."
         ),
         ConfigurationKey(
             "haTracker.updateJitter",

@@ -40,9 +40,9 @@ package struct HTTPSettings: Sendable, Equatable {
             .hostNames,
             """
             Host names that the server accepts in the `Host` header; `*` allows every name. Requests for other names \
-            get status 421, but IP addresses and `localhost` are always allowed. If the list is empty and the server \
-            listens only on loopback, it guards against DNS rebinding: it refuses any name with a dot and the server's \
-            port, except the machine's own name.
+            get status 421, but IP addresses and `localhost` are always allowed. If the list is empty, every name is \
+            allowed, unless the server listens only on loopback. Such a server guards against DNS rebinding: it \
+            refuses a `Host` that both contains a dot and names the server's port, unless the name is the machine's own.
             """
         ),
         ConfigurationKey(
@@ -59,8 +59,8 @@ package struct HTTPSettings: Sendable, Equatable {
             \.http.maximumConnections,
             .integer(0...1_000_000),
             """
-            Maximum number of open HTTP connections; further clients wait. 0 allows one for each \
-            256 KiB of `process.memory`. The server never uses more than half of the limit of open files.
+            Maximum number of open HTTP connections; further clients wait. With 0, the maximum is one connection per \
+            256 KiB of `process.memory`. In either case, it is capped at half of the process's open file limit.
             """
         ),
         ConfigurationKey(
@@ -69,8 +69,8 @@ package struct HTTPSettings: Sendable, Equatable {
             .duration(.zero...Duration.seconds(300)),
             for: [.engram, .distributor, .querier],
             """
-            How long the process serves requests after SIGTERM, while `/ready` answers 503. It should be longer than a \
-            load balancer takes to stop sending requests to the process.
+            How long the process keeps serving requests after SIGTERM. During this delay, `/ready` answers 503. Make \
+            the delay long enough for your load balancer to stop sending requests to the process.
             """
         ),
         ConfigurationKey(
@@ -94,8 +94,8 @@ package struct HTTPSettings: Sendable, Equatable {
             \.http.tlsTrustRootsFile,
             .optionalPath,
             """
-            PEM file with certificate authorities. If it is set, every client needs a certificate from one of \
-            them, also for `/ready`.
+            PEM file with certificate authorities. If it is set, every client must present a certificate issued by one \
+            of these authorities, even to request `/ready`.
             """
         ),
     ]

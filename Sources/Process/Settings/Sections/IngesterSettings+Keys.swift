@@ -12,7 +12,10 @@ extension IngesterSettings {
             \.roles.ingestion.blockDuration,
             .milliseconds(.seconds(60)...Duration.seconds(86_400)),
             for: ingesters,
-            "Time range of a block. 24h must be a multiple of it. Use the same value in all ingesters, or replicas store duplicates."
+            """
+            Length of the time range that a block covers; it must divide 24h evenly. Use the same value in all \
+            ingesters, because otherwise the replicas of a series store duplicate data.
+            """
         ),
         ConfigurationKey(
             "ingester.walSync",

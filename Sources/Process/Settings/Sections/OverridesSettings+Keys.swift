@@ -18,8 +18,8 @@ extension OverridesSettings {
             \.overrides.reloadInterval,
             .duration(.milliseconds(100)...Duration.seconds(3600)),
             """
-            How often the overrides file is checked for changes. Limits that the overrides API has changed are \
-            read from the store at least as often.
+            How often the overrides file is checked for changes. Limits set through the overrides API are reloaded \
+            from the store at least as often.
             """
         ),
     ]

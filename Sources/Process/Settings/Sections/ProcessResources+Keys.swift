@@ -10,7 +10,7 @@ extension ProcessResources {
             \.roles.resources.cores,
             .integer(1...4096),
             default:
-                "the least of the machine's cores, the CPU affinity and the quota of the control group",
+                "the machine's number of cores, or fewer if the CPU affinity or the cgroup's CPU quota allows fewer",
             "Number of CPU cores that the process uses; it sets the size of the thread pools."
         ),
         ConfigurationKey(

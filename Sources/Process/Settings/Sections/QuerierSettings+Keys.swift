@@ -44,7 +44,10 @@ extension QuerierSettings {
             \.roles.querying.maximumQueryMemory,
             .bytes(1_048_576...1_099_511_627_776),
             for: queriers,
-            "Bytes of memory that one query may use, with its response; a query that needs more fails with status 422."
+            """
+            Bytes of memory that one query may use, including the memory for its response. A query that needs more \
+            fails with status 422.
+            """
                 + " The default is lower if `process.memory` is small."
         ),
         ConfigurationKey(
@@ -93,9 +96,9 @@ extension QuerierSettings {
             .integer(0...1_000_000_000_000),
             for: [.querier],
             """
-            A query that reads more samples than this is divided among the queriers; each series counts as 100 extra \
-            samples. With 0, this querier neither divides its own queries nor helps other queriers, and does not \
-            listen on `querier.rpcListen`.
+            A query that reads more samples than this is divided among the queriers. For this threshold, each series \
+            that the query reads counts as 100 extra samples. With 0, this querier neither divides its own queries nor \
+            helps other queriers, and does not listen on `querier.rpcListen`.
             """
         ),
         ConfigurationKey(

@@ -39,8 +39,8 @@ package struct RPCSettings: Sendable, Equatable {
             .address,
             for: [.ingester],
             """
-            Address and port on which distributors and queriers reach this ingester. An address other than \
-            loopback needs the TLS files, or `rpc.plaintext`.
+            Address and port on which distributors and queriers reach this ingester. To listen on an address other \
+            than loopback, set either the `rpc.tls…` files or `rpc.plaintext`.
             """
         ),
         ConfigurationKey(
@@ -77,9 +77,9 @@ package struct RPCSettings: Sendable, Equatable {
             .name(orEmpty: true),
             for: [.distributor, .querier],
             """
-            The name that this process expects in the certificates of ingesters and queriers. Set it if their \
-            addresses change. If it is empty, each certificate must name the host or IP address that its server \
-            advertises (`ring.advertise` for an ingester).
+            The name that this process expects in the certificates of ingesters and queriers. Set it if these servers \
+            do not have fixed addresses. If it is empty, each certificate must name the host or IP address that its \
+            server advertises (`ring.advertise` for an ingester).
             """
         ),
         ConfigurationKey(

@@ -27,7 +27,8 @@ package struct RingSettings: Sendable, Equatable {
             \.roles.instanceID,
             .name(orEmpty: false),
             for: [.engram, .ingester],
-            default: "the host name; after a crash, the name that is stored on the disk",
+            default:
+                "the host name; after a crash, the ingester's previous name, which is stored on its disk",
             "Name of this ingester in the ring. It must be unique, and the same after a restart."
         ),
         ConfigurationKey(
@@ -45,7 +46,8 @@ package struct RingSettings: Sendable, Equatable {
             \.ring.advertise,
             .optionalAddress,
             for: [.ingester],
-            default: "the host of `rpc.listen`, or of the first network interface, and its port",
+            default:
+                "`rpc.listen`; if that has a wildcard host, the first network interface's address with the same port",
             "Address at which other processes reach this ingester."
         ),
         ConfigurationKey(
@@ -77,7 +79,7 @@ package struct RingSettings: Sendable, Equatable {
             \.roles.membership.leaveTimeout,
             .duration(.zero...Duration.seconds(3600)),
             for: [.ingester],
-            default: "`5m` in a pod of Kubernetes, else `0`",
+            default: "`5m` in a Kubernetes pod, otherwise `0`",
             """
             After SIGTERM, an ingester keeps serving until writes can reach a quorum without it, but at most for this \
             long; see docs/operation/operations.md#scale-down. With 0 it leaves at once.

@@ -13,7 +13,7 @@ extension RulesSettings {
             for: rulers,
             """
             Labels that are added to outgoing alerts, unless an alert already has a label of the same name. Templates \
-            see them as `$externalLabels`. `limits.externalLabels` adds labels for single tenants.
+            see them as `$externalLabels`. `limits.externalLabels` adds labels for individual tenants.
             """
         ),
         ConfigurationKey(
@@ -35,9 +35,9 @@ extension RulesSettings {
             masking: { AlertReceiverURL.masked(list: $0) },
             """
             URLs of Alertmanagers, such as `http://alertmanager:9093`, optionally with a path, a user and a password. \
-            Engram sends all alerts to every address that a host name resolves to, with or without the prefix `dns+`. \
-            An entry such as `dnssrv+_web._tcp.alertmanager` finds hosts and ports in SRV records. Names are looked up \
-            again every 15 seconds. Alerts are queued while an Alertmanager does not respond.
+            Engram sends all alerts to every address that a host name resolves to, whether or not the entry has the \
+            prefix `dns+`. An entry such as `dnssrv+_web._tcp.alertmanager` finds hosts and ports in SRV records. \
+            Names are looked up again every 15 seconds. Alerts are queued while an Alertmanager does not respond.
             """
         ),
         ConfigurationKey(
@@ -75,7 +75,7 @@ extension RulesSettings {
             .optionalPath,
             for: rulers,
             """
-            PEM file with certificate authorities that are trusted beside those of the system when alerts are sent. \
+            PEM file with certificate authorities to trust, in addition to the system's, when Engram sends alerts. \
             Changed files are loaded without a restart.
             """
         ),

@@ -49,8 +49,8 @@ package struct RulesSettings: Sendable, Equatable {
                 for: rulers,
                 default: "the address of `http.listen`, if the web interface is on",
                 """
-                URL under which users reach the web interface, or another page for queries. Alerts link to the path \
-                `/graph` under this URL.
+                Base URL of the links in alerts, which lead to the path `/graph` under this URL. Set it to the address \
+                at which users reach Engram's web interface or another query UI.
                 """
             ),
         ] + alertKeys

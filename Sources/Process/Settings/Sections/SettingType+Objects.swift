@@ -35,7 +35,7 @@ extension SettingType where Value == String {
 
     /// How S3 encrypts an object.
     static var encryption: Self {
-        Self("METHOD", "AES256, aws:kms, the ARN of a key of KMS, or nothing") { text in
+        Self("METHOD", "AES256, aws:kms, the ARN of a KMS key, or nothing") { text in
             ["", "AES256", "aws:kms"].first { $0.lowercased() == text.lowercased() }
                 ?? (text.wholeMatch(of: /arn:[a-zA-Z0-9:\/_\-]{1,2000}/) == nil ? nil : text)
         } format: {

@@ -26,8 +26,8 @@ package struct StoreSettings: Sendable, Equatable {
             \.store.urlFile,
             .optionalPath,
             """
-            File with the database URL, in place of `store.url`. Its user and password are read again for each new \
-            connection.
+            File with the database URL, in place of `store.url`. The user and password in the URL are read from the \
+            file again for each new connection.
             """
         ),
         ConfigurationKey(

@@ -38,7 +38,7 @@ package struct TelemetrySettings: Sendable, Equatable {
             \.telemetry.selfMonitoringTenant,
             .tenant,
             for: [.engram],
-            "The tenant that gets the metrics of `engram` itself."
+            "The tenant in which `engram` stores its own metrics."
         ),
     ]
 }

@@ -38,7 +38,7 @@ extension TracingSettings {
             \.tracing.serviceName,
             .serviceName,
             default: "the name of the executable",
-            "The service that the spans belong to."
+            "The service name that the process reports in its spans."
         ),
         ConfigurationKey(
             "tracing.attributes",

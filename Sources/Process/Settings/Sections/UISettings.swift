@@ -32,7 +32,8 @@ package struct UISettings: Sendable, Equatable {
             .optionalPath,
             for: [.engram, .querier],
             """
-            Folder with the files of the web interface, for development; they are read again for each request.
+            Folder from which the web interface is served during development. Its files are read again for each \
+            request.
             """
         ),
         ConfigurationKey(
@@ -50,8 +51,9 @@ package struct UISettings: Sendable, Equatable {
             .traceService,
             for: [.engram, .querier],
             """
-            Template for the service name under which Engram searches Jaeger for the traces of a service mesh \
-            workload. `{app}`, `{workload}` and `{namespace}` are replaced by the workload's app, name and namespace.
+            Template for the service name that a service mesh workload has in Jaeger. Engram uses this name to search \
+            for the workload's traces. `{app}`, `{workload}` and `{namespace}` are replaced by the workload's app, \
+            name and namespace.
             """
         ),
         ConfigurationKey(
