@@ -16,7 +16,8 @@ struct TimeLimits: Sendable {
     /// Shorter time limits for the services that issue credentials, because queries may be waiting for them.
     var forCredentials: TimeLimits {
         var limits = self
-        (limits.progress, limits.whole) = (firstByte, firstByte)
+        // The total timeout is the longer one, so that a silent service is recognised as silent and is not retried.
+        (limits.progress, limits.whole) = (firstByte, connect + firstByte)
         return limits
     }
 

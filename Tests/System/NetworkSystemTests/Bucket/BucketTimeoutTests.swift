@@ -34,6 +34,19 @@ struct BucketTimeoutTests {
         }
     }
 
+    @Test func `a silent service for credentials is asked once`() async throws {
+        let (bucket, issuer) = (try ScriptedServer(.range), try ScriptedServer(.silence))
+        let client = try TestClient(
+            endpoint: bucket.url,
+            hasKeys: false,
+            environment: ["AWS_CONTAINER_CREDENTIALS_FULL_URI": issuer.url + "/credentials"],
+            limits: TimeLimits(connect: .seconds(600), firstByte: .milliseconds(100))
+        )
+        await expectError(.unavailable, saying: "was silent for") { try await client.read() }
+        try await eventually { !issuer.requests.isEmpty }
+        #expect(issuer.requests.count == 1 && bucket.requests.isEmpty)
+    }
+
     @Test func `queries wait less while the bucket is silent, until it answers`() async throws {
         let server = try ScriptedServer(.silence)
         let limits = TimeLimits(firstByte: .milliseconds(1100), firstByteInSilence: .seconds(1))
