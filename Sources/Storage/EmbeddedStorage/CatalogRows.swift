@@ -31,12 +31,12 @@ struct CatalogRows {
         return covered.rows.filter { $0.range.overlaps(range) }
     }
 
-    /// The time range to read and cache for a requested range.
+    /// Returns the time range to read and cache for a requested range.
     ///
-    /// The result consists of whole days, so that it still covers a query window that advances with the clock. It
-    /// includes what is already in memory, so that ranges of different lengths do not replace each other. If the cached
-    /// range grows, it at least doubles: otherwise a query that goes through a year would read the rows of all earlier
-    /// days again for each day.
+    /// The result consists of whole days, so that it still covers a query's range as that range advances with the
+    /// clock. The result also includes the range that is already cached, so that queries of different lengths do not
+    /// evict each other's rows. Whenever the cached range grows, its length at least doubles. Otherwise a query that
+    /// reads a year day by day would read the rows of all earlier days again for each new day.
     func toCover(_ tenant: TenantID, _ range: TimeRange, version: Int64) -> TimeRange {
         let days = range.wholeDays
         guard version == self.version, let covered = tenants[tenant]?.range,

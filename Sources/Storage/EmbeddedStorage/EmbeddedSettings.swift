@@ -8,9 +8,9 @@ package struct EmbeddedSettings: Sendable {
     package var readerCount = 4
     /// The maximum delay before the cached catalog shows a change that another process has made to the file.
     ///
-    /// Changes of this process are seen at once.
+    /// Changes made by this process are seen at once.
     ///
-    /// The delay must be 0 if another process keeps samples in memory until it flushes them to this file.
+    /// The delay must be 0 if another process ingests samples and flushes them to this file.
     package var foreignChangesWithin: Duration = .zero
     /// Whether this process is a long-running writer of blocks, such as a server or a compaction.
     ///

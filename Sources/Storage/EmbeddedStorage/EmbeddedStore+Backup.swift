@@ -73,10 +73,11 @@ extension EmbeddedStore {
         }
     }
 
-    /// Resets the stored log stamp, so that the store accepts a log backup taken just before the store's backup.
+    /// Resets the stored log stamp, so that the store accepts a copy of the log that was made just before the store's
+    /// backup.
     ///
-    /// The stamp is a number that increases as the ingester's write-ahead log grows. If a log's stamp is smaller than
-    /// the one in the store, the log is treated as an outdated copy.
+    /// The log stamp is a number that increases as the ingester's write-ahead log grows. If a log's stamp is smaller
+    /// than the stamp in the store, the log is treated as an outdated copy.
     package func forgetLogStamp() async throws {
         try await write(.cluster) { _ = try $0.execute("update cluster set log_stamp = 0") }
     }

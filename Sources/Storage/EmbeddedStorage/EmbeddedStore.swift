@@ -47,7 +47,7 @@ package final class EmbeddedStore: SQLStore, RoleStore {
         _ work: @escaping @Sendable (SQLiteConnection) throws -> Value
     ) async throws -> Value {
         if readOnly { return try await readers.run { try $0.transaction(work) } }
-        // Count a commit even on failure, because an error may occur after the commit.
+        // Count a commit even if the transaction throws, because the error may have occurred after the commit.
         defer { catalog.noteCommit() }
         return try await writer.run { try $0.transaction(work) }
     }

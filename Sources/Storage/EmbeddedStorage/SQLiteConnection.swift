@@ -43,8 +43,8 @@ package final class SQLiteConnection {
     ///
     /// A connection that only reads sees a single state of the file.
     func transaction<Value>(_ work: (SQLiteConnection) throws -> Value) throws -> Value {
-        // A writer waits for the write lock here, because a later upgrade to a write lock would fail instead of
-        // waiting.
+        // A writer takes the write lock at the start. If it tried to upgrade a read lock later, SQLite would fail
+        // instead of waiting for other writers.
         try execute(isReadOnly ? "begin" : "begin immediate")
         do {
             let value = try work(self)

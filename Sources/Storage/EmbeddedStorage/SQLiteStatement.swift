@@ -6,7 +6,7 @@ import StorageSchema
 final class SQLiteStatement {
     private let handle: OpaquePointer
 
-    /// Makes SQLite copy a value that it is given.
+    /// The value of `SQLITE_TRANSIENT`, which tells SQLite to copy a bound value.
     private static let copying = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
 
     /// - Parameter connection: The SQLite connection, which must stay open as long as the statement exists.
@@ -43,7 +43,8 @@ final class SQLiteStatement {
     private func bind(_ values: ArraySlice<SQLValue>, _ body: () throws -> Void) throws {
         var rest = values
         while let value = rest.popFirst() {
-            // SQLite numbers parameters from 1, which matches `rest.startIndex` after the pop.
+            // SQLite numbers parameters from 1. After `popFirst()`, `rest.startIndex` is the value's index plus 1,
+            // which is its parameter number.
             let parameter = Int32(rest.startIndex)
             switch value {
             case .integer(let number?): try check(sqlite3_bind_int64(handle, parameter, number))

@@ -1,10 +1,10 @@
-/// Knows where each record is in the cache's files, and decides which file to delete.
+/// Tracks where each record is in the cache's files, and decides which file to delete.
 ///
-/// It does no IO.
+/// The index itself does no IO.
 ///
-/// Files are filled one after the other and never changed afterwards. The oldest file is deleted first, as a
-/// whole. So the cache never exceeds its limit and never moves data, and a crash can damage only the end of the
-/// last file. Each file holds many records, because a cache of 10 GB would otherwise need 300,000 files.
+/// Files are filled one after the other and never changed afterwards. The oldest file is deleted first, as a whole. So
+/// the cache never exceeds its limit and never moves data, and a crash can damage only the end of the last file. Each
+/// file holds many records, because with one file per record a cache of 10 GB would need 300,000 files.
 struct BlockFileIndex {
     struct Location: Equatable {
         /// Number of the file.
@@ -72,7 +72,7 @@ struct BlockFileIndex {
 
     /// Adds a record that was appended to the last file.
     ///
-    /// It replaces an older one with the same key.
+    /// The record replaces any older record with the same key.
     mutating func add(_ key: BlockFileKey, size: Int) {
         let last = files.count - 1
         locations[key] = Location(file: files[last].number, offset: files[last].size, size: size)

@@ -55,9 +55,9 @@ struct BlockFileRecord: Equatable {
         return bytes + tenant
     }
 
-    /// The record's key in the in-memory ``BlockFileIndex``.
+    /// The record's key in the in-memory ``BlockFileIndex``, which is a hash of ``identity``.
     ///
-    /// If two records share a key, their identities tell them apart.
+    /// If the hashes of two records collide, a read detects the mismatch by comparing the full identities.
     var key: BlockFileKey {
         let hash = identity.withUnsafeBytes {
             engram_xxh3_128_with_seed($0.baseAddress, $0.count, 0)

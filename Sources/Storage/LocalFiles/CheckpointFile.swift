@@ -23,7 +23,8 @@ final class CheckpointFile: CheckpointWriter {
 
     /// The number of buffered bytes that triggers a write.
     private static let writeSize = 1 << 20
-    /// The free disk space in bytes that a checkpoint leaves for the log, so that writes are not refused.
+    /// The disk space in bytes that must stay free when a checkpoint is written, so that the log can still accept
+    /// writes.
     private static let reservedSize = 256 << 20
 
     init(
@@ -61,7 +62,8 @@ final class CheckpointFile: CheckpointWriter {
             try write(&state)
             try directory.publish(.checkpoint, segment)
             state.isPublished = true
-            // The log may have deleted this checkpoint's segment while the checkpoint was being written.
+            // The log may have deleted this checkpoint's segment while the checkpoint was being written. In that case,
+            // delete the checkpoint too.
             try directory.removeLostCheckpoints()
             for number in try directory.checkpoints() where number < segment {
                 try directory.remove(.checkpoint, number)

@@ -78,7 +78,8 @@ package final class FileLog: SampleLog {
         // number.
         try directory.removeLostCheckpoints()
         try directory.extent.adopt(try directory.segments(), calls)
-        // Do not reuse the number of a missing segment, because a new segment with that number would hide the loss.
+        // Continue after the last segment that the extent file lists, even if that segment is missing on disk. A new
+        // segment with the number of the missing one would hide the loss.
         firstSegment = (directory.extent.segments.last ?? 0) + 1
         earlierTrims = try directory.readTrims(before: firstSegment, calls)
         let file = try SegmentFile.create(

@@ -9,13 +9,14 @@ package final class FlushDirectory: FlushArchive {
     private let calls: LogFileCalls
 
     private static let notesName = "notes"
-    /// The new name of the `FlushNotes` file after a flush could not be recorded in that file.
+    /// The name to which the `FlushNotes` file is renamed if a flush could not be recorded in it.
     ///
-    /// The file is marked by renaming it, because a rename works even on a full disk.
+    /// The name marks the notes as incomplete. A rename is used for this because it works even on a full disk.
     private static let incompleteNotesName = "notes.incomplete"
     private static let blockSuffix = ".block"
     private static let unfinishedSuffix = ".tmp"
-    /// The free disk space in bytes that block files leave for the log, so that writes are not refused.
+    /// The disk space in bytes that must stay free when a block file is written, so that the write-ahead log can still
+    /// accept writes.
     private static let reservedSize = 256 << 20
 
     /// Creates the object without accessing any file.

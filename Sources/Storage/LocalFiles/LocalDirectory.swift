@@ -20,7 +20,8 @@ package enum LocalDirectory {
     package static func sync(_ path: String) throws(FileLogError) {
         let handle = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard handle >= 0 else {
-            // Ignore a denied open, because a process may be allowed to create a directory but not to read its parent.
+            // Skip the sync if access is denied. A process may be allowed to create a directory, but not to read the
+            // parent directory that would have to be synced.
             if errno == EACCES { return }
             throw .system(operation: "sync", path: path, code: errno)
         }

@@ -53,7 +53,7 @@ final class LogDirectory: Sendable {
 
     func path(_ kind: Kind, _ number: UInt64) -> String {
         let digits = String(number)
-        // Padded to the number of digits of the largest number, so that names sort like numbers.
+        // Pad the number with zeros to 20 digits, the length of `UInt64.max`, so that the names sort in numeric order.
         return path + "/" + String(repeating: "0", count: 20 - digits.count) + digits
             + kind.rawValue
     }

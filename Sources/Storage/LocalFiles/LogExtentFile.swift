@@ -45,9 +45,10 @@ final class LogExtentFile: Sendable {
 
     /// Adds the segments that exist when the log is opened, and drops entries that are outdated.
     func adopt(_ present: [UInt64], _ calls: LogFileCalls) throws(FileLogError) {
-        // Drop the entries of deleted segments in two cases. First, if no segment exists: the log is then new, and its
-        // new ID already reveals the loss. Second, if a segment is newer than all entries: it may have been written by
-        // a version of Engram that deletes segments without updating this file.
+        // Drop the entries of segments that no longer exist, in two cases. The first is that no segment exists at all.
+        // The log is then new, and its new ID already reveals the loss. The second is that a segment is newer than all
+        // entries. That segment may have been written by a version of Engram that deletes segments without updating
+        // this file.
         if let newest = segments.last, (present.last ?? UInt64.max) > newest {
             try forget(below: present.first ?? UInt64.max, calls)
         }
@@ -74,7 +75,7 @@ final class LogExtentFile: Sendable {
         }
     }
 
-    /// Removes the entries of old segments from stable storage, so that the segments may be deleted.
+    /// Durably removes the entries of the segments below `bound` from the file, so that those segments may be deleted.
     func forget(below bound: UInt64, _ calls: LogFileCalls) throws(FileLogError) {
         state.withLock { state in state.entries.removeAll { $0.number < bound } }
         guard !save(calls) else { return }

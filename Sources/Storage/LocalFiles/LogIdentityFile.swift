@@ -52,7 +52,8 @@ package final class LogIdentityFile: Sendable {
         let words = hasSegments ? try Self.read(directory + "/identity") : []
         let found = words.flatMap(Self.parse)
         id = found?.id ?? String(UInt128.random(in: 0 ... .max), radix: 16)
-        // Segments without an identity file were written by an earlier version, and count as complete.
+        // If there are segments but no identity file, an earlier version of Engram wrote the log. Such a log counts as
+        // complete.
         initial = found?.state ?? State(isComplete: words == nil)
         saved = Mutex(initial)
         if found == nil { try write(initial) }

@@ -61,7 +61,7 @@ final class LogQueue: Sendable {
     /// The maximum size in bytes to which a segment may grow because it has many series definitions.
     ///
     /// Small segments are preferable, because a segment can only be deleted as a whole. But each segment repeats the
-    /// definitions of its series. If a segment held less than one scrape of all series, all definitions would be
+    /// definitions of its series. If a segment were too small for one scrape of all series, all definitions would be
     /// written again for every scrape. This size is enough for 16 million series.
     private static let largestSegment = 64 << 30
     /// The number of past failures that are remembered, so that tickets of the lost records can report them.
@@ -126,7 +126,8 @@ final class LogQueue: Sendable {
         change { state in
             if state.failure == nil {
                 Self.startSegment(&state)
-                // A rotation gets a sequence number too; it is durable when the old segment has its final size on disk.
+                // A rotation gets a sequence number, as a record does. Its ticket becomes durable once the old segment
+                // has its final size on disk.
                 state.lastSequence += 1
                 state.lastQueued = state.lastSequence
             }

@@ -31,7 +31,8 @@ enum LogReplay {
             }
         }
         var report = file.report
-        // Report synced bytes that are missing, unless an unreadable header has marked the whole segment as damaged.
+        // If the records end before the size that is known to have been synced, report the rest as damaged. Skip this
+        // if the header is unreadable, because the whole segment is then already reported as damaged.
         if end < synced, report.number != nil {
             report.damaged.append(SegmentDamage(offset: end, size: synced - end, reason: .noFrame))
             report.tornTail = nil

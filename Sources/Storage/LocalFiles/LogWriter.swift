@@ -125,7 +125,7 @@ struct LogWriter: ~Copyable {
 
     /// Deletes the segments that the batch's `removeSegments` tasks specify.
     ///
-    /// If that fails, they are deleted with the next removal; no record is affected.
+    /// A failure affects no record, and the next `removeSegments` task tries to delete the same segments again.
     private func remove(_ work: LogQueue.Work) {
         var bound: UInt64 = 0
         for case .removeSegments(let below) in work.orders { bound = max(bound, below) }

@@ -19,7 +19,8 @@ final class ReplayThreads: Sendable {
                 try SystemThread.startForLog { worker.run(visit) }
             } catch {
                 guard !workers.isEmpty else { throw error }
-                // Continue with the threads that have started; they can process all records.
+                // No further thread can be started. Continue with the threads that are running, because any number of
+                // threads can process all records.
                 break
             }
             workers.append(worker)
@@ -59,7 +60,8 @@ private final class ReplayLane: Sendable {
     private let hasRoom = Semaphore()
     private let isDone = Semaphore()
 
-    /// The total `LogRecord.weight` (approximate memory) of waiting records at which `submit` blocks.
+    /// The total weight of the waiting records at which `submit` blocks; `LogRecord.weight` approximates a record's
+    /// memory.
     ///
     /// The last accepted record may take the total above the limit.
     ///

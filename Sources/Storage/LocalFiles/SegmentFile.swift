@@ -19,7 +19,9 @@ struct SegmentFile: ~Copyable {
     private let path: String
     private let calls: LogFileCalls
 
-    /// The maximum number of bytes that are reserved at a time, limited because a replay has to read the unused bytes.
+    /// The maximum number of bytes that are reserved at a time.
+    ///
+    /// The amount is limited because a replay also has to read the reserved bytes that were never used.
     private static let largestStep = 16 << 20
     /// The number of zero bytes that are written ahead of the records.
     ///
@@ -28,8 +30,9 @@ struct SegmentFile: ~Copyable {
     private static let aheadSize = 1 << 20
     /// The buffer for one write of zeros.
     ///
-    /// The buffer is small because the kernel's page cache keeps the bytes of one write together as a unit. When a
-    /// record later changes a part of such a unit, the sync examines all disk blocks of the unit.
+    /// The buffer is small because the kernel's page cache keeps the bytes of one write together as a unit. If a record
+    /// later overwrites a part of that unit, the next sync examines all disk blocks of the unit. Small units therefore
+    /// keep syncs fast.
     private static let zeros = [UInt8](repeating: 0, count: 64 << 10)
 
     /// Creates a segment file with reserved space.
@@ -132,7 +135,7 @@ struct SegmentFile: ~Copyable {
         try sync()
     }
 
-    /// Reserves more space if the bytes do not fit into what is reserved.
+    /// Reserves more disk space if the file's reserved size is less than `wanted` bytes.
     private mutating func reserve(_ wanted: Int) throws(FileLogError) {
         guard wanted > capacity else { return }
         let larger = (wanted + step - 1) / step * step

@@ -2,7 +2,8 @@ internal import ClusterInterface
 
 /// Tracks whether the database is responding; all connections of a store share this state.
 ///
-/// During an outage, calls fail at once, and one thread tries to connect. So only the first calls of an outage wait.
+/// During an outage, calls fail at once while one thread tries to reconnect. So only the calls made before the outage
+/// is detected have to wait for a timeout.
 struct DatabaseState {
     typealias Instant = ContinuousClock.Instant
 
@@ -35,7 +36,7 @@ struct DatabaseState {
 
     /// Records that a thread is waiting for a response that should arrive at once.
     ///
-    /// - Returns: The argument of ``endWait(_:)``.
+    /// - Returns: The ID of the wait, to be passed to ``endWait(_:)``.
     mutating func beginWait(at now: Instant) -> Int {
         lastWaitID += 1
         waits[lastWaitID] = now

@@ -10,9 +10,11 @@ extension PostgresConnection: SQLConnection {
         try execute("select skip_known_numbers() where \(hasUnrecordedFailover)")
     }
 
-    /// The SQL condition that the server's current term is not recorded yet and may have begun with a failover.
+    /// The SQL condition that the server's current term (see ``StoreHistory``) is not recorded yet and may have begun
+    /// with a failover.
     ///
-    /// If the server reports no timeline, any restart may be a failover.
+    /// A failover is recognised by a changed timeline. If the server reports no timeline, every new term counts as a
+    /// possible failover, even a term that began with a plain restart.
     var hasUnrecordedFailover: SQLStatement {
         timeline == nil
             ? "(select bool_and(term <> \(term)) from store_terms)"

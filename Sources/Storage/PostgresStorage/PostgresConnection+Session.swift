@@ -2,7 +2,8 @@ import ClusterInterface
 
 /// The setup of new sessions, and the cleanup of abandoned ones.
 extension PostgresConnection {
-    /// Settings that make the server notice soon if this process has vanished.
+    /// Session settings that make the server notice quickly if this process has vanished without closing its
+    /// connection.
     ///
     /// By default the server would keep the session and its locks for two hours. Behind a pooler in transaction mode,
     /// the settings apply to the pooler's own connections.
@@ -31,10 +32,10 @@ extension PostgresConnection {
         }
     }
 
-    /// Closes the sessions that an earlier process of the same name has left.
+    /// Closes the sessions that an earlier process with the same client name has left behind.
     ///
-    /// Recently used sessions stay open, because they may belong to a running process with this name. If such a process
-    /// loses an idle session, it opens a new one.
+    /// Recently used sessions stay open, because they may belong to a running process with this name. If an idle
+    /// session of a running process is closed by mistake, that process simply opens a new one.
     ///
     /// - Throws: If the server does not answer.
     func closeFormerSessions(of settings: PostgresSettings) throws(StoreError) {

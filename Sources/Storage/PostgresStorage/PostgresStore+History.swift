@@ -136,10 +136,11 @@ extension PostgresStore: StoreHistory {
 
     /// Declares the state of this database authoritative after a restore.
     ///
-    /// Processes then use this database even if they know of a later timeline, and ingesters no longer resubmit the
-    /// deletion requests that it lacks.
+    /// Afterwards, processes use this database even if they know of a later timeline. Ingesters also stop resubmitting
+    /// the deletion requests that are missing from this database.
     ///
-    /// - Returns: The number of pending deletion requests that ingesters had already resubmitted; they are withdrawn.
+    /// - Returns: The number of pending deletion requests that ingesters had already resubmitted. This call withdraws
+    ///   those requests.
     package func acceptAsRestored() async throws -> Int {
         try await write(.allTenants) { connection in
             try connection.lock(Self.historyLock)
@@ -147,22 +148,26 @@ extension PostgresStore: StoreHistory {
             try connection.execute(
                 "update store_terms set restored_at = \(Self.now) where term = \(connection.term)"
             )
-            // Clear `is_doubtful`: the operator knows that the database was rolled back, and the restore procedure
-            // handles the ingesters that are absent.
+            // `is_doubtful` marks the ingesters whose commits may have been lost unnoticed in a failover. Clear the
+            // mark, because the operator already knows that the database was rolled back, and the restore procedure
+            // deals with absent ingesters.
             try connection.execute("update unchecked_ingesters set is_doubtful = false")
-            // Keep the data losses recorded for the withdrawn requests, because they may have been merged with real
-            // losses.
+            // Withdraw the resubmitted deletion requests. Keep the data losses that were recorded for them, because
+            // those records may have been merged with records of real losses.
             return try connection.execute(
                 "delete from deletions where is_repeated and phase = 'ordered'"
             )
         }
     }
 
-    /// Records a possible data loss for each deletion request whose progress may have been lost in a rollback.
+    /// Records a possible data loss for each deletion request whose progress may have been lost in a database rollback.
     ///
-    /// The ingesters flush for each request. If the record of that flush is lost, samples written after the flush
-    /// cannot be told from older samples, so they may be deleted too. All requests newer than the oldest pending
-    /// request are included, because they also apply to the blocks that ingesters store again after a rollback.
+    /// Ingesters flush their samples for each deletion request, and the database records that they have done so. If
+    /// that record is lost, samples written after the flush cannot be told apart from older samples, and may be deleted
+    /// with them.
+    ///
+    /// A loss is also recorded for every request that is newer than the oldest pending request. Those requests also
+    /// apply to the blocks that ingesters store again after a rollback.
     private static func recordInterruptedDeletions(_ connection: PostgresConnection) throws {
         let losses = try connection.query(
             """
@@ -177,10 +182,11 @@ extension PostgresStore: StoreHistory {
         for loss in losses { try record(loss, isNew: true, connection) }
     }
 
-    /// Records the current term (see ``StoreHistory``), and marks ingesters as unchecked.
+    /// Records the current term (see ``StoreHistory``), and adds ingesters to `unchecked_ingesters`, which lists those
+    /// that must be checked for lost commits.
     ///
-    /// Every ingester that was on the ring when the previous term ended is marked. This includes an ingester that seems
-    /// dead, because it may have come back and flushed blocks whose commits were then lost.
+    /// Every ingester that was on the ring when the previous term ended is added, even an ingester that seems dead.
+    /// Such an ingester may have come back and flushed blocks whose commits were then lost.
     ///
     /// - Returns: false if the term was already recorded.
     @discardableResult
@@ -209,8 +215,9 @@ extension PostgresStore: StoreHistory {
         try connection.execute(
             "update unchecked_ingesters set is_doubtful = true where \(connection.hasUnrecordedFailover)"
         )
-        // Clear the old timelines, so that each timeline change is detected only once. Comparing with just the latest
-        // term would require ordering terms by the clocks of different servers.
+        // Set the old timelines to NULL, so that each change of the timeline is detected only once. The alternative is
+        // to compare only with the latest term, but finding the latest term would require comparing the clocks of
+        // different servers.
         try connection.execute(
             "update store_terms set timeline = null where timeline <> \(connection.timeline)"
         )
@@ -223,7 +230,8 @@ extension PostgresStore: StoreHistory {
         return true
     }
 
-    /// - Returns: Whether the progress was advanced; it is not if another process is advancing it at the same time.
+    /// - Returns: Whether the `progress` of the current term was advanced. It is not advanced if `advancing` does not
+    ///   call for that, or if another process is advancing it at the same time.
     private static func advance(
         _ advancing: StoreStatus.Advance,
         _ connection: PostgresConnection

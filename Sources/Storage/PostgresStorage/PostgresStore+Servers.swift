@@ -29,7 +29,8 @@ extension PostgresStore: ReplicatedStore, PositionExchange {
 
     package func durability() async throws -> Durability {
         try await transaction(.cluster, readOnly: true) { connection in
-            // Ordinary roles see a row for each standby, but not whether it is synchronous.
+            // An unprivileged role sees a row in `pg_stat_replication` for each standby, but cannot see whether the
+            // standby is synchronous. So the query reads that from the server's settings.
             try connection.query(
                 """
                 select current_setting('fsync')::boolean::integer,

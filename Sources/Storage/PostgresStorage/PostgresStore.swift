@@ -72,8 +72,8 @@ package final class PostgresStore: SQLStore, RoleStore {
                 return database.silenceLimit
             }
             if let outage = database.outage { throw outage }
-            // If no thread is waiting for a response, check again after `answerTimeout`. A wait that begins later
-            // cannot start an outage sooner than that.
+            // If no thread is waiting for a response, check again after `answerTimeout`. That is soon enough, because a
+            // thread that starts to wait after this point needs at least `answerTimeout` to trigger an outage.
             let next = silenceLimit ?? ContinuousClock.now + settings.answerTimeout
             try await Task.sleep(until: min(next, end), clock: .continuous)
         }

@@ -17,10 +17,10 @@ final class PostgresWorker {
         }
     }
 
-    /// The longest time that a process may pause within a transaction.
+    /// The longest time that a process may be idle within a transaction.
     ///
-    /// After this time the server releases the locks of a stalled process. A flush that is retried has to wait for
-    /// those locks.
+    /// After this time the server ends the session of a stalled process, and so releases its locks. Until then, a retry
+    /// of the stalled flush has to wait for those locks.
     private static let longestPause: Duration = .seconds(15)
 
     /// The maximum number of attempts to begin a transaction on a new connection.
@@ -52,8 +52,8 @@ final class PostgresWorker {
         let wait = database.withLock { $0.beginWait(at: .now) }
         defer { database.withLock { $0.endWait(wait) } }
         do throws(StoreError) {
-            // Try the open connection first. If it has died while idle, nothing has been done yet, so a new connection
-            // can take over.
+            // Try the open connection first. If that connection has died while idle, no statement has run yet, so it is
+            // safe to begin again on a new connection.
             guard !beginOnOpenConnection(scope, readOnly: readOnly) else { return }
             for _ in 0..<Self.maximumAttempts {
                 if let outage = database.outage { throw outage }

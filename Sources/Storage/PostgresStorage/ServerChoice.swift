@@ -9,7 +9,7 @@ struct ServerChoice {
         var name: String
         /// The server's term, which identifies one run of it on one copy of the data; see ``StoreHistory``.
         var term: String
-        /// The server's last restore and timeline in the history of its database; nil if it does not report them.
+        /// The server's position in the history of its database; nil if the server does not report it.
         var position: ServerPosition?
     }
 

@@ -45,7 +45,7 @@ struct ServerSearch: Sendable {
         if let current = database.withChoice({ $0.current }),
             let newer = ServerChoice.successor(of: current, among: servers)
         {
-            // This fails only if a connection has found an even newer server meanwhile.
+            // Ignore the error: `use` fails only if another connection has meanwhile found an even newer server.
             try? database.use(newer)
         }
         return (servers, silent.map { addresses[$0].name })
@@ -79,9 +79,9 @@ struct ServerSearch: Sendable {
         let address = addresses[index]
         let connection = try PostgresConnection(address, settings: settings, database: database)
         connection.endsOutage = false
-        // A connection pooler accepts a connection while its server is unavailable, and keeps that connection even if
-        // the client gives up. So during an outage, wait longer on this connection instead of opening another, unless
-        // the URL has another server to try.
+        // A connection pooler accepts a connection even while its server is unavailable, and keeps that connection even
+        // if the client gives up. Repeated attempts would therefore pile up connections in the pooler. So during an
+        // outage, wait longer on this connection instead of opening another, unless the URL has another server to try.
         let isPatient = addresses.count == 1 && database.outage != nil
         let limit = isPatient ? Self.longestWait : settings.answerTimeout
         let server = ServerChoice.Server(

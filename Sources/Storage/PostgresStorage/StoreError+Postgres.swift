@@ -2,17 +2,17 @@ import CLibpq
 import ClusterInterface
 
 extension StoreError {
-    /// The store error for a failed statement.
+    /// Creates the store error for a failed statement.
     ///
-    /// An error that may go away without a change of the program becomes `unavailable`; this includes a missing
-    /// privilege and a full disk. A value that the schema refuses would be refused again, so that error becomes
+    /// An error that may go away without a change to Engram, such as a missing privilege or a full disk, becomes
+    /// `unavailable`. If the schema rejects a value, a retry would fail in the same way, so that error becomes
     /// `corrupt`.
     init(_ result: PostgresResult, isAlive: Bool) {
         let code = result.errorCode ?? ""
         let cause = code.isEmpty ? result.errorMessage : "\(result.errorMessage) (SQLSTATE \(code))"
         switch isAlive ? code.prefix(2) : "" {
         case "22", "23": self = .corrupt(cause)
-        // The connection has failed, the statement took too long, or the server stops.
+        // The connection has failed, the statement has timed out, or the server is shutting down.
         case "", "08", "57": self = .unavailable(cause)
         default: self = .refused(cause)
         }

@@ -1,12 +1,14 @@
 package import ClusterInterface
 package import MetricsModel
 
-/// Where the bytes of blocks are kept; the catalog in the database says which blocks exist.
+/// The storage for the bytes of blocks; the catalog in the database says which blocks exist.
 ///
-/// The catalog must never list a block without bytes. So `put` and `delete` receive the catalog's transaction as a
-/// closure and decide when to run it, passing it a `step` closure to call inside the transaction. An implementation
-/// that keeps the bytes in the same database writes or deletes them in `step`. An implementation that keeps them
-/// elsewhere writes them before the transaction, deletes them after it, and passes a `step` that does nothing.
+/// The catalog must never list a block whose bytes are missing. So `put` and `delete` receive the catalog's transaction
+/// as a closure, and decide when to run it. They pass the transaction a second closure, `step`, which the transaction
+/// calls before it commits.
+///
+/// An implementation that keeps the bytes in the same database writes or deletes them in `step`. An implementation that
+/// keeps the bytes elsewhere writes them before the transaction or deletes them after it, and its `step` does nothing.
 package protocol BlockBodies<Connection>: Sendable {
     associatedtype Connection: SQLConnection
 

@@ -2,17 +2,17 @@ internal import ClusterInterface
 internal import HashRing
 package import MetricsModel
 
-/// Passes a tenant's flush request from a command to a server through the store.
+/// Passes a request to flush a tenant from a command to a server, using the store as the channel.
 ///
-/// It is meant for commands that cannot reach the ingesters.
+/// Commands use this if they cannot reach the ingesters.
 ///
-/// The request, its acceptance by one server and the response are each stored as a lease, so they expire if the command
-/// or the server dies.
+/// Three things are each stored as a lease: the request, its acceptance by one server, and the response. So they all
+/// expire if the command or the server dies.
 package struct FlushRequests: Sendable {
     /// The error for an unconfirmed flush: ingesters may still hold samples of the tenant.
     package struct Failure: Error, CustomStringConvertible {
         package let description: String
-        /// Whether the only place that can hold the unflushed samples is the log of a standalone `engram` that is not
+        /// Whether any unflushed samples can only be in the write-ahead log of a standalone `engram` that is not
         /// running.
         package var isSingleStopped = false
     }

@@ -32,8 +32,11 @@ extension SQLStore {
     /// Returns the running distributors and queriers, sorted by role and address.
     ///
     /// Each process holds a lease whose holder name is the process's URL. Processes of earlier Engram versions hold no
-    /// such lease; they are found by their heartbeats as distributors, or by their leases as rule workers. A process
-    /// that was killed stays in the list until its lease ends, even if its successor is listed with the same address.
+    /// such lease. Their distributors are found by their heartbeats, and their queriers by the leases that they hold as
+    /// rule workers.
+    ///
+    /// A process that was killed stays in the list until its lease ends, even if its successor is listed with the same
+    /// address.
     ///
     /// - Parameter heartbeatTimeout: Distributors that have sent no heartbeat for longer than this are omitted.
     package func knownProcesses(heartbeatTimeout: Duration) async throws -> [KnownProcess] {

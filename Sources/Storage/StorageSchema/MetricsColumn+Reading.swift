@@ -39,7 +39,7 @@ extension MetricsColumn {
             .corrupt("a block's metrics are malformed at byte \(offset)")
         }
 
-        /// Skips spaces and the character, if it comes next.
+        /// Skips spaces, then skips `character` if it comes next, and returns whether it did.
         mutating func skip(_ character: Unicode.Scalar) -> Bool {
             while offset < text.count, text[offset] == UInt8(ascii: " ") { offset += 1 }
             guard offset < text.count, text[offset] == UInt8(ascii: character) else { return false }

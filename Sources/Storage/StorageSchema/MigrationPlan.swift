@@ -17,8 +17,9 @@ package struct MigrationPlan: Sendable, Equatable {
     /// The migrations to apply, in order; empty if the schema is current.
     package var pending: [Migration]
 
-    /// - Throws: ``StoreError/schemaMismatch(found:needed:)`` if the database is newer. ``StoreError/corrupt(_:)`` if
-    ///   the applied migrations have a gap, or if one of them had a different text than the shipped one.
+    /// - Throws: ``StoreError/schemaMismatch(found:needed:)`` if the database has more migrations than `shipped`.
+    ///   ``StoreError/corrupt(_:)`` if the applied migrations have a gap, or if the checksum of an applied migration
+    ///   differs from that of the shipped one.
     package init(applied: [AppliedMigration], shipped: [Migration]) throws(StoreError) {
         for (index, record) in applied.sorted(by: { $0.version < $1.version }).enumerated() {
             guard record.version == index + 1 else {

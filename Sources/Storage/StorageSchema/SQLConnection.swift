@@ -21,8 +21,9 @@ package protocol SQLConnection {
     /// Runs any number of statements without parameters.
     func run(_ script: String) throws
 
-    /// Advances all SQL sequences past the stored numbers, and past any numbers that commits lost in a failover may
-    /// have used.
+    /// Advances all SQL sequences past the numbers that are stored in the tables.
+    ///
+    /// After a failover, it also advances the sequences past any numbers that lost commits may have used.
     func raiseSequences() throws
 }
 

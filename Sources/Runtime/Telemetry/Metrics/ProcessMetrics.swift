@@ -124,7 +124,7 @@ package enum ProcessMetrics {
         defer { closedir(directory) }
         var count: Int64 = -1
         while let entry = readdir(directory) {
-            // "." and ".." are the only names with a dot.
+            // Skip the entries "." and ".."; all other entries are descriptor numbers.
             if entry.pointee.d_name.0 != CChar(UInt8(ascii: ".")) { count += 1 }
         }
         return .integer(count)

@@ -124,7 +124,7 @@ package final class PrometheusMetricsRegistry: MetricsFactory, Sendable {
 
     /// Finds or creates a series.
     ///
-    /// If the series cannot be exposed, it is counted as dropped, but the caller can still record values in it.
+    /// If the series cannot be exposed, it is counted as dropped. The caller can still record values in such a series.
     private func series<Storage: MetricSeriesStorage>(
         _ label: String,
         _ dimensions: [(String, String)],

@@ -1,4 +1,4 @@
-/// A span that has ended, as it is sent.
+/// A span that has ended, with the data that is exported for it.
 package struct FinishedSpan: Sendable {
     /// The kind of a span; the raw values are those of OTLP.
     package enum Kind: Int, Sendable {
@@ -29,7 +29,7 @@ package struct FinishedSpan: Sendable {
     package var end: UInt64
     /// The attributes, sorted by name.
     package var attributes: [(name: String, value: Value)] = []
-    /// Why the work has failed; nil if it has not.
+    /// The reason why the traced operation failed; nil if it did not fail.
     package var error: String?
 
     /// The approximate size of the span in memory, in bytes.

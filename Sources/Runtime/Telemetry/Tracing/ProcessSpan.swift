@@ -30,7 +30,7 @@ struct SpanPosition: Sendable, ServiceContextKey {
     let id: UInt64
 }
 
-/// A span of ``ProcessTracer``: a name, attributes and perhaps an error.
+/// A span created by ``ProcessTracer``, with a name, attributes and an optional error.
 package final class ProcessSpan: Tracing.Span {
     private struct State {
         /// The data recorded so far; nil if the span is not recorded, or has ended.
@@ -40,7 +40,7 @@ package final class ProcessSpan: Tracing.Span {
 
     package let context: ServiceContext
     private let trace: LocalTrace?
-    /// Whether it is the first span of its trace in this process.
+    /// Whether this span is the first one of its trace in this process.
     private let isFirst: Bool
     private let state: Mutex<State>
 

@@ -40,7 +40,7 @@ package struct TraceHeaders: Sendable {
     /// The first value of a header.
     package subscript(name: Name) -> String? { fields.first { $0.name == name }?.value }
 
-    /// How a tracer reads and writes the headers.
+    /// The extractor and injector through which a tracer reads and writes ``TraceHeaders``.
     struct Access: Extractor, Injector {
         func extract(key: String, from headers: TraceHeaders) -> String? {
             Name(rawValue: key).flatMap { headers[$0] }

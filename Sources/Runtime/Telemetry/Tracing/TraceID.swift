@@ -23,12 +23,12 @@ package struct TraceID: Sendable, Hashable, CustomStringConvertible {
     /// The trace that the current task records spans for.
     package static var current: TraceID? { ServiceContext.current?[SpanPosition.self]?.trace.id }
 
-    /// 32 hexadecimal digits.
+    /// The trace ID as 32 hexadecimal digits.
     package var description: String { high.sixteenDigits + low.sixteenDigits }
 }
 
 extension UInt64 {
-    /// The hexadecimal digits of the ID of a span, or of half the ID of a trace.
+    /// The number as 16 hexadecimal digits, which is the form of a span ID or of one half of a trace ID.
     package var sixteenDigits: String {
         let digits = String(self, radix: 16)
         return String(repeating: "0", count: 16 - digits.utf8.count) + digits

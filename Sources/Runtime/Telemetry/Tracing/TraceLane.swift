@@ -24,7 +24,8 @@ extension TraceLane {
 struct TraceRates {
     private var lanes = [(second: UInt64, count: Int)](repeating: (0, 0), count: TraceLane.count)
 
-    /// Counts a trace, unless its lane has reached the limit.
+    /// Counts a new trace and returns true, or returns false if the lane has already begun `limit` traces in this
+    /// second.
     mutating func admit(_ lane: TraceLane, second: UInt64, limit: Int) -> Bool {
         if lanes[lane.index].second != second { lanes[lane.index] = (second, 0) }
         guard lanes[lane.index].count < limit else { return false }

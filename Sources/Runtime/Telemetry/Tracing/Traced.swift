@@ -49,7 +49,7 @@ package func tracedSync<Value, Failure: Error>(
     return try result.get()
 }
 
-/// Runs work as a part of a span without ending it, for example on another thread.
+/// Runs `work` with `span` as the current span, for example on another thread, and does not end the span.
 package func within<Value>(_ span: TraceSpan?, _ work: () -> Value) -> Value {
     guard let span else { return work() }
     return ServiceContext.$current.withValue(span.context, operation: work)

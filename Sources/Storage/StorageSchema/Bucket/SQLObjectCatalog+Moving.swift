@@ -82,7 +82,8 @@ extension SQLObjectCatalog {
                     ) { _ in true }
                     guard !found.isEmpty else { throw MoveRefused() }
                     try deleteBody(body, connection)
-                    // The bucket row is locked last, so that other moves do not wait while the bytes are deleted.
+                    // Lock the row of `bucket` last, so that other moves do not have to wait while this block's bytes
+                    // are deleted.
                     guard try Self.lockBucket(if: "location = \(location)", connection),
                         try Self.nameUpload(key, of: block, connection)
                     else { throw MoveRefused() }
@@ -149,16 +150,17 @@ extension SQLObjectCatalog {
             values (\(key), \(block.tenant), \(block.range.start), \(block.range.end), 'uploading', \(.now))
             """
         )
-        // Record the object as seen by the current sweep, so that a running sweep need not check whether it is missing.
+        // Record the object as already seen by the current sweep. A sweep that is running then need not check whether
+        // the object is missing from the bucket.
         try connection.execute(
             "insert into bucket_objects (object_key, sweep) select \(key), sweep from bucket"
         )
     }
 
-    /// Sets a block's `object_key` to an uploaded object.
+    /// Sets a block's `object_key` to the key of an uploaded object.
     ///
-    /// Before the call, the upload must be recorded in `released_objects` and verified, and its `ObjectDescription`
-    /// must be written.
+    /// Before the call, the upload must have been recorded in `released_objects` and verified. The object's
+    /// `ObjectDescription` must also have been written.
     ///
     /// - Returns: false if blocks are being moved back from the bucket, or if a sweep has treated the upload as
     ///   abandoned.

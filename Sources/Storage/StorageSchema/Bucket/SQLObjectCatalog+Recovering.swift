@@ -118,7 +118,8 @@ extension SQLObjectCatalog {
 
     /// Restarts the delay before a change of the tenant's retention takes effect.
     ///
-    /// This is needed because a backup may have a shorter retention than the one that was set last.
+    /// This is needed because a restored backup may have a shorter retention than the one that was set most recently.
+    /// Applying that retention at once would delete samples that should be kept.
     private static func delayRetention(of tenant: TenantID, _ connection: Store.Connection) throws {
         try connection.lock("retention/\(tenant.name)")
         try connection.execute("delete from retention_policies where tenant_id = \(tenant)")

@@ -8,15 +8,15 @@ extension SQLObjectCatalog {
 
     /// The minimum time for which the row of a released object stays in `released_objects`.
     ///
-    /// The row is kept because an upload of the object may still complete.
+    /// The row is kept because a delayed upload may still create the object, which must then be removed too.
     private static var memory: Duration { .seconds(7 * 86_400) }
 
     func beginSweep(_ sweep: String, found: String, isOwner: Bool) async throws -> Bool {
         try await store.write(.cluster) { connection in
-            // Check whether this database knows `found`, the sweep name that was read from the bucket. The name is
-            // known if it equals `sweep`, the name of the last sweep. It is also known if it equals `sweep_found`, the
-            // name that the last sweep read, because that sweep may have stopped before it wrote its own name to the
-            // bucket.
+            // Each sweep writes its name to the bucket, and `found` is the name that this sweep has read there. Check
+            // whether this database knows that name. The name is known if it equals the column `sweep`, which holds the
+            // name of the last sweep. It is also known if it equals `sweep_found`, the name that the last sweep read,
+            // because the last sweep may have stopped before it wrote its own name.
             let isUnknown = try Self.lockBucket(
                 if: "sweep <> \(found) and sweep_found <> \(found)",
                 connection
@@ -162,7 +162,9 @@ extension SQLObjectCatalog {
         }
     }
 
-    /// Runs one transaction of a sweep, during which no move of a block into the bucket can finish.
+    /// Runs one transaction of a sweep.
+    ///
+    /// The transaction locks the row of `bucket`, so no move of a block into the bucket can finish meanwhile.
     private func step<Value: Sendable>(
         of sweep: String,
         _ work: @escaping @Sendable (Store.Connection) throws -> Value

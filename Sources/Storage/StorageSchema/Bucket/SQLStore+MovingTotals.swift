@@ -6,8 +6,9 @@ extension SQLStore {
         try await total(where: "object_key is not null")
     }
 
-    /// The count and size of the blocks that `ObjectCatalog.blocksToMove(endingBy:limit:)` selects and that were stored
-    /// at least `age` ago.
+    /// The count and total size of the blocks that are due to move into the bucket and were stored at least `age` ago.
+    ///
+    /// A block is due to move if `ObjectCatalog.blocksToMove(endingBy:limit:)` selects it.
     package func totalToMove(
         endingBy time: Int64,
         storedFor age: Duration = .zero
