@@ -11,7 +11,8 @@ package struct SenderSample: Sendable, Equatable {
     package var attributes: [UInt8] = []
     /// The index of the sampling period in which this series was picked for the check; nil if it is always picked.
     ///
-    /// Only a few series of a resource are checked for several senders, and half of them change with each period.
+    /// Only a few series of each resource are checked for having several senders. Half of these series are always the
+    /// same, and the other half is picked anew in each period.
     package var period: Int64?
 
     package init(labels: Labels, time: Int64, start: Int64) {

@@ -14,17 +14,20 @@ public struct WriteRequestLimits: Sendable, Equatable {
     public var maximumMetadata = 1 << 16
     /// The maximum number of labels of a series.
     ///
-    /// It applies only if the decoder has to sort the labels or assemble the series key. Tenant limits are far lower.
+    /// This limit applies only if the decoder has to sort the labels or assemble the series key. The per-tenant limits
+    /// on labels are far lower.
     public var maximumLabels = 4096
     /// The maximum number of symbols in a 2.0 request; each takes 12 bytes of memory.
     public var maximumSymbols = 1 << 21
-    /// The maximum total size in bytes of labels assembled from symbols or attributes, which can far exceed the body.
+    /// The maximum total size in bytes of the labels that are assembled from symbols or attributes.
     ///
-    /// The default allows for OpenTelemetry's collector, which sends 8192 points in a request. Each point may be a
-    /// histogram that becomes 20 series with 800 bytes of labels each.
+    /// These labels can be far larger than the body. The default allows for OpenTelemetry's collector, which sends 8192
+    /// points in a request. Each point may be a histogram that becomes 20 series with 800 bytes of labels each.
     public var maximumKeyBytes = 128 << 20
 
-    /// The maximum total size in bytes of decoded native histograms; a bucket sent as one byte needs 12 in memory.
+    /// The maximum total size in bytes of decoded native histograms.
+    ///
+    /// A bucket that takes one byte in the request needs 12 bytes in memory.
     package var maximumHistogramSize = Int.max
     /// The tenant's hash seed; set it if the caller looks up series by fingerprint before it reads their labels.
     ///

@@ -26,7 +26,7 @@ public enum WriteRequestScanner {
     private static let valueTag = UInt8(Field.value << 3) | WireReader.WireType.fixed64
     private static let timestampTag = UInt8(Field.timestamp << 3) | WireReader.WireType.varint
 
-    /// Fills the columns.
+    /// Scans a body into the columns of `request`.
     ///
     /// Unknown fields are skipped, because newer clients may send them.
     ///
@@ -39,7 +39,8 @@ public enum WriteRequestScanner {
         into request: inout DecodedWriteRequest
     ) throws(WireError) {
         request.reset(bodySize: body.count, version: .one)
-        // Offsets of rows have 32 bits, and the side buffer may grow to twice the size of the body.
+        // Limit the body so that the offsets of rows fit into 32 bits. The offsets address both the body and the side
+        // buffer, which holds copied labels and may grow to twice the size of the body.
         guard body.count < DecodedWriteRequest.maximumBodySize else {
             throw WireError(.bodyTooLarge(size: body.count), at: 0)
         }
@@ -174,7 +175,9 @@ public enum WriteRequestScanner {
     }
 }
 
-/// The position of a series' labels: one run of bytes in the body, unless other fields stand between them.
+/// The position of a series' labels.
+///
+/// The labels are one run of bytes in the body, unless other protobuf fields stand between them.
 private struct LabelRun {
     private var run = 0..<0
     private(set) var isInSideBuffer = false

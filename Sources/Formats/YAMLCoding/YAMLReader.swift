@@ -4,7 +4,7 @@ internal import MetricsModel
 ///
 /// Time and memory are linear in the size of the text and in ``YAMLLimits/maximumNodeCount``.
 package struct YAMLReader {
-    /// A value with the number of levels of lists and mappings that it contains, including itself.
+    /// A value and its height, which is the number of levels of lists and mappings in the value, including itself.
     private typealias Measured = (node: YAMLNode, height: Int)
 
     /// The anchored value that an alias refers to.

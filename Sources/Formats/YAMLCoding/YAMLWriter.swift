@@ -61,7 +61,7 @@ package final class YAMLWriter {
     }
 
     private func write(_ text: String, _ style: YAMLNode.Style) {
-        // Only double quotes keep line breaks other than \n as they are.
+        // Use double quotes if the text has line breaks other than \n, because no other style preserves such breaks.
         let hasOtherBreaks = text.unicodeScalars.contains {
             $0 == "\u{85}" || $0 == "\u{2028}" || $0 == "\u{2029}"
         }

@@ -8,14 +8,14 @@ internal import Scheduling
 internal import ServiceLifecycle
 internal import Synchronization
 
-/// The Alertmanagers behind one URL.
+/// The Alertmanagers that one URL resolves to.
 ///
-/// Each of their addresses gets all alerts, at its own pace.
+/// Each Alertmanager gets all alerts through its own queue, so a slow one does not delay the others.
 final class AlertmanagerSet: AlertSink {
     private typealias Member = (server: FoundServer?, receiver: AlertReceiver)
 
     private struct State {
-        /// The Alertmanagers; until an address is known, a placeholder without a server queues the alerts.
+        /// The Alertmanagers; until the first address is known, a placeholder whose `server` is nil queues the alerts.
         var members: [Member]
         var isNameUnknown = false
     }

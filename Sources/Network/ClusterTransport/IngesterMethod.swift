@@ -41,10 +41,10 @@ enum IngesterMethod: String, CaseIterable {
     case read = "Read"
     /// Takes a ``SelectMessage`` whose `label` holds a rule evaluator's heartbeat; returns all recent heartbeats.
     case ruleHeartbeats = "RuleHeartbeats"
-    /// Asks for the stamp of the ingester's log, which reveals whether the ingester runs on an old copy of its disk.
+    /// Asks for the stamp of the ingester's write-ahead log, a number that increases as the log grows.
     ///
     /// Takes a ``SelectMessage`` whose `label` holds the last stamp that the caller has seen; returns a list with one
-    /// stamp.
+    /// stamp. If the log has never had the caller's stamp, the ingester runs on an old copy of its disk.
     case logStamp = "LogStamp"
     /// Takes a ``SelectMessage`` whose `label` names another ingester that has missed writes; returns an empty list.
     case missedWrites = "MissedWrites"
@@ -67,7 +67,9 @@ enum IngesterMethod: String, CaseIterable {
     /// The name of the method's trace spans on client and server, following the gRPC convention.
     var spanName: String { String(path.dropFirst()) }
 
-    /// Whether queries assume that the response covers all samples that the ingester has accepted.
+    /// Whether queries rely on the response covering all samples that the ingester has accepted.
+    ///
+    /// An ingester refuses such a call if it may have lost some of the selected samples.
     var readsSamples: Bool {
         switch self {
         case .select, .streamSeries, .series, .labelNames, .labelValues, .exemplars, .countedSeries,
@@ -87,7 +89,7 @@ enum IngesterMethod: String, CaseIterable {
 
     /// The header that marks a push stream whose samples come from Engram itself, not from clients.
     static let ownWritesHeader = "engram-own-writes"
-    /// The header that asks for a receipt in each push reply, with which the client can withdraw the write's samples.
+    /// The header that asks for a receipt in each push reply; the client needs the receipt to undo the write later.
     static let withdrawalsHeader = "engram-withdrawals"
 
     /// The headers of a read.

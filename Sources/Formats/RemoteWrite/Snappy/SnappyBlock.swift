@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// The snappy block format, without frames.
 public enum SnappyBlock {
-    /// The highest possible expansion: an element of three bytes can copy 64 bytes.
+    /// The maximum ratio of decompressed to compressed size, rounded up: an element of three bytes can copy 64 bytes.
     static let maximumExpansion = 22
 
     /// The decompressed size that the block declares.

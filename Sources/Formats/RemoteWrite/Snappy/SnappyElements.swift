@@ -27,10 +27,11 @@ enum SnappyElements {
         return to == target.upperBound
     }
 
-    /// Decompresses elements on the fast path, up to the first element that needs the slow path or is near the end of
-    /// the source.
+    /// Decompresses elements on the fast path.
     ///
-    /// - Returns: The source and target positions of that element; the target position may be in the slack.
+    /// It stops at the first element that needs the slow path or that is near the end of the source.
+    ///
+    /// - Returns: The source and target positions at which it stopped; the target position may be in the ``slack``.
     @inline(never)
     private static func usualElements(
         _ source: Range<UnsafeRawPointer>,

@@ -4,9 +4,9 @@ internal import Synchronization
 
 /// The body of one request in InfluxDB's line protocol.
 ///
-/// Each field is a sample of the metric `measurement_field`, and tags are its labels. As in Mimir, a field `value` has
-/// the name of the measurement alone, and punctuation in names becomes `_`. Non-ASCII letters are kept, because names
-/// written in them would otherwise collide. Booleans are 1 and 0.
+/// Each field is a sample of the metric `measurement_field`, and the tags are its labels. As in Mimir, the metric of a
+/// field called `value` is named just `measurement`, and punctuation in names becomes `_`. Non-ASCII letters are kept,
+/// because names in other scripts would otherwise collide. Booleans become 1 and 0.
 package final class InfluxFormat: WriteFormat {
     /// Fields that were skipped because they are strings.
     package struct SkippedStrings: Sendable, Equatable {

@@ -8,7 +8,9 @@ struct MillisecondClashes {
     private static let storedDigits = 13
 
     private let seed = TenantSeed(.anonymous)
-    /// The hash of the timestamp as it was sent, keyed by the hash of the series and the millisecond.
+    /// The timestamps seen so far, each stored as a hash of its text as it was sent.
+    ///
+    /// The key combines the hash of the series with the timestamp in milliseconds.
     private var times: [UInt64: UInt64] = [:]
 
     /// Records a sample, and returns whether it clashes with an earlier sample.

@@ -24,7 +24,7 @@ package struct JSONLineParser: ~Copyable {
 
     /// The canonical series key; valid until the next line is read.
     package private(set) var key = TextBytes.empty
-    /// The histograms, and the first piece of the floats, in the order of the line.
+    /// All histograms of the line and the first piece of its floats, in the order in which the line lists them.
     package private(set) var samples = SampleColumns()
     package private(set) var exemplars: [Exemplar] = []
 

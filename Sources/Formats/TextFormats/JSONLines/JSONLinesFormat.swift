@@ -23,8 +23,9 @@ package struct JSONLinesFormat: WriteFormat {
         limits: WriteRequestLimits,
         into series: inout DecodedSeries
     ) throws(WriteRequestError) {
-        // The parser returns the floats of a line in pieces, and only the first piece is read. A full piece already
-        // exceeds the sample limit by one, so a line with more pieces is refused anyway.
+        // The parser returns the floats of a line in pieces, but this function reads only the first piece. That is
+        // enough, because a piece holds one sample more than the limit allows. A line with a second piece is therefore
+        // refused anyway.
         var parser = JSONLineParser(
             maximumLabels: limits.maximumLabels,
             pieceSize: limits.maximumSamples + 1,

@@ -48,7 +48,8 @@ extension TextCursor {
     @inline(__always)
     mutating func takeJSONFloat() throws(LineFault) -> Double {
         skipBlanks()
-        // An unquoted NaN comes from an old VictoriaMetrics, which stores no NaN other than the stale marker.
+        // An unquoted NaN means the stale marker. Only old versions of VictoriaMetrics write it, and they store no
+        // other NaN.
         if let value = takeFloat() { return value.isNaN ? StaleMarker.value : value }
         if take(word: "null") { return StaleMarker.value }
         var rest = self

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// Joins the lines `HELP`, `TYPE` and `UNIT` of a metric.
+/// Combines the `HELP`, `TYPE` and `UNIT` lines of a metric into one metadata entry.
 struct FamilyMetadata {
     enum Part {
         case help

@@ -4,7 +4,8 @@ internal import MetricsModel
 extension LabelList {
     /// Reads `name`, `name{labels}` or `{"name",labels}`.
     ///
-    /// - Parameter bound: The label whose value is normalised if it is a number.
+    /// - Parameter bound: The name of the label, `le` or `quantile`, whose value is normalised if it is a number; nil
+    ///   to normalise no label.
     mutating func takeSeries(_ cursor: inout TextCursor, bound: StaticString?) throws(LineFault) {
         let start = cursor.position
         guard !cursor.next.isDigit else { throw cursor.fault("the name begins with a digit") }

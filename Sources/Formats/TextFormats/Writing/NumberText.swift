@@ -44,7 +44,8 @@ package struct NumberText {
         if value.sign == .minus { byte(UInt8(ascii: "-")) }
         let whole = magnitude.rounded(.towardZero)
         if whole == magnitude { return integer(UInt64(magnitude)) }
-        // If the value is unchanged by rounding to three decimals, these decimals give its shortest form.
+        // If rounding to three decimals does not change the value, its shortest form has at most three decimals and can
+        // be written with integer arithmetic.
         let thousandths = (magnitude * 1000).rounded()
         if magnitude < 1e12, thousandths / 1000 == magnitude {
             let number = UInt64(thousandths)

@@ -87,8 +87,9 @@ package struct OpenMetricsWriter: SeriesTextWriter {
         bytes.appendNumber { $0.value(value) }
         bytes.append(UInt8(ascii: " "))
         bytes.appendNumber { $0.time(timestamp) }
-        // Prometheus multiplies the seconds by 1000 and truncates. Add half a millisecond if a rounding error would
-        // otherwise make the result one millisecond too small.
+        // When Prometheus reads the timestamp, it multiplies the seconds by 1000 and truncates. A rounding error can
+        // then make the result one millisecond too small. In that case, append the digit 5, which adds half a
+        // millisecond.
         let exact = Double(timestamp).magnitude
         if exact / 1000 * 1000 < exact, timestamp % 1000 != 0 { bytes.append(UInt8(ascii: "5")) }
     }

@@ -27,7 +27,7 @@ final class CallHandler: ChannelDuplexHandler {
     }
 
     func handlerAdded(context: ChannelHandlerContext) {
-        // Frames are read only while the call has room for them.
+        // Turn off automatic reading, so that frames are read only while the call's inbox has room for them.
         try? context.channel.syncOptions?.setOption(.autoRead, value: false)
     }
 

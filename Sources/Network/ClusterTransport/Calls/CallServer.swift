@@ -132,8 +132,8 @@ final class CallServer: Sendable {
             CallHandler(call, .server, limit: settings.maximumMessageSize)
         )
         change { $0.taskCount += 1 }
-        // Use an unstructured task. A child task would have to join a task group and watch the stream, which would wake
-        // three more threads.
+        // Use an unstructured task. A child task would have to be added to a task group, and would have to watch for
+        // the end of the stream itself. That would wake three more threads.
         let task = Task {
             await answer(call)
             change { $0.taskCount -= 1 }

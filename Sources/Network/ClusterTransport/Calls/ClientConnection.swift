@@ -80,8 +80,8 @@ final class ClientConnection: Sendable {
         let call = try await withTaskExecutorPreference(loop.map(LoopExecutor.init)) {
             let call = try await begin(headers, message, timeout, on: streams)
             guard message != nil else { return call }
-            // Wait on the event loop, so that no other thread is woken before the response arrives. An error can be
-            // ignored here, because `body` gets it again.
+            // Wait for the response headers on the event loop, so that no other thread is woken before they arrive. An
+            // error can be ignored here, because `body` gets the same error when it reads from the call.
             await withTaskCancellationHandler {
                 _ = try? await call.headers()
             } onCancel: {
@@ -164,7 +164,8 @@ final class ClientConnection: Sendable {
         do {
             return try await streams.openStream { stream in
                 stream.eventLoop.makeCompletedFuture {
-                    // Fail now if the connection has closed, because the stream would keep waiting for it.
+                    // Fail now if the connection has closed, because the new stream would otherwise keep waiting for
+                    // the connection to become active.
                     guard stream.parent?.isActive == true else {
                         throw ChannelError.ioOnClosedChannel
                     }

@@ -19,8 +19,8 @@ struct Inbox<Reader> {
 
     /// Takes the next part, or stores the reader so that it is resumed when a part arrives.
     ///
-    /// - Returns: The result, which is nil if the reader has to wait. `wasFull` is whether reading from the stream had
-    ///   stopped for lack of room, and has to resume.
+    /// - Returns: `result` is nil if the reader has to wait. `wasFull` is true if reading from the stream was paused
+    ///   because the inbox was full, and the caller now has to resume it.
     mutating func next(
         _ reader: Reader
     ) -> (result: Result<RPCCall.Part?, CallError>?, wasFull: Bool) {

@@ -54,8 +54,8 @@ struct BatchPart {
     /// Merges this part's response into the response for the whole batch, translating row and sample numbers.
     func add(_ answer: WriteAnswer, to whole: inout WriteAnswer) {
         whole.unknownRows += answer.unknownRows.map { $0 &+ UInt32(firstRow) }
-        // The receipt lets the caller withdraw the samples of the write. Keep only the first part's receipt: parts are
-        // sent in order, and a withdrawal with the earliest receipt covers all parts.
+        // A receipt is a number with which the caller can undo the write. Keep only the first part's receipt: the parts
+        // are sent in order, so undoing the write with the earliest receipt covers all parts.
         if firstRow == 0 { whole.receipt = answer.receipt }
         for var refusal in answer.refusals {
             if refusal.row != WriteAnswer.Refusal.noRow { refusal.row &+= UInt32(firstRow) }

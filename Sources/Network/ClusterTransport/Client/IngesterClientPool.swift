@@ -29,7 +29,8 @@ package final class IngesterClientPool: Sendable {
         var isStopped = false
     }
 
-    /// - Parameter positions: Receives the database position (such as the timeline) that each response reports.
+    /// - Parameter positions: Receives the replication position of the database, such as its PostgreSQL timeline, that
+    ///   each response reports.
     package init(
         settings: TransportSettings = .init(),
         positions: (any PositionExchange)? = nil,

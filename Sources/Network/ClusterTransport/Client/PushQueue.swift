@@ -154,7 +154,7 @@ final class PushQueue: Sendable {
             }
             let error = TransportError.timedOut(peer: peer, after: settings.writeTimeout)
             fail(waiters, with: error)
-            // If no write is pending, none can expire before a whole timeout has passed.
+            // If no write is pending, sleep for a whole timeout, because a new write cannot expire sooner than that.
             try? await Task.sleep(until: deadline ?? now + settings.writeTimeout)
         }
     }

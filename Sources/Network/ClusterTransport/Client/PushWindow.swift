@@ -60,8 +60,8 @@ struct PushWindow<Waiter> {
 
     /// Returns the error that a write of this size would be refused with now; nil if it can be admitted.
     ///
-    /// Writes to an unresponsive server are refused, because each waiting write would hold the memory of its request
-    /// and count against the limit of background writes.
+    /// Writes to an unresponsive server are refused, because each waiting write would hold the memory of its request.
+    /// It would also count against the distributor's limit on writes that continue after their request was answered.
     func refusal(
         ofSize size: Int,
         of tenant: TenantID,
@@ -97,8 +97,8 @@ struct PushWindow<Waiter> {
 
     /// Whether to refuse a tenant's write because the server is slow.
     ///
-    /// If the server still answers other writes, only tenants with a write pending for `slowAfter` or longer are
-    /// refused, because their own writes may be causing the delay.
+    /// If the server still answers other writes, a tenant is refused only if one of its own writes has been pending for
+    /// `slowAfter` or longer. That tenant's writes may be the cause of the delay.
     private func isSlow(for tenant: TenantID, at now: ContinuousClock.Instant) -> Bool {
         guard let deadline = nextDeadline else { return false }
         let oldDeadline = now - settings.slowAfter + settings.writeTimeout

@@ -70,8 +70,10 @@ package final class RemoteIngesterClient: IngesterClient {
 
     /// Whether a write may succeed.
     ///
-    /// This is false from a failed connection until the next successful one, while the ingester is leaving, and after
-    /// this client has been stopped.
+    /// It is false in three cases:
+    /// - A connection has failed, and no new one has been established yet.
+    /// - The ingester is leaving.
+    /// - This client has been stopped.
     package var isReachable: Bool {
         switch pushes.link {
         case .connecting, .connected: true
@@ -81,7 +83,8 @@ package final class RemoteIngesterClient: IngesterClient {
 
     package var unreachableCause: String? {
         switch pushes.link {
-        // Prefer the latest connection error: the stream's cause does not say why reconnecting fails.
+        // Prefer the latest connection error to `cause`, which says why the stream ended but not why reconnecting
+        // fails.
         case .down(let cause, _), .retrying(let cause): client.failure?.message ?? cause
         case .connecting, .connected, .closing, .stopped: nil
         }

@@ -1,7 +1,8 @@
 internal import ClusterInterface
 internal import NIOHPACK
 
-/// Writes and reads the response header that carries the database position, such as its timeline.
+/// Writes and reads the response header that carries the replication position of the database, such as its PostgreSQL
+/// timeline.
 extension PositionExchange {
     private static var header: String { "engram-database" }
 

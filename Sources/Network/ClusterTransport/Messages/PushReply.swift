@@ -2,7 +2,8 @@ internal import ClusterInterface
 
 /// A message from the server on the push stream.
 enum PushReply: WireMessage, Equatable {
-    /// The batch with this sequence number is stored, except for the unknown rows and refusals in the `WriteAnswer`.
+    /// The batch with this sequence number is stored, except for the rows and samples that the `WriteAnswer` lists as
+    /// unknown or refused.
     case answer(sequence: UInt64, WriteAnswer)
     /// The batch with this sequence number failed, and might not have been stored.
     case failure(sequence: UInt64, RemoteFailure)

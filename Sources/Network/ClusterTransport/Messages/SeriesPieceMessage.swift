@@ -8,7 +8,7 @@ struct SeriesPieceMessage: WireMessage, Equatable {
     var series: PackedSeries
     /// Whether this is the last piece; if a stream ends without it, the response is incomplete.
     var isLast: Bool
-    /// Number of items in this piece and all pieces before it.
+    /// The number of `PackedSeries` items in this piece and all pieces before it.
     var total: UInt64
 
     init(_ series: PackedSeries, isLast: Bool, total: UInt64) {

@@ -13,7 +13,7 @@ protocol WireMessage: Sendable {
     init(from reader: inout RPCReader) throws(RPCMessageError)
 }
 
-/// The start of every message: the version, the kind, and two bytes for features that a reader must know.
+/// The start of every message: its version, its kind, and two bytes of flags for the features that a reader needs.
 enum WireHeader {
     /// The version that is written.
     static let version: UInt8 = 1

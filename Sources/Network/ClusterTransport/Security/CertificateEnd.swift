@@ -4,9 +4,10 @@
 package struct CertificateEnd: Sendable, Equatable {
     package let path: String
     package let notAfter: Int64
-    /// When warnings begin: 14 days before expiry, or after three quarters of the validity period if that is later.
+    /// The time at which warnings about the expiry begin.
     ///
-    /// Automatic renewal happens earlier than that.
+    /// This is 14 days before expiry, or after three quarters of the validity period if that is later. A certificate
+    /// that is renewed automatically is replaced before this time.
     package let noticeAt: Int64
 
     private static let longestNotice: Int64 = 14 * 86_400

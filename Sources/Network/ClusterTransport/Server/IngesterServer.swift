@@ -9,13 +9,14 @@ package final class IngesterServer: Sendable {
     ///   - ingester: The ingester that handles the calls.
     ///   - admission: Refuses calls that are meant for other ingesters, and reads of lost samples; nil admits all
     ///     calls.
-    ///   - positions: Provides the position of the database, which is sent with each response.
+    ///   - positions: Provides the replication position of the database, which is sent with each response.
     ///   - executors: Returns the executor for a tenant's calls, so that they do not hold up other tenants; nil for the
     ///     default executor.
     ///   - shortWorkExecutors: Returns the executor for a tenant's small writes; nil runs them on the thread of their
     ///     connection.
-    ///   - accounts: Makes the memory account for one response, which lasts until the response has been sent.
-    ///   - address: `host:port`. The host is an address of this machine, or empty for all; port 0 chooses a free port.
+    ///   - accounts: Makes the account to which the memory of one response is charged until the response has been sent.
+    ///   - address: `host:port`. The host is an address of this machine, or empty for all addresses; port 0 chooses a
+    ///     free port.
     /// - Throws: ``TransportError/invalidAddress(_:)``, ``TransportError/unprotected(peer:)``.
     package init(
         ingester: any IngesterClient,
