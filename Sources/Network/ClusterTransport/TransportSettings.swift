@@ -15,8 +15,8 @@ package struct TransportSettings: Sendable, Equatable {
     package var slowAfter: Duration = .seconds(2)
     /// Maximum number of writes of one client that wait for a response; further writes are refused at once.
     ///
-    /// The default is below a distributor's limit on background writes, so that the writes to one ingester cannot use
-    /// up that limit.
+    /// A distributor limits the writes that continue in the background after their request was answered. The default
+    /// here is below that limit, so that the writes to one slow ingester cannot use it up.
     package var maximumPendingWrites = 512
     /// Maximum total size in bytes of one client's writes that wait for a response; further writes are refused at once.
     ///
@@ -26,7 +26,9 @@ package struct TransportSettings: Sendable, Equatable {
     package var maximumMessageSize = 16 << 20
     /// Maximum size of the response to a read in bytes, for all pieces together.
     package var maximumAnswerSize = 512 << 20
-    /// The flow-control window of a response in bytes; a call can buffer twice as much.
+    /// The HTTP/2 flow-control window of a response in bytes.
+    ///
+    /// A call can buffer up to twice this size, because its inbox holds received messages in addition to the window.
     package var answerWindowSize = TransportSettings.windowSize
     /// Size in bytes at which a piece of a response is sent.
     package var pieceSize = 512 << 10

@@ -13,7 +13,8 @@ package struct OutgoingRequests: Sendable {
     package let environment: [String: String]
     /// Longest time without progress: while connecting, sending, and reading the head or the body of the response.
     let silenceLimit: Duration
-    /// The timeout for a request and its whole response; it also ends a response that arrives a byte at a time.
+    /// The timeout for a request and its whole response; unlike ``silenceLimit``, it also ends a response that arrives
+    /// very slowly.
     let timeLimit: Duration
 
     package init(

@@ -44,8 +44,8 @@ actor CredentialCache {
                 return renewal.record(.success(fresh), at: clock.now)
             } catch {
                 let failure = error as? AttemptFailure ?? AttemptFailure(.refusal, "\(error)")
-                // Retry only server and connection errors. A timeout is not retried, because the service has already
-                // had enough time.
+                // Retry only server and connection errors. Do not retry if the service has sent no response at all
+                // (`.silence`), because it has already had enough time.
                 if failure.reason == .fault,
                     case .retry(let wait) = retries.step(
                         after: .fault,

@@ -20,8 +20,8 @@ enum ProfileFile {
         }
         guard let fields else { throw file.error("it has no profile [\(profile)]") }
         func value(_ name: String) -> String? { fields.last { $0.name == name }?.value }
-        // These two settings are not supported. Refuse a profile that has one, because falling back to its static keys
-        // would give different permissions than its author expects.
+        // `role_arn` and `credential_process` are not supported. Refuse a profile that has either setting, because
+        // falling back to its static keys would give different permissions than its author expects.
         for name in ["role_arn", "credential_process"] where value(name) != nil {
             throw file.error("\(name) in the profile [\(profile)] is not supported")
         }

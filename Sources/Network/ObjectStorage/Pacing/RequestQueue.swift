@@ -36,8 +36,8 @@ struct RequestQueue<Request> {
     mutating func end(for tenant: TenantID?) -> Request? {
         count(-1, for: tenant)
         guard let index = order.firstIndex(where: mayRun) else { return nil }
-        // The search passes over an entry only if it is background work at its own in-flight limit. The swap keeps that
-        // entry at the front of the order.
+        // The search skips only background work that has reached its own in-flight limit. If that happened, the swap
+        // and the removal below leave the background work at the front of `order`.
         order.swapAt(index, order.startIndex)
         let next = order.removeFirst()
         let request = waiting[next]?.popFirst()

@@ -1,7 +1,8 @@
-/// Tells whether the bucket has stopped answering, so that queries need not wait for the full time limits.
+/// Tracks whether the bucket has stopped answering, so that queries can use a shorter timeout.
 ///
-/// Requests are still sent in this state, and the first response ends it. It also ends after a minute, so that a bucket
-/// that is merely slow gets the full time limits again. Times are milliseconds of a monotonic clock.
+/// Requests are still sent while the bucket is silent, and the first response ends the silence. The silence also ends
+/// after a minute, so that a bucket that is merely slow gets the full timeouts again. Times are milliseconds of a
+/// monotonic clock.
 struct Silence {
     private static let duration: Int64 = 60_000
 

@@ -15,9 +15,9 @@ struct AttemptFailure: Error, Equatable {
         case wrongClock(serverTime: Int64)
         /// The credentials may be outdated, so a retry with renewed credentials may succeed.
         case staleCredentials
-        /// The response has an error status, but its body was lost.
+        /// The response has an error status, but the connection failed before its body arrived.
         ///
-        /// The S3 error code in that body might have allowed a retry.
+        /// The request is retried, because the S3 error code in the lost body might have indicated a temporary error.
         case cutRefusal
         case refusal
         case missing

@@ -74,7 +74,7 @@ struct S3Response {
         do {
             root = try await document(upTo: Self.maximumListSize)
         } catch let failure as AttemptFailure where failure.reason == .missing {
-            // The service has interpreted the bucket name as an object key.
+            // A "missing" error for a listing means that the service has interpreted the bucket name as an object key.
             throw AttemptFailure(
                 .refusal,
                 "the bucket cannot be listed; objects.endpoint must not end with its name (\(failure.cause))"

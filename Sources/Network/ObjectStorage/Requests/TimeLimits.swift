@@ -21,6 +21,7 @@ struct TimeLimits: Sendable {
         return limits
     }
 
-    /// The total timeout for a transfer of `size` bytes; it also ends a response that arrives a byte at a time.
+    /// The total timeout for a transfer of `size` bytes; unlike ``progress``, it also ends a response that arrives very
+    /// slowly.
     func whole(forSize size: Int) -> Duration { whole + .seconds(size / Self.minimumSpeed) }
 }

@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// The environment variables that the tools of AWS read; an empty one counts as not set.
+/// The environment variables that the AWS tools read; an empty variable counts as not set.
 struct AWSVariables {
     let environment: [String: String]
 

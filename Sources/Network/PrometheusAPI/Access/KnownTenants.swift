@@ -17,7 +17,7 @@ package actor KnownTenants {
         (self.catalog, self.statistics) = (catalog, statistics)
     }
 
-    /// Returns all tenants; if the full listing fails, returns only the tenants of the ingesters that respond.
+    /// Returns all tenants; if the full listing fails, returns only the tenants that the reachable ingesters report.
     package func found() async -> [TenantID] {
         if let all = try? await all() { return all }
         return await statistics.statistics(nil).tenants.map(\.tenant)

@@ -20,7 +20,8 @@ struct TenantPattern {
             throw APIError(.badData, "a pattern of tenants has 2 to \(Self.maximumSize) bytes")
         }
         self.text = text
-        // Among the characters allowed in tenant names, only `*` is special to `fnmatch`.
+        // Check that each alternative is a valid tenant name. Such a name may contain `*`, but no other character that
+        // is special to `fnmatch`.
         alternatives = try text.dropFirst().split(separator: "|").map {
             try TenantID(String($0)).name
         }

@@ -107,8 +107,8 @@ package final class TokenAuthentication: Sendable {
         }
         let named = try Authentication.namedTenants(request, for: access)
         if named == nil, access == .optionalTenants {
-            // The request names no tenant and the route needs none. So continue without tenants if the caller has
-            // access to all tenants, or to more than `limit`.
+            // The request names no tenant, and the route needs none. Use the caller's own tenants by default. But if
+            // the caller has access to all tenants, or to more than `limit`, continue without tenants.
             guard case .only(let own) = caller.tenants, own.count <= limit else { return nil }
         }
         return try TenantSet(
@@ -131,7 +131,8 @@ extension AccessRefusal {
 
     /// Adds `WWW-Authenticate` or `Retry-After`; the Basic challenge makes browsers prompt for the token.
     ///
-    /// - Parameter hasSignIn: Whether the page has its own sign-in form, so that the Basic challenge is omitted.
+    /// - Parameter hasSignIn: Whether the request comes from a web page that has its own sign-in form. If so, the Basic
+    ///   challenge is omitted.
     func addHeaders(to response: inout Response, hasSignIn: Bool) {
         if status == .unauthorized {
             response.headers[.wwwAuthenticate] =

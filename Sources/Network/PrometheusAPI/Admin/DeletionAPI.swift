@@ -180,7 +180,8 @@ package struct DeletionAPI: Sendable {
         return Response(status: .ok)
     }
 
-    /// Stores a deletion request, and waits until the catalog caches have expired so that every querier knows it.
+    /// Stores a deletion request, and waits until the queriers' catalog caches have expired, so that every querier
+    /// knows of the request.
     private func order(
         _ selectors: [String],
         of tenant: TenantID,

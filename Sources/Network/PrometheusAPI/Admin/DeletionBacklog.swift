@@ -41,8 +41,8 @@ final class DeletionBacklog: Sendable {
             }
         }
         let all = try await store.deletionsInForce(of: tenant, overlapping: .all) + unstored
-        // Always admit a request if the backlog is empty: a single request has its own size limits, and the client
-        // would gain no room by waiting.
+        // Always admit the new request if it is the only one. A single request has its own size limits, and a refusal
+        // would be permanent, because no other request can finish and free up room.
         if all.count > 1 { try await checkSize(of: all, tenant) }
         return try await order()
     }

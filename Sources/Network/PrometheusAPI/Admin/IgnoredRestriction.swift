@@ -1,4 +1,4 @@
-/// A parameter that a route does not have, and whose name shows that the client wants to delete less, or nothing.
+/// Detects unknown parameters whose names suggest that the client wants to restrict a deletion, or only preview it.
 ///
 /// Routes ignore unknown parameters, as in Prometheus, because clients and proxies add their own. But a route that
 /// ignored a misspelled `dry_run` or `start` would delete data that the client wants to keep.
@@ -15,7 +15,7 @@ enum IgnoredRestriction {
     ]
     private static let timeSuffixes = ["", "time", "timestamp", "date"]
 
-    /// Throws a `bad_data` error if one of the parameters that a route does not declare is such a restriction.
+    /// Throws a `bad_data` error if the name of an undeclared parameter suggests a restriction.
     ///
     /// - Parameter hint: Tells the client what the route accepts.
     static func refuse(in undeclaredNames: [String], hint: String) throws {

@@ -23,7 +23,7 @@ package struct OperationsAPI: Sendable {
         package var readiness: @Sendable () -> (isReady: Bool, body: String)
         /// The configuration as YAML, with masked secrets.
         package var configuration: @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String
-        /// The per-tenant overrides as YAML, or the default limits.
+        /// The per-tenant overrides as YAML; if the defaults are requested, the default limits instead.
         package var overrides: @Sendable (ShownValues, _ withNamesOfCortex: Bool) -> String
 
         package init(
@@ -155,7 +155,7 @@ package struct OperationsAPI: Sendable {
         }
     }
 
-    /// Returns `path` under every API prefix, because clients append it to their base URL for queries.
+    /// Returns `path` under every API prefix, because clients append it to the same base URL that they use for queries.
     private static func paths(_ path: String) -> [String] { Route.prefixes.map { $0 + path } }
 
     private func route(

@@ -5,7 +5,7 @@ internal import TextFormats
 /// Writes JSON text straight into a byte buffer; the caller places commas and brackets.
 package struct JSONBuffer {
     package private(set) var bytes: ByteBuffer
-    /// The number of bytes added by escaping that are not yet charged to the request's memory.
+    /// The number of bytes that escaping has added and that are not yet charged to the request's memory.
     ///
     /// Callers charge only for the unescaped strings, but escaping can make a string six times as long. The value is
     /// nil once a charge has been refused.
@@ -51,7 +51,8 @@ package struct JSONBuffer {
         }
     }
 
-    /// Whether a character is escaped although JSON allows it.
+    /// Whether a character is escaped even though JSON does not require it: DEL, and characters that are special in
+    /// HTML.
     static func isUnsafe(_ scalar: Unicode.Scalar) -> Bool {
         scalar == "<" || scalar == ">" || scalar == "&" || scalar == "\u{7f}"
     }

@@ -48,7 +48,7 @@ struct ExpositionMessages: ExpositionWriter {
         let labels = sample.labels.setting(Labels.metricName, to: "")
         family.message(4) { metric in
             metric.raw(labels.key)
-            // Write an empty `instance`; otherwise the client would add its own.
+            // Write an empty `instance` label if the series has none; otherwise the scraping client would add its own.
             if labels.value(of: "instance") == nil {
                 metric.message(1) { $0.bytes(1, "instance".utf8) }
             }

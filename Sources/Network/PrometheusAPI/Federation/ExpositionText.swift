@@ -14,9 +14,9 @@ struct ExpositionText: ExpositionWriter {
     private let format: ExpositionFormat
     /// The name of the metric whose samples were written last.
     private var metric: ByteString?
-    /// The names of histograms that have been written and whose `# TYPE` line may also cover a later metric.
+    /// The names of the histograms written so far whose `# TYPE` line may also cover a later metric.
     ///
-    /// Such a metric has the histogram's name plus `_bucket`, `_count` or `_sum`.
+    /// A histogram's `# TYPE` line covers the metrics that have its name plus `_bucket`, `_count` or `_sum`.
     private var histograms: [String] = []
 
     init(_ format: ExpositionFormat) { self.format = format }
@@ -75,7 +75,7 @@ struct ExpositionText: ExpositionWriter {
             )
         }
         if let bound { bytes.writeString("le=\"\(bound)\",") }
-        // Write an empty `instance`; otherwise the client would add its own.
+        // Write an empty `instance` label if the series has none; otherwise the scraping client would add its own.
         if sample.labels.value(of: "instance") == nil { bytes.writeString("instance=\"\",") }
         // The closing brace replaces the last comma.
         bytes.moveWriterIndex(to: bytes.writerIndex - 1)

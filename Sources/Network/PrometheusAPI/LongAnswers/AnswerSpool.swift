@@ -120,8 +120,9 @@ struct AnswerSpool: Sendable {
         func part(of range: Range<Int>) throws -> ByteBuffer {
             guard range.lowerBound < stored, let file else {
                 let start = last.readerIndex + range.lowerBound - stored
-                // A write of any size returns at once, and only the next write waits for the client. So send the last
-                // kilobyte separately, which keeps the memory claim alive until the client has read the rest.
+                // Send the last kilobyte in a separate write. A write of any size returns at once, and only the next
+                // write waits for the client. The extra write therefore keeps the memory claim alive until the client
+                // has read the earlier bytes.
                 let count = range.count > 64 << 10 ? range.count - 1024 : range.count
                 return last.getSlice(at: start, length: count) ?? ByteBuffer()
             }

@@ -84,7 +84,7 @@ extension QueryAPI {
         ) { try await self.answer($0, $1, handler) }
     }
 
-    /// Returns a predicate that tests whether the caller has named all tenants that a query belongs to.
+    /// Returns a predicate that is true for a query if the request names every tenant that the query belongs to.
     private static func own(
         _ context: APIContext
     ) throws(TenantError) -> @Sendable (TenantSet) -> Bool {

@@ -288,6 +288,8 @@ extension QueryOrigin {
 
     private static let dashboardHeader = HTTPField.Name("X-Dashboard-Uid")
     private static let panelHeader = HTTPField.Name("X-Panel-Id")
-    /// The header that the web interface sends when a page reads metrics that the user has not asked for.
+    /// The header with which the web interface marks a query that only gives an overview of the stored data.
+    ///
+    /// Such a query does not count as a use of the metrics that it reads.
     private static let overviewHeader = HTTPField.Name("X-Engram-Overview")
 }

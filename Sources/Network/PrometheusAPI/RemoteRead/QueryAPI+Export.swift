@@ -78,7 +78,9 @@ extension QueryAPI {
         }
     }
 
-    /// The times in milliseconds that result if a present-day timestamp in milliseconds is misread as seconds.
+    /// The parsed times that show that a client has sent milliseconds instead of seconds.
+    ///
+    /// Parsing multiplies a time by 1000, so a present-day timestamp in milliseconds ends up in this range.
     private static let timesInMilliseconds: Range<Int64> =
         100_000_000_000_000..<10_000_000_000_000_000
     /// The maximum number of selectors; each selector is a read with its own time limit.

@@ -37,7 +37,8 @@ struct ResourceMiddleware: RouterMiddleware {
                 try await next(request, context)
             }
             try context.memory.checkText()
-            // Public routes are exempt: their long responses are web interface files, which all clients share.
+            // Move a long response into a spool. Public routes are exempt, because their long responses are the files
+            // of the web interface, which all clients share.
             if route.access != .anyone, !context.memory.isResponseSpooled,
                 response.body.contentLength ?? 0 > Self.longResponseSize
             {

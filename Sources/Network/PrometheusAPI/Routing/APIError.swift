@@ -111,7 +111,7 @@ struct APIError: Error {
     }
 
     private init(shortage: MemoryShortage) {
-        // Retrying a query helps only if other requests caused the shortage.
+        // If the tenant's queries alone exceed the memory limit, a retry cannot help, so do not answer 429.
         let isHopeless = shortage.use == .queries && shortage.refusal == .limit
         self.init(
             isHopeless ? .execution : .tooManyRequests,

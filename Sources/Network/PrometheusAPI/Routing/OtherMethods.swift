@@ -3,8 +3,9 @@ internal import Hummingbird
 
 /// Responds with 405 if a path does not accept the method of a request.
 ///
-/// It searches the routes only for requests that the router did not match. Registering all other methods instead would
-/// add thousands of routes, which would take a third of the startup time.
+/// This middleware searches the routes only for requests that the router did not match. The alternative is to register
+/// a 405 route for every other method of each path. That would add thousands of routes, and take a third of the startup
+/// time.
 struct OtherMethods: RouterMiddleware {
     typealias Context = APIContext
 

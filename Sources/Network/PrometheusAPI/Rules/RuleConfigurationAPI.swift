@@ -310,9 +310,10 @@ package struct RuleConfigurationAPI: Sendable {
         }
     }
 
-    /// Charges the tenant for a group's memory until the process has loaded the group.
+    /// Charges the tenant for the memory of a new rule group, for the time until the process has loaded the group.
     ///
-    /// A group that is no larger than its previous version is never refused.
+    /// If the full charge is refused, only the growth over the group's previous version is charged. So a group that has
+    /// not grown is never refused.
     private func charge(_ group: RuleGroup, as key: RuleGroupKey, _ call: Call) async throws {
         let memory = call.context.memory
         guard (try? memory.take(group.memorySize, for: .definitions)) == nil else { return }
@@ -322,7 +323,9 @@ package struct RuleConfigurationAPI: Sendable {
         try memory.take(group.memorySize - (former?.group.memorySize ?? 0), for: .definitions)
     }
 
-    /// Refuses `source_tenants` unless the group's tenant may use rule federation and the caller may read those source
+    /// Checks the `source_tenants` of a group.
+    ///
+    /// The group's tenant must be allowed to use rule federation, and the caller must be allowed to read the source
     /// tenants.
     private static func checkSources(
         of group: RuleGroup,

@@ -67,7 +67,7 @@ package struct RulesAPI: Sendable {
         return .json(json)
     }
 
-    /// Whether a request to a path that is shared with the configuration API is meant for this API.
+    /// Whether a request is meant for this API rather than for the configuration API, which shares its path.
     static func isAsked(by request: Request, _ context: APIContext) -> Bool {
         guard request.uri.path.hasSuffix("/api/v1/rules") else { return false }
         let accepted = request.headers[.accept]?.lowercased() ?? ""

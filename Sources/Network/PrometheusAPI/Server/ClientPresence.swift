@@ -21,7 +21,7 @@ final class ClientPresence: Sendable {
 
     /// Tracks the client of one HTTP/2 stream, which the client can cancel while keeping the connection.
     ///
-    /// - Parameter channel: The request's stream; nil is returned for a channel that belongs to no connection.
+    /// Returns nil if `channel` is not a stream of an HTTP/2 connection.
     convenience init?(ofStream channel: any Channel) {
         guard channel.parent != nil else { return nil }
         self.init()

@@ -24,7 +24,9 @@ final class ConnectionMemory: ChannelInboundHandler {
     private var buffer: MemoryClaim?
     private var wantsLargeBuffer = false
     private var isRefused = false
-    /// Whether the decoder's buffer has grown large; it never shrinks, so it stays charged until the connection ends.
+    /// Whether the HTTP decoder's buffer has grown large.
+    ///
+    /// That buffer never shrinks, so it stays charged until the connection ends.
     private(set) var hasLargeDecoder = false
 
     init(_ ledger: MemoryLedger, isHTTP1: Bool) {
@@ -71,7 +73,8 @@ final class ConnectionMemory: ChannelInboundHandler {
     private func refuse(_ shortage: MemoryShortage, _ context: ChannelHandlerContext) {
         isRefused = true
         guard isHTTP1 else { return context.close(promise: nil) }
-        // Hummingbird responds only to parser errors, so raise one; ``UnreadableRequests`` replaces the response.
+        // Hummingbird sends an error response only for parser errors, so raise a parser error. ``UnreadableRequests``
+        // then replaces the response with one that reports the memory shortage.
         context.fireUserInboundEventTriggered(shortage)
         context.fireErrorCaught(HTTPParserError.headerOverflow)
     }

@@ -1,9 +1,9 @@
 internal import NIOCore
 internal import Synchronization
 
-/// Closes a connection whose client is silent while the server is near its limit on connections.
+/// Closes idle connections while the server is near its limit on connections.
 ///
-/// Otherwise the idle connections and stalled uploads of one client would make all others wait.
+/// Otherwise the idle connections and stalled uploads of one client would make all other clients wait.
 final class CrowdedClose: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundIn = IOData

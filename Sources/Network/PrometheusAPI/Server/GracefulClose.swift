@@ -92,7 +92,8 @@ final class GracefulClose: ChannelDuplexHandler {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        // After a parser error the rest of the request still arrives, unless the error is an unexpected EOF.
+        // After a parser error, assume that the client is still sending the rest of its request, unless the error is an
+        // unexpected EOF.
         if let error = error as? HTTPParserError, error != .invalidEOFState {
             isReceivingRequest = true
         }

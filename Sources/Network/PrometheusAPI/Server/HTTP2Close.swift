@@ -93,7 +93,7 @@ final class HTTP2Close: ChannelDuplexHandler {
             }
     }
 
-    /// Closes a connection without streams if the framework has not closed it in time.
+    /// Sets a timer that closes a connection without streams, in case Hummingbird does not close it in time.
     private func watchIdleness() {
         guard !isClosing else { return }
         timer?.cancel()

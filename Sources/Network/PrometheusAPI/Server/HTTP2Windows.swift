@@ -6,9 +6,10 @@ internal import Scheduling
 /// Widens the flow-control windows of a connection, so that a distant client can send more than 64 KiB in a round trip.
 ///
 /// Hummingbird has no setting for the window sizes (RFC 9113, 6.9). A stream gets its large window only when its
-/// request handler reads a long body, and while the memory ledger has room. It is an error to send WINDOW_UPDATE for a
-/// stream whose last frame has arrived, but Hummingbird does not report that arrival. So this handler reads the frame
-/// headers before Hummingbird gets them.
+/// request handler reads a long body, and only if enough memory is free.
+///
+/// It is an error to send WINDOW_UPDATE for a stream whose last frame has arrived, but Hummingbird does not report that
+/// arrival. So this handler reads the frame headers before Hummingbird gets them.
 final class HTTP2Windows: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -26,7 +27,9 @@ final class HTTP2Windows: ChannelInboundHandler {
     }
 
     static let streamSize = 1 << 20
-    /// The size of the connection window in bytes; it does not limit memory, because it is renewed as bytes arrive.
+    /// The size of the connection window in bytes.
+    ///
+    /// This window does not limit memory use, because it is replenished as soon as bytes arrive.
     private static let connectionSize = 16 << 20
     private static let (prefaceSize, headSize) = (24, 9)
 
