@@ -35,8 +35,8 @@ struct AnswerLabels: Decodable {
             case "}" where isInLabels:
                 json[index] = UInt8(ascii: "]")
                 isInLabels = false
-            // Reset the last string. It cannot be the key of the next object, because only a colon and spaces may come
-            // between a key and its value.
+            // Forget the last string after a comma or a bracket. That string cannot be the key of the next object,
+            // because only a colon and spaces may come between a key and its value.
             case ",", "[": lastText = 0..<0
             default: break
             }

@@ -13,7 +13,7 @@ struct QueryAnswer: Decodable {
 
         init(from decoder: any Decoder) throws {
             let values = try decoder.container(keyedBy: CodingKeys.self)
-            // The plan comes as a tree for programs and as text for people.
+            // The server sends the plan both as a tree and as text; only the text is read here.
             explain =
                 try values.decodeIfPresent(String.self, forKey: .text)
                 ?? (try? values.decode(String.self, forKey: .explain))

@@ -209,7 +209,7 @@ package struct SeriesServer: Sendable {
                 return (response.status, response.body)
             }
             let pause = response.retryAfterSeconds ?? 1
-            // The pauses do not grow, because a busy server sends `Retry-After`.
+            // Use no exponential backoff, because a busy server says in `Retry-After` how long to wait.
             let backoff = Backoff(first: .seconds(1), longest: .seconds(Self.maximumPause))
             try await Task.sleep(for: backoff.wait(afterFailures: 1, atLeast: .seconds(pause)))
         }

@@ -27,7 +27,7 @@ package final class ServerConnection: Sendable {
 
     /// The read timeout: the maximum number of seconds without a received byte.
     ///
-    /// Servers time out their own work on a request after about two minutes.
+    /// It is well above the two minutes or so after which servers themselves give up on a request.
     private static let silenceLimit: Int64 = 600
 
     /// - Parameter environment: The environment variables that name proxies, such as `https_proxy`, and trusted

@@ -22,7 +22,8 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
     /// The retry delay that the server asks for, in seconds.
     var retryAfter: Int?
 
-    /// The limits on a server's error text: the bytes that are read, and the characters that are shown.
+    /// The maximum number of bytes that are read from an error response; the next limit is for the characters that are
+    /// shown.
     private static let maximumBodySize = 64 << 10
     private static let maximumTextLength = 500
 
@@ -47,7 +48,8 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
             switch status {
             case 413, 504: .tooMuch
             case 400, 422: limit ?? .final
-            // A rate limit is transient, and splitting the request would only increase the number of requests.
+            // A 429 is a rate limit, unless its text mentions memory. A rate limit is transient, and splitting the
+            // request would only increase the number of requests.
             case 429: text.contains("memory") ? .tooMuch : .transient
             case 500, 503: limit ?? .transient
             case 408, 499, 502: .transient
@@ -81,8 +83,9 @@ package struct ReadFailure: Error, Equatable, CustomStringConvertible {
             "limit", "exceed", "too many", "too large", "larger than", "timed out", "timeout",
             "memory", "ask for", "shorter", "at most",
         ]
-        // An error about unreachable ingesters says how many of them may be missing, so it may contain one of the words
-        // above. But it is not a limit error.
+        // An error about unreachable ingesters is not a limit error, although it may contain one of the words above,
+        // because it says how many ingesters may be missing. Treat it as a limit error only if it advises the client to
+        // ask for less.
         guard !text.contains("did not answer") || text.contains("ask for") else { return nil }
         return others.contains(where: text.contains) ? .tooMuch : nil
     }

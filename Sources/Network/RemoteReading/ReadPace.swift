@@ -30,7 +30,8 @@ struct ReadPace: Equatable {
     mutating func read(sampleCount: Int) {
         calmCount += 1
         if sampleCount > 4 * Self.usualSampleCount {
-            // Stop at 45 minutes: shorter parts would not fill a chunk, and would repeat the labels of many series.
+            // Do not go below 45 minutes. In a shorter time range, the samples of a series would not fill a chunk, and
+            // the labels of many series would be sent too often.
             if length > ReadServer.dayLength / 32 { length /= 2 }
         } else if sampleCount < Self.usualSampleCount, calmCount > Self.patience {
             length = min(2 * length, ReadServer.dayLength)

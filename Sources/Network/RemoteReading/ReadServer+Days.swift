@@ -68,8 +68,8 @@ extension ReadServer {
             let whole = TimeRange(start: start, end: start + Self.dayLength)
             return Day(range: whole.clamped(to: range), work: min(max(samples, 0), 1 << 40))
         }.filter { !$0.range.isEmpty }
-        // The counts omit samples in ingesters, so a day with a count of 0 is assumed to have the mean count of all
-        // days.
+        // The counts omit samples that are still in ingesters, so a day with a count of 0 may have samples. Use the
+        // mean count of all days for such a day.
         let mean = days.reduce(0) { $0 + $1.work } / max(days.count, 1)
         for index in days.indices where days[index].work == 0 { days[index].work = max(mean, 1) }
         return Plan(days: days, warnings: answer["warnings"]?.strings ?? [])

@@ -122,7 +122,8 @@ package struct ReadServer {
             let reply = try await transport.send("\(candidate)/api/v1/read", body: probe)
             if reply.status == 200, try await Self.isRemoteRead(reply) {
                 prefix = candidate
-                // Avoid streaming if the body has no marked end: a stream cut between two series would look complete.
+                // Do not use streamed responses if only closing the connection marks the end of the body. A stream that
+                // was cut between two series would then look complete.
                 if reply.isStream, !reply.hasMarkedEnd { forms = [.samples] }
                 return
             }

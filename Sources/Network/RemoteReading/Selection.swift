@@ -75,10 +75,10 @@ struct Selection {
         return both.map { Selection(matchers: matchers + [$0], range: range) }
     }
 
-    /// Returns a regular expression that matches `lower` and all strings that sort before it, but not `value` or any
-    /// string that sorts after it.
+    /// Returns a regular expression that separates two label values in sort order.
     ///
-    /// The expression stays short, however many label values it matches.
+    /// The expression matches `lower` and all strings that sort before it. It does not match `value` or any string that
+    /// sorts after it. It stays short, however many label values it matches.
     ///
     /// - Parameter lower: The greatest label value that the expression has to match.
     static func pattern(below value: String, taking lower: String) -> String? {

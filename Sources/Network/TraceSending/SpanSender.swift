@@ -33,9 +33,10 @@ package final class SpanSender: Service {
 
     /// The approximate size in bytes of the spans in one request.
     private static let batchSize = 512 << 10
-    /// How many times the queue is checked between two requests, unless it reaches ``enoughSpans`` spans sooner.
+    /// The number of checks of the span queue after which a request is sent.
     ///
-    /// Waiting avoids the overhead of a request for just a few spans.
+    /// A request is sent sooner if the queue reaches ``enoughSpans`` spans. Waiting avoids the overhead of a request
+    /// for just a few spans.
     private static let patience = 5
     private static let enoughSpans = 512
     private static let maximumAttempts = 5
@@ -123,7 +124,8 @@ package final class SpanSender: Service {
                 return state.batch
             }
             guard !batch.isEmpty else { return }
-            // Spans that end during this request wait for the next tick, to keep the number of requests low.
+            // Decide now whether this batch is the last one. Spans that end during the request then wait for the next
+            // round of sending, which keeps the number of requests low.
             let isLast = tracer.waitingCount == 0
             do {
                 noteDelivery(rejected: try await transport.send(batch, with: client))

@@ -16,7 +16,8 @@ package struct RingIngester: Sendable {
     package let control: MemberControl
     /// The services that have to stop after the servers.
     package let services: [any Service]
-    /// The services that have to stop before the servers: the ingester flushes and leaves while it still serves reads.
+    /// The services that have to stop before the servers, so that the ingester still serves reads while it flushes and
+    /// leaves the ring.
     package let life: [any Service]
     private let node: IngesterNode
 
@@ -64,7 +65,8 @@ package struct RingIngester: Sendable {
         let (memory, recovery) = (
             builder.ringMemory, IngesterRingRecovery(builder, control: control)
         )
-        // Discard the saved ring if the ingester has left it, because rejoining requires the store.
+        // A missing instance file means that the ingester is new or has left the ring. Discard the saved copy of the
+        // ring in that case, because the ingester can join only through the store.
         if !name.isWritten { builder.copies?.save(String?.none, as: .ring) }
         watch.keep(in: builder.copies)
         let report = RingReport(readiness: nil, logger: logger)

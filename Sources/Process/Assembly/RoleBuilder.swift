@@ -23,7 +23,9 @@ package struct RoleBuilder: Sendable {
     package let executors: ProcessThreads.Executors
     /// Returns the executor for a tenant's small writes.
     package let shortWorkExecutors: ProcessThreads.Executors
-    /// The memory ledger, which knows the resident memory only if the owner of the process reports it.
+    /// The ledger that accounts for the memory of all roles.
+    ///
+    /// It knows the resident memory of the process only if the program that runs the roles reports that value.
     package let ledger: MemoryLedger
     let retention: @Sendable (TenantID) -> RetentionPolicy?
     /// Whether compaction may apply the retention now; queries always apply it.
@@ -91,8 +93,9 @@ package struct RoleBuilder: Sendable {
         following directory: (any IngesterDirectory)? = nil
     ) -> LossWatch {
         let interval = settings.membership.pollInterval
-        // The copy must expire within the propagation delay. Ingesters, `engram blocks drop` and recoveries wait that
-        // long between recording a loss and giving up its samples.
+        // The cached list of losses must expire within the propagation delay. After recording a loss, ingesters,
+        // `engram blocks drop` and recoveries wait for that delay before they give up the affected samples. Every query
+        // then warns of the loss.
         let copy = LossCopy(
             store: store,
             maximumAge: (settings.membership.propagationDelay * 0.75).milliseconds,
@@ -113,8 +116,8 @@ package struct RoleBuilder: Sendable {
 
     /// The services that report whether the store responds, and whether it has lost commits.
     ///
-    /// - Parameter hasChecked: Whether the ingester of a single `engram` has checked its flushed blocks in the given
-    ///   term of the database; see ``TermWatch``.
+    /// - Parameter hasChecked: Whether the ingester of a single-process server has checked its flushed blocks in the
+    ///   given term of the database; see ``TermWatch``.
     package func storeWatches(
         hasChecked: @escaping @Sendable (_ term: String) -> Bool
     ) -> [any Service] {
@@ -129,7 +132,9 @@ package struct RoleBuilder: Sendable {
         ]
     }
 
-    /// Creates a crash guard from the file that lists the work that was running when the previous run ended.
+    /// Creates a guard against crash loops, which suspends work during which the process has crashed twice.
+    ///
+    /// - Parameter file: The file that lists the work that was running when the previous run ended.
     func crashGuard(file: String) -> CrashGuard {
         let isFailing = Atomic(false)
         return CrashGuard(text: environment.disk.text(of: file), now: now) {

@@ -27,13 +27,13 @@ extension RoleSettings {
         let isShared = roles == .all
         ingestion.maximumMemory = isShared ? max(usable / 3, usable / 2 - 128 << 20) : usable / 2
         ingestion.maximumBlockMemory = usable / (isShared ? 12 : 8)
-        // A block needs about four times as much memory as its largest series, and a process with all roles may flush
-        // and merge at the same time.
+        // Building a block needs about four times the memory of its largest series. The limit is lower in a process
+        // with all roles, because it may flush and merge at the same time.
         let seriesSize = usable / (isShared ? 48 : 16)
         ingestion.maximumSeriesSize = seriesSize
         lower(\.ingestion.pieceSize, to: callBufferSize)
 
-        // A request takes about three times its size until its last replica has answered.
+        // A write request takes about three times its size in memory until its last replica has answered.
         let inFlight = usable / (roles == .distributor ? 6 : 12)
         lower(\.distributor.maximumInFlightBytes, to: inFlight)
         lower(\.distributor.maximumRequestSize, to: inFlight / 4)

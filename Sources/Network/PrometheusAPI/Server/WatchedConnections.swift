@@ -44,7 +44,8 @@ struct WatchedConnections: ServerChildChannel {
             let pipeline = channel.pipeline.syncOperations
             let codec = try pipeline.handler(type: HTTP1ToHTTPServerCodec.self)
             let memory = ConnectionMemory(ledger, isHTTP1: true)
-            // The buffer of the decoder never shrinks, so the connection is closed after a long request head.
+            // Close the connection after a request with a long head, because the decoder's buffer has then grown and
+            // never shrinks.
             let closing = GracefulClose(stallTimeout: HTTPServer.idleTimeout) {
                 isStopping() || memory.hasLargeDecoder
             }

@@ -21,7 +21,7 @@ package struct WebAPI: Sendable {
         package var notice: String
         /// Whether this process also accepts writes.
         package var takesWrites: Bool
-        /// How many times each series is counted in the statistics of all tenants.
+        /// The replication factor, which is how many times each series is counted in the statistics of all tenants.
         package var replicationFactor: Int
 
         package init(

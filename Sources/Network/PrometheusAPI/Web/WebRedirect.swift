@@ -28,8 +28,8 @@ enum WebRedirect {
     /// Returns the target page with its parameters in the URL fragment, where no proxy sees them.
     private static func place(_ name: String, query: String) -> String {
         let parameters = query.split(separator: "&")
-        // A URL of this form is an alert's `generatorURL`, so open the Alerts page. That page forwards to Explore if no
-        // rule has the expression.
+        // A URL with exactly the parameters `g0.expr` and `g0.tab=1` is an alert's `generatorURL`, so open the Alerts
+        // page. That page forwards to Explore if no rule has the expression.
         if name == "graph", parameters.count == 2, parameters[0].hasPrefix("g0.expr="),
             parameters[1] == "g0.tab=1"
         {

@@ -14,7 +14,7 @@ package struct PushAPI: Sendable {
         [
             Route(
                 [.post],
-                // The paths of Cortex, old Cortex and Prometheus.
+                // The write paths of Cortex, of older Cortex versions, and of Prometheus.
                 ["/api/v1/push", "/api/prom/push"] + QueryAPI.paths("write"),
                 for: .tenant,
                 scope: .write,
@@ -37,11 +37,12 @@ package struct PushAPI: Sendable {
                 with: reader,
                 mayExpand: false
             )
-            // A remote write 2.0 client checks the written counts, so refused exemplars have to come with an error.
-            // Refused metadata needs no error, nor do refused exemplars in 1.0, because no client checks their counts.
+            // A remote write 2.0 client compares the counts of written data with what it has sent, so refused exemplars
+            // have to be reported as an error. Refused metadata, and refused exemplars in 1.0, need no error, because
+            // no client checks those counts.
             var response = WriteResponse.response(to: outcome, needsAllExemplars: version == .two)
-            // Successful 1.0 responses omit the counts, because Prometheus reads them even in 1.0 and would report any
-            // data that they do not include as failed.
+            // Omit the counts from a successful 1.0 response. Prometheus reads the counts even in 1.0, and would report
+            // any data that is missing from them as failed.
             if version == .two || response.status.kind != .successful {
                 Self.setCounts(of: outcome, on: &response)
             }

@@ -5,7 +5,8 @@ package struct ComparedQuery: Sendable, Equatable {
     package var expression: String
     /// The evaluation time or range; nil to use ``ServerComparison/time``.
     package var time: Query.Time?
-    /// For a selector with a range: samples up to this time, in milliseconds, are not compared.
+    /// The start of the range if the query is a range selector, in milliseconds; samples up to this time are not
+    /// compared.
     ///
     /// This is needed because Prometheus 2 and servers that use its engine include a sample exactly at the start of the
     /// range, whereas other servers do not.

@@ -27,7 +27,7 @@ package struct ServerComparison: Sendable {
         package var differences: [String]
         /// How long each server took to answer; nil if it did not.
         package var durations: (first: Duration?, second: Duration?)
-        /// Whether the responses agree only because both are errors or have no series.
+        /// Whether the agreement says little, because both responses are errors or both have no series.
         package var isEmpty = false
         /// The error with which the first server has answered.
         package var error: String?
@@ -192,7 +192,7 @@ package struct ServerComparison: Sendable {
     ///
     /// Prometheus usually serves its API at the root, and other servers serve it below `/prometheus`.
     private func found(_ client: Client) async throws -> ServerURL {
-        // Every server is probed, so that an unreachable one is noticed at once.
+        // Send the probe even if the URL has an explicit path, so that an unreachable server is noticed at once.
         guard try await lacksQueries(client), let root = client.side.server.atRoot else {
             return client.side.server
         }

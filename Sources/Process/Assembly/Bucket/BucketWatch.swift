@@ -9,7 +9,8 @@ internal import Telemetry
 
 /// Reports in metrics whether this process can read blocks in the bucket, and whether block moves and sweeps keep up.
 ///
-/// A store that has never used a bucket has none of these metrics. They do not affect the readiness of the process.
+/// These metrics are absent if the store has never used a bucket. Problems with the bucket do not affect the readiness
+/// of the process.
 struct BucketWatch: Service {
     let store: any RoleStore
     let bucket: (any ObjectStore)?

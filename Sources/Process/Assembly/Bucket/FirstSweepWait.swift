@@ -30,8 +30,9 @@ final class FirstSweepWait: Sendable {
         self.clock = clock
     }
 
-    /// Waits for the first sweep and reloads the recorded losses; returns nil on success, otherwise a warning for the
-    /// query.
+    /// Waits for the first sweep of the bucket, and then reloads the recorded data losses.
+    ///
+    /// - Returns: A warning for the query if the wait times out or a read fails; otherwise nil.
     func warning() async -> String? {
         let (term, now) = (StoreTerm(of: store).current, clock.uptime)
         let known = finding.withLock { finding in

@@ -92,7 +92,9 @@ struct MovingService: Service {
         }
     }
 
-    /// Keeps the bucket's owner mark up to date, and detects an unusable bucket before a block is due to move.
+    /// Regularly renews the owner mark, which is the object that names the database that may change the bucket.
+    ///
+    /// It also tests the bucket, so that a fault is noticed before a block is due to move there.
     private func claim(_ uploader: BlockUploader) async {
         var (waiting, copy) = (false, Reminder(every: Self.reminderInterval, on: clock))
         var owned: DatabaseIdentity?

@@ -6,9 +6,9 @@ internal import MetricsModel
 internal import ServiceLifecycle
 internal import StorageSchema
 
-/// Merges recent days while the compactor of the process spends most of its time waiting for the bucket.
+/// Merges the blocks of recent days while the main compactor spends most of its time waiting for the bucket.
 ///
-/// It is a second compactor that skips the days whose blocks are old enough to move to the bucket.
+/// The service runs a second compactor, which skips the days whose blocks are old enough to move to the bucket.
 struct RecentCompactionService: Service {
     private let compactor: Compactor
     private let reads: BackgroundRequests

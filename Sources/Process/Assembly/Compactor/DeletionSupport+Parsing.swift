@@ -3,7 +3,8 @@ package import MetricsModel
 internal import PromQL
 
 extension DeletionSupport {
-    /// Creates the deletion support, which parses the selectors of deletion requests as PromQL.
+    /// Creates the compactor's dependencies for deletions, with the PromQL parser for the selectors of deletion
+    /// requests.
     package static func parsing(
         storeSamples: (@Sendable (TenantID) async throws -> Void)?
     ) -> DeletionSupport {

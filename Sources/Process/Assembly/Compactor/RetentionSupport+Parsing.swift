@@ -4,7 +4,7 @@ package import MetricsModel
 internal import PromQL
 
 extension RetentionSupport {
-    /// Creates the retention support, which parses the selectors of earlier retention policies as PromQL.
+    /// Creates the compactor's dependencies for retention, with the PromQL parser for the selectors of stored policies.
     package static func parsing(
         store: any RetentionStore,
         onEvent: @escaping @Sendable (TenantID, RetentionEvent) -> Void

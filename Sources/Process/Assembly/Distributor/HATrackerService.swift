@@ -31,8 +31,8 @@ struct HATrackerService: Service {
         var isAway = false
         await PeriodicJob(every: tick, startsAtOnce: true, on: clock).run {
             do {
-                // Only a successful poll proves that the store is available again, because a round without a poll might
-                // not call the store.
+                // Remember whether this round polls the store. Only a successful poll proves that the store is
+                // available again, because a round without a poll might not call the store.
                 let isPoll = uptime >= nextPoll
                 if isPoll {
                     let begin = uptime
@@ -73,7 +73,9 @@ struct HATrackerService: Service {
         }
     }
 
-    /// The time between two rounds: a fraction of the intervals at which distributors write and read elections.
+    /// The time between two rounds of this service's loop.
+    ///
+    /// It is a fraction of the intervals at which distributors write and read elections.
     private var tick: Duration {
         min(
             Self.longestTick,

@@ -5,14 +5,16 @@ internal import HashRing
 internal import ServiceLifecycle
 internal import Synchronization
 
-/// Collects the ingesters' log stamps while the ring cannot be read, and sends each ingester the last stamp that was
-/// seen from it.
+/// Collects the ingesters' log stamps while the ring cannot be read, so that ingesters can detect a restored disk.
 ///
-/// A log stamp is a number that increases as the write-ahead log grows. By comparing stamps, an ingester can detect
-/// that it has started from a disk snapshot that was taken during an outage of the store.
+/// A log stamp is a number that increases as the write-ahead log grows. Each call sends an ingester the last stamp that
+/// this process has seen from it. By comparing that stamp with its log, the ingester can detect that it has started
+/// from a disk snapshot that was taken during an outage of the store.
 package final class LogStampRecorder: Service {
     private struct State {
-        /// The stamps by log ID; a stamp is dropped when its ingester has confirmed it after the outage.
+        /// The last stamp seen from each ingester, by log ID.
+        ///
+        /// After the outage of the store, each stamp is sent to its ingester once more and then dropped.
         var stamps: [String: Int64]
         /// The log IDs of the ingesters to which a call is in flight.
         var asked: Set<String> = []
@@ -35,9 +37,8 @@ package final class LogStampRecorder: Service {
         state = Mutex(
             State(stamps: builder.copies?.load([String: Int64].self, from: .stamps) ?? [:])
         )
-        // Collect stamps for one heartbeat timeout after a failed read of the ring. If the next read fails too, it
-        // extends this time. Otherwise the store is back, and the ingesters again save their stamps there with each
-        // heartbeat.
+        // Collect stamps for one heartbeat timeout after each failed read of the ring. If no further read fails in that
+        // time, the store is back, and the ingesters save their stamps in the store again with each heartbeat.
         let time = builder.settings.membership.heartbeatTimeout.milliseconds
         watch.observe { [weak self] event in
             guard let self, case .readingFailed = event else { return }

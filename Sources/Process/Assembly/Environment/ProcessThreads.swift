@@ -8,7 +8,7 @@ package protocol ProcessThreads: Sendable {
     /// Returns the executor for the tasks of a tenant; nil for the default executor.
     typealias Executors = @Sendable (TenantID) -> (any TaskExecutor)?
 
-    /// - Parameter spare: The number of additional threads, for work that waits for a time slice.
+    /// - Parameter spare: The number of additional threads, which hold the queries that the scheduler has paused.
     func start(count: Int, spare: Int) -> any WorkerPool & EvaluationWorkers
 
     /// Starts threads of low priority.

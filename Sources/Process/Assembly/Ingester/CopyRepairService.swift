@@ -7,7 +7,7 @@ internal import Logging
 internal import ServiceLifecycle
 internal import Synchronization
 
-/// Flushes all samples when `CopyRepair` finds that other ingesters lack their replicas of some samples.
+/// Flushes all samples when `CopyRepair` finds that other ingesters lack their copies of this ingester's samples.
 final class CopyRepairService: Service {
     private let repair: Mutex<CopyRepair>
     private let ingester: Ingester

@@ -9,7 +9,8 @@ internal import Telemetry
 /// Checks every second that the database still has the blocks that this ingester has flushed, and logs the findings.
 struct FlushKeeperService: Service {
     let keeper: FlushKeeper
-    /// The ingester's part in recovering the ring after a failover; nil if the ingester is not a member of a ring.
+    /// The ingester's steps for recovering the ring after a database failover; nil if the ingester is not a member of a
+    /// ring.
     let ring: (any RingRecovery)?
     let mayCheck: @Sendable () -> Bool
     let clock: any ProcessClock
@@ -22,8 +23,8 @@ struct FlushKeeperService: Service {
         var reminder = Reminder(every: Self.reminderInterval, on: clock)
         let job = PeriodicJob(every: Self.interval, jitter: 0.7...1, startsAtOnce: true, on: clock)
         await job.run { await check(&reminder) }
-        // Check once more before stopping, to record the receipt of the last flush. A receipt is a position in the
-        // database's history at which the flush is committed.
+        // Check once more before stopping, so that the last flush gets its receipt. A receipt records a position in the
+        // database's history at which the flush is known to be committed.
         reminder = Reminder(every: Self.reminderInterval, on: clock)
         await check(&reminder)
     }

@@ -9,7 +9,8 @@ enum FlushMetrics {
 
     /// Returns the metrics of failing flushes.
     ///
-    /// The error has a separate metric, because its message may change with each attempt and must not restart an alert.
+    /// The error message is a label of a separate metric, because it may change with each attempt. On the main metric,
+    /// each change would create a new series and so restart any alert on that metric.
     static func families(_ failing: FailingFlushes?) -> [MetricFamily] {
         let since = MetricFamily(
             name: "engram_ingester_flushes_failing_since_timestamp_seconds",

@@ -124,8 +124,8 @@ struct IngesterNode: Sendable {
             var start = LogPosition(segment: segment, offset: 0)
             if let restored { start = max(start, restored.start) }
             report.add(try await read(from: start))
-            // Do not flush yet: a flush may free series references for reuse, and the replay still needs the
-            // checkpoint's references.
+            // Do not flush while replaying the segments that overlap the checkpoint. A flush may free series references
+            // for reuse, but the replay still needs the references that the checkpoint has restored.
             if let restored, segment <= restored.end.segment { continue }
             if let flushed = await ingester.relieveReplay() {
                 logger.info(
@@ -143,8 +143,9 @@ struct IngesterNode: Sendable {
         }
     }
 
-    /// Saves the ingester's `StoredPast` for the next run; call it only after writes have stopped and all samples are
-    /// flushed.
+    /// Saves the `StoredPast`, which tells the next run what this and earlier runs have stored in blocks.
+    ///
+    /// Call it only after writes have stopped and all samples are flushed.
     func rememberStored() {
         do {
             try past.write(ingester.storedPast, after: log.currentSegment)
@@ -249,8 +250,9 @@ struct IngesterNode: Sendable {
     ) -> IngestionSettings {
         var ingestion = settings.ingestion
         ingestion.uptime = { [start = clock.uptime] in clock.uptime - start }
-        // Allow more time for withdrawing refused samples: a distributor withdraws them only after its slowest replica
-        // has answered, which can take the whole write timeout.
+        // Extend the time in which a distributor can withdraw samples that this replica has stored but the quorum has
+        // refused. The distributor does that only after the slowest replica has answered, which can take the whole
+        // write timeout.
         ingestion.withdrawalTime += settings.writeTimeout.milliseconds
         ingestion.pause = { try? await clock.sleep($0) }
         ingestion.flushSpread = min(

@@ -25,7 +25,7 @@ package struct IngesterSettings: Sendable {
     /// The limits on the age and the total size of the flushed blocks that are kept on the local disk.
     package var keeping = FlushKeeper.Settings()
 
-    /// The divisor of the block duration that gives the period over which the tenants' flushes are spread.
+    /// The tenants' flushes are spread over a period of the block duration divided by this number.
     ///
     /// The period is at most 5 min.
     package static let flushSpreadDivisor: Int64 = 24

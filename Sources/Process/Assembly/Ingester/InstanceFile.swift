@@ -2,7 +2,8 @@
 package struct InstanceFile: Sendable {
     /// The error for a log that was written under another instance name.
     ///
-    /// Queries still expect the log's samples from the ingester with that name.
+    /// The ingester must keep its former name, because queries still expect the log's samples from the ingester with
+    /// that name.
     struct OtherName: Error, CustomStringConvertible {
         let stored: String
         let wanted: String

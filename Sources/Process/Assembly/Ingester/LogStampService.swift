@@ -5,7 +5,10 @@ internal import Logging
 internal import ServiceLifecycle
 internal import Telemetry
 
-/// Advances the stamp of a log whenever the log has grown, so that an older copy of the disk can be detected.
+/// Advances the stamp of the write-ahead log whenever the log has grown, so that an older copy of the disk can be
+/// detected.
+///
+/// The stamp is a number that is saved with the log and that only increases.
 struct LogStampService: Service {
     let node: IngesterNode
     let clock: any ProcessClock

@@ -9,7 +9,7 @@ internal import Telemetry
 
 /// Flushes early if memory is short, and begins a new write-ahead log after the old one has failed.
 ///
-/// While the log cannot be written, as on a full disk, the process is not ready.
+/// While the log cannot be written, for example because the disk is full, the process is not ready.
 struct LogWatchService: Service {
     let ingester: Ingester
     let log: any ReplayableLog
@@ -19,7 +19,7 @@ struct LogWatchService: Service {
 
     private static let condition = "log"
     private static let interval = Duration.seconds(1)
-    /// Time between two attempts to begin a new log; each attempt flushes the memory.
+    /// The time between two attempts to begin a new log; each attempt flushes the samples in memory.
     private static let recoveryInterval = Duration.seconds(5)
 
     func run() async throws {

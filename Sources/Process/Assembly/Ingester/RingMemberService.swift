@@ -32,7 +32,8 @@ struct RingMemberService: Service {
             return
         }
         if reason == .fenced { throw FencedError() }
-        // If the ingester does not serve reads, its replay did not finish, and the log still has unflushed samples.
+        // Stop here if the ingester does not serve reads. That means that its replay did not finish, so the log still
+        // has unflushed samples.
         guard node.ingester.life.takesReads else { return }
         node.rememberStored()
         guard gaps.gap == nil else {

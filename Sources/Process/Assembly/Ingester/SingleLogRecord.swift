@@ -47,7 +47,8 @@ final class SingleLogRecord: Sendable {
     /// Compares the store with the log, and records a data loss if the comparison shows one.
     func begin(isDamaged: Bool) async throws {
         let found = node.identity.initial
-        // If there is a `FlushKeeper`, it stores lost blocks again, so the store is not checked for lost flushes here.
+        // With a `FlushKeeper`, pass 0 so that the store is not checked for lost flushes. The keeper detects lost
+        // blocks itself and stores them again.
         let stored = node.keeper == nil ? found.storedThrough : 0
         let log = SingleLog(id: node.identity.id, stamp: found.stamp, storedThrough: stored)
         try await store.begin(log, isDamaged: isDamaged, at: start)

@@ -1,8 +1,9 @@
 internal import Synchronization
 
-/// The range between the log stamp that this process found on its disk and the first stamp that it wrote.
+/// The range of log stamps that this process has skipped.
 ///
-/// If another process has seen a stamp in this range, the disk is an older copy.
+/// The range lies between the stamp that the process found on its disk and the first stamp that it wrote. If another
+/// process has seen a stamp in this range, an earlier run must have written that stamp. The disk is then an older copy.
 final class SkippedStamps: Sendable {
     private let found: Int64
     private let end = Atomic(Int64.max)
@@ -11,7 +12,9 @@ final class SkippedStamps: Sendable {
 
     func end(at stamp: Int64) { end.min(stamp, ordering: .relaxed) }
 
-    /// Returns whether a stamp is in the skipped range; true at most once, because one log gap covers the whole range.
+    /// Returns whether a stamp is in the skipped range.
+    ///
+    /// The result is true at most once, because the loss that the caller then records covers the whole range.
     func revealsCopy(_ stamp: Int64) -> Bool {
         guard found < stamp, stamp < end.load(ordering: .relaxed) else { return false }
         end(at: found)

@@ -1,6 +1,6 @@
 internal import Ingestion
 
-/// The file beside the log that passes an ingester's `StoredPast` to its next run.
+/// The file beside the log that tells an ingester's next run what earlier runs have stored in blocks (`StoredPast`).
 struct StoredPastFile: Sendable {
     let disk: any ProcessDisk
 

@@ -6,9 +6,9 @@ internal import Synchronization
 
 /// Refuses a tenant's writes as long as queries of that tenant may skip this ingester.
 ///
-/// Queries skip an ingester that is outside the tenant's shard. When such a tenant writes here, the gate acquires a
-/// lease that tells queriers to ask all ingesters. It admits the writes once queriers have had time to see the lease.
-/// Times are the process uptime in milliseconds.
+/// Queries skip an ingester that is outside the tenant's shard. If this ingester gets a write for a tenant whose shard
+/// does not include it, the gate acquires a lease that tells queriers to ask all ingesters. The gate admits the
+/// tenant's writes once queriers have had time to see the lease. Times are the process uptime in milliseconds.
 final class StrayWriteGate: Sendable {
     private struct State {
         /// Whether the last read of the ring has succeeded.
@@ -40,7 +40,9 @@ final class StrayWriteGate: Sendable {
         }
     }
 
-    /// Whether a client may still retry a refused write, so that the lease has to be renewed for that retry to succeed.
+    /// Whether a client may still retry a refused write.
+    ///
+    /// As long as it may, the lease has to be renewed so that the retry is admitted.
     var expectsRetry: Bool {
         state.withLock { $0.refusedAt }.map { clock.uptime - $0 < Self.retryTime } ?? false
     }
@@ -61,8 +63,8 @@ final class StrayWriteGate: Sendable {
         guard state.withLock({ $0.hasStore && !$0.asking.contains(tenant) }), isSkipped(by: tenant)
         else { return }
         let since = state.withLock { announcedSince($0) }
-        // Admit the write once the lease has been held for two intervals. By then every querier knows of it, because a
-        // querier trusts the leases that it has read for at most that long; see `ShardRounds`.
+        // Admit the write once the lease has been held for two intervals. A querier relies on its last read of the
+        // leases for at most that long, so by then no querier skips this ingester; see `ShardRounds`.
         if let since, clock.uptime - since > 2 * leases.interval.milliseconds { return }
         if since == nil {
             guard (try? await watch.refreshNow()) != nil, isSkipped(by: tenant),

@@ -6,9 +6,9 @@ internal import Logging
 internal import MetricsModel
 internal import ServiceLifecycle
 
-/// Makes queries ask all ingesters if this one gets samples of a tenant whose shard does not include it.
+/// Makes queries ask all ingesters if this ingester gets samples from a tenant whose shard does not include it.
 ///
-/// A distributor that cannot reach the database sends such writes; see `docs/design/tenant-shards.md`.
+/// Such writes come from a distributor that cannot reach the database; see `docs/design/tenant-shards.md`.
 package struct StrayWriteWatch: Service {
     private let node: RingIngester
     private let builder: RoleBuilder
@@ -35,8 +35,9 @@ package struct StrayWriteWatch: Service {
             // again.
             guard let tenants = try? await announceStrays(since: checkedThrough) else { return }
             let isAfterReplay = checkedThrough == .min
-            // Make the next check reach back one interval before `began`. A write reads its arrival time from the clock
-            // before it reaches the head, so this check may have missed a write with a time before `began`.
+            // Start the next check one interval before `began`. A write gets its arrival time before it reaches the
+            // head. So a write with an arrival time just before `began` may have reached the head only after this
+            // check.
             checkedThrough = began - interval.milliseconds
             guard let tenant = tenants.first else { return }
             if isAfterReplay {

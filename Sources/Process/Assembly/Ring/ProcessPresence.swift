@@ -59,7 +59,8 @@ package struct ProcessPresence: Service {
                 try await store.renewLease(lease, lasting: duration)
                 return lease
             } catch StoreError.leaseLost {
-                // The database was restored, or the tenant of the lease was deleted, so acquire a new lease.
+                // The lease is gone, because the database was restored or the tenant under which leases are stored was
+                // deleted. Acquire a new lease.
             }
         }
         return try await store.acquireLease(

@@ -55,8 +55,8 @@ final class RingMemory: Sendable {
 
     /// Finds the ingester registrations that the database has lost, and records them in the database.
     ///
-    /// An ingester calls this method before each registration, because the database could otherwise assign the epoch of
-    /// a lost registration again.
+    /// An ingester calls this method before each registration. Otherwise the database could give the new registration
+    /// the same epoch as a lost one.
     func compare() async throws {
         let known = known
         guard !known.instances.isEmpty else { return }

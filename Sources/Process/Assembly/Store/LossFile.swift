@@ -3,9 +3,9 @@ internal import MetricsModel
 
 /// The file in which an ingester saves data losses, so that they survive a rollback or replacement of the database.
 ///
-/// The first line has the cluster ID and ``Contents/earlierBlocksEnd``. Each loss has a line with its start, end, cause,
-/// tenant and number, and the last line has the word `import` and ``Contents/latestImport``. Files of earlier versions
-/// have no numbers and no such last line.
+/// The first line has the cluster ID and ``Contents/earlierBlocksEnd``. Each loss has a line with its start, end,
+/// cause, tenant and number. The last line has the word `import` and ``Contents/latestImport``. Files of earlier
+/// versions lack both the loss numbers and the `import` line.
 struct LossFile: Sendable {
     struct Contents: Sendable, Equatable {
         /// The random cluster ID that identifies the database.

@@ -55,8 +55,9 @@ package struct LossWatch: Service {
             count.record(losses.count)
             for loss in losses where !reported.contains(loss) { logger.report(loss) }
             reported = Set(losses)
-            // Do not save losses with the cause `objectsUnknown`: the objects in the bucket are the evidence of such a
-            // loss, and a recovery ends it without an operator's acknowledgement.
+            // Do not save losses with the cause `objectsUnknown`, which means that the bucket has blocks that the
+            // catalog lacks. The bucket itself is the evidence of such a loss. Also, a recovery deletes its record
+            // without an operator's acknowledgement.
             known?.losses = losses.filter { $0.cause != .objectsUnknown }
             if let known, known != saved, save(known, &reminder) { saved = known }
         }
@@ -88,7 +89,8 @@ package struct LossWatch: Service {
             let end = isEmpty ? 0 : clock.wallClock
             return LossFile.Contents(cluster: cluster, earlierBlocksEnd: end)
         }
-        // Skip the losses in `LossCopy`, which restores them itself. Recording an acknowledged loss again is harmless.
+        // Skip the losses that `LossCopy` holds, because it records them in the store itself. Some of the other losses
+        // may have been acknowledged, but recording those again is harmless.
         let copied = copy.losses
         for loss in known.losses where !copied.contains(loss) { try await store.record(loss) }
         if known.cluster == cluster {

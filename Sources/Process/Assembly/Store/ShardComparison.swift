@@ -44,7 +44,8 @@ package struct ShardComparison: Service {
             )
             shards.trust(until: state.trustedUntil)
             shards.setAnnounced(state.mayWrite)
-            // Ignore the digest that signals writes outside a tenant's shard, because ingesters log those themselves.
+            // Ignore `strayDigest`, which does not stand for different shard sizes. An ingester announces it after a
+            // write outside a tenant's shard, and logs that write itself.
             let hasOtherSizes = (others ?? []).contains {
                 $0 != own && $0 != ShardLeases.strayDigest
             }

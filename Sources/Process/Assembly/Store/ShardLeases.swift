@@ -6,8 +6,9 @@ internal import StorageSchema
 /// The leases by which processes announce digests of their shard sizes.
 struct ShardLeases: Sendable {
     static let prefix = "processes/shards/"
-    /// A value that differs from every real digest of shard sizes, so that announcing it makes every querier ask all
-    /// ingesters; see ``StrayWriteWatch``.
+    /// The digest that an ingester announces after a write outside a tenant's shard; see ``StrayWriteWatch``.
+    ///
+    /// It differs from every real digest of shard sizes, so announcing it makes every querier ask all ingesters.
     static let strayDigest = "stray"
 
     /// The time between two rounds of announcing and comparing.
@@ -22,8 +23,9 @@ struct ShardLeases: Sendable {
     }
 
     func announce(_ digest: String) async throws {
-        // Processes with the same digest share that digest's leases, and a lease cannot be acquired again while it is
-        // held. So the processes rotate through four lease names, whose lifetimes overlap.
+        // All processes with the same digest use the same lease names, and a lease cannot be acquired again while it is
+        // held. To keep the digest announced without a gap, the processes rotate through four lease names, whose leases
+        // overlap in time.
         let turn = clock.wallClock / max(1, (interval * 3).milliseconds) % 4
         _ = try await store.acquireLease(
             "\(Self.prefix)\(digest)/\(turn)",

@@ -42,7 +42,8 @@ package final class StoreCopyFiles: StoreCopies, Service {
         let (now, limit) = (clock.wallClock, Self.maximumDowntime.milliseconds)
         if let mark = read(Mark.self, from: Self.markFile), mark.version == 1, mark.store == store,
             (now - limit...now + limit).contains(mark.time),
-            // If the files are not writable, the previous run could not update them, so they may be outdated.
+            // Rewrite the marker file to test that the files are writable. If they are not, the previous run could not
+            // update the copies either, so the copies may be outdated.
             write(mark, to: Self.markFile)
         {
             usable.withLock { $0 = Set(StoreCopyName.allCases) }

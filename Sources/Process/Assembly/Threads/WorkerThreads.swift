@@ -11,8 +11,8 @@ package struct WorkerThreads: WorkerPool, EvaluationWorkers {
     let count: Int
 
     /// - Parameters:
-    ///   - count: Threads that share the calls of ``forEach(_:_:)``.
-    ///   - spare: More threads, for work that waits for a time slice.
+    ///   - count: The number of threads that share the calls of ``forEach(_:_:)``.
+    ///   - spare: The number of additional threads, which hold the queries that the scheduler has paused.
     package init(count: Int, spare: Int = 0) {
         self.count = max(1, count)
         threads = NIOThreadPool(numberOfThreads: self.count + spare)
@@ -22,8 +22,8 @@ package struct WorkerThreads: WorkerPool, EvaluationWorkers {
     func run<Value: Sendable>(
         _ work: @escaping @Sendable () throws -> Value
     ) async throws -> Value {
-        // The thread may still retain its closure after the caller has resumed. Pass the work and the result through
-        // slots, which are empty by then, so that the closure keeps neither alive.
+        // The thread may still retain its closure after the caller has resumed. So pass the work and the result through
+        // slots that are emptied when they are read. The closure then keeps neither the work nor the result alive.
         let (work, result) = (SharedSlot(work), SharedSlot<Value>())
         try await threads.runIfActive { if let work = work.take() { result.put(try work()) } }
         guard let value = result.take() else { throw CancellationError() }

@@ -156,9 +156,10 @@ package final class AccessTokenWatch: Service {
 
     /// Logs which tokens were created and revoked.
     ///
-    /// The servers' logs serve as the audit trail, because whoever creates tokens can also change the store.
+    /// The servers' logs serve as the audit trail. A record in the store could not be trusted, because whoever creates
+    /// tokens can also change the store.
     ///
-    /// - Parameter isOnward: Whether it is certain that the store has lost no commits between the two lists, so that
+    /// - Parameter isOnward: Whether it is certain that the store has lost no commits between the two lists. If so,
     ///   each missing token must have been revoked.
     /// - Returns: The IDs of the tokens that are in `before` but not in `after`.
     private func logChanges(
