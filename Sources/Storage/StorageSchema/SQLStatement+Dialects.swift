@@ -85,12 +85,12 @@ package enum SQLCounter: String, CaseIterable, Sendable {
 extension SQLConnection {
     /// Returns an SQL expression for the next number of a counter, to be used in one statement of this transaction.
     ///
-    /// PostgreSQL has a sequence with the counter's name. SQLite has a table with one row, or derives the number from
-    /// the table that uses it.
+    /// PostgreSQL uses a sequence with the counter's name. SQLite either keeps the counter in a table with one row, or
+    /// derives the next number from the rows that the counter has numbered so far.
     package func next(_ counter: SQLCounter) throws -> SQLStatement {
         if dialect == .postgres {
-            // Lease epochs and election versions are requested often, so they skip `raiseSequences()` here. Their
-            // sequences are raised when a new database term is recorded (see `StoreHistory`).
+            // Skip `raiseSequences()` for lease epochs and election versions, because these numbers are requested
+            // often. Their sequences are instead raised whenever a new database term is recorded (see `StoreHistory`).
             if counter != .leaseEpochs, counter != .electionVersions { try raiseSequences() }
             return SQLStatement(stringLiteral: "nextval('\(counter.rawValue)')")
         }

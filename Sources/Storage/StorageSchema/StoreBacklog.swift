@@ -43,7 +43,8 @@ extension SQLStore {
     package func backlog() async throws -> StoreBacklog {
         try await read(.allTenants) { connection in
             var backlog = StoreBacklog()
-            // Skip days that already have a merged block, because blocks of late samples may wait longer for a merge.
+            // Skip days that already have a merged block. Any unmerged blocks of such a day hold late samples, and it
+            // is normal for those blocks to wait longer for a merge.
             try connection.query(
                 """
                 select count(*), min(day) from (

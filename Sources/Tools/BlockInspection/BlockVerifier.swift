@@ -113,7 +113,7 @@ package struct BlockVerifier: Sendable {
         var next = step
         let before = next.verification.checkedSize
         next.verification.supply(try await read(next.verification.need, of: step.block, store))
-        // Parts that cannot be checked count as done.
+        // When the verification ends, count the whole block as done, including any parts that could not be checked.
         let end = next.isDone ? step.block.size : next.verification.checkedSize
         next.size = max(0, end - before)
         return next

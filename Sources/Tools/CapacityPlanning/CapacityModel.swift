@@ -24,7 +24,8 @@ package struct CapacityModel: Sendable, Equatable {
     // MARK: Distributors
 
     package var distributorCores: Double {
-        // The cost was measured with three copies. Half of it is for receiving a sample, half for sending the copies.
+        // The cost was measured with a replication factor of 3. Half of that cost is for receiving a sample. The other
+        // half is for sending the copies, and so scales with the replication factor.
         let copies = Double(load.replicationFactor) / 3
         return millions(load.samplesPerSecond) * figures.distributorSecondsPerMillion
             * (0.5 + 0.5 * copies) / sizes.utilization

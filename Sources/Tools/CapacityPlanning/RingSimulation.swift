@@ -10,10 +10,11 @@ package struct RingSimulation: Sendable {
         package var secondsToBuild: Double
         /// Nanoseconds to find the replicas of a series.
         package var nanosecondsToLookUp: Double
-        /// The smallest and the largest share of all series copies that an ingester has, relative to an even share of
-        /// 1.
+        /// The range from the smallest to the largest share of all series copies that one ingester holds; 1 means an
+        /// even share.
         package var copies: ClosedRange<Double>
-        /// The smallest and the largest share of the hash range that an ingester owns, relative to an even share of 1.
+        /// The range from the smallest to the largest share of the hash space that one ingester owns; 1 means an even
+        /// share.
         package var ownership: ClosedRange<Double>
         /// Share of all copies that move when an ingester joins; 1 / (members + 1) is ideal.
         package var movedByJoin: Double

@@ -20,8 +20,8 @@ package struct EngramCommand: AsyncParsableCommand {
             TestPromQLCommand.self, ParseCommand.self, VersionCommand.self,
         ],
         defaultSubcommand: ServeCommand.self,
-        // Declare -h as a long name, because the parser would otherwise read an argument such as -1h as containing the
-        // short option -h.
+        // Declare -h as a long name. If it were a short option, the parser would find it inside an argument such as
+        // -1h.
         helpNames: [.customLong("h", withSingleDash: true), .long]
     )
 

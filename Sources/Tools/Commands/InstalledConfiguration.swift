@@ -17,7 +17,10 @@ struct InstalledConfiguration {
     var defaultDirectory = "data"
     var environment = ProcessInfo.processInfo.environment
 
-    /// Returns the `--config` flag for the file; nil if a store or server is already known, or the file does not exist.
+    /// Returns a `--config` flag that names the installed file.
+    ///
+    /// The result is nil if the file does not exist. It is also nil if the arguments, the environment or the default
+    /// data directory already identify a store or server.
     func flag(beside arguments: [String]) throws(Unreadable) -> String? {
         let flags = [
             "--config", "--data-directory", "--store-url", "--store-url-file", "--url", "--help",

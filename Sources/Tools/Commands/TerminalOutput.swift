@@ -29,8 +29,8 @@ enum TerminalText {
             if value == 0x0A || value == 0x09 { return !keepsLayout }
             return value < 0x20 || 0x7F...0x9F ~= value
         }
-        // Fast path for long block dumps. Checking bytes is enough, because the UTF-8 form of every control character
-        // contains a byte for which `isControl` is also true.
+        // Return early if there is nothing to escape, which speeds up long block dumps. Checking bytes is enough,
+        // because the UTF-8 form of every control character contains a byte for which `isControl` is true.
         guard text.utf8.contains(where: { isControl(UInt32($0)) }) else { return text }
         var result = ""
         for scalar in text.unicodeScalars {

@@ -1,4 +1,4 @@
-/// What an examination has found, as text.
+/// The findings of an ``Examination``, which can be printed as text.
 package struct Diagnosis: Sendable, Equatable {
     /// The problems, the most severe first.
     package let problems: [Problem]

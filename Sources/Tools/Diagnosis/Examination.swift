@@ -29,7 +29,8 @@ package struct Examination: Sendable {
     private static let withoutStore =
         "Not examined, because the store cannot be read: the ring, the processes, rules, alerts and compaction."
 
-    /// The problems, the summary to show if there are none, and ``RingChecks/margin`` for a cluster.
+    /// The problems that were found, the summary to show if there are none, and, for a cluster, the number of further
+    /// failures that it tolerates (``RingChecks/margin``).
     private typealias Findings = (problems: [Problem], scope: String, margin: String?)
 
     package init(store: any SQLStore, singleURL: String) {
@@ -108,8 +109,9 @@ package struct Examination: Sendable {
         let distributors = others.count { $0.kind == .other(.distributor) }
         let queriers = others.count { $0.kind == .other(.querier) }
         let living = members.filter { $0.heartbeatAge <= heartbeatTimeout }
-        // Also probe members without a recent heartbeat, because they may be running with another database. Skip such a
-        // member if a live member has taken over its address, because the live member would respond instead.
+        // Also probe members without a recent heartbeat, because they may be running but connected to another database.
+        // Skip such a member if a live member has taken over its address, because the live member would respond
+        // instead.
         let silent = members.filter { member in
             let address = ProcessTarget.address(of: member)
             return member.heartbeatAge > heartbeatTimeout

@@ -24,7 +24,7 @@ struct ProcessChecks {
 
     // MARK: State
 
-    /// The first reason why the process is not fully operational.
+    /// The problem for the first reason found why the process is not fully operational; nil if there is none.
     private var state: Problem? {
         if let failure = report.failure { return unreachable(failure) }
         let reasons = report.reasons.joined(separator: "; ")
@@ -95,7 +95,8 @@ struct ProcessChecks {
 
     private func unready(_ reasons: String) -> Problem {
         let uptime = metrics["process_start_time_seconds"].map { now - $0 } ?? .infinity
-        // "writes fail: …" and "queries fail: …" mean that ingesters are missing, not that this process is starting.
+        // A reason such as "writes fail: …" or "queries fail: …" means that ingesters are missing, so do not report it
+        // as a normal part of startup.
         let isStarting = uptime < Self.startPatience && !reasons.contains(" fail: ")
         return Problem(
             isStarting ? .notice : .warning,

@@ -12,7 +12,7 @@ struct ProcessReport: Sendable, Equatable {
     var failure: String?
     /// The HTTP status code of the response from `/metrics`, a page that may need an access token.
     var metricsStatus = 200
-    /// Why it is not ready, a line for each reason; empty if it is ready.
+    /// The reasons why the process is not ready, one per line of its `/ready` response; empty if it is ready.
     var reasons: [String] = []
     var metrics = MetricsPage("")
 

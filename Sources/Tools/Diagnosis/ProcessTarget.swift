@@ -82,7 +82,8 @@ extension ProcessTarget {
             }
             address.host = "127.0.0.1"
         }
-        // In a cluster on several machines, a loopback address could reach an unrelated process on this machine.
+        // If the cluster spans several machines, do not use a loopback address, because it could reach an unrelated
+        // process on this machine.
         return address.isLoopback && !isOneMachine ? onlyLocal : .url("\(scheme)://\(address)")
     }
 

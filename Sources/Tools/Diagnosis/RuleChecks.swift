@@ -34,10 +34,10 @@ struct RuleChecks {
                 series.first { $0.labels == labels }?.value
             }
             let (count, since) = (Words.whole(value(waiting) ?? 0), value(failingSince))
-            // Waiting alerts alone are not a failure, because they also queue briefly for a healthy receiver. Earlier
-            // versions of Engram do not report the time at which delivery began to fail, so for them use the failure
-            // counter. Also treat waiting alerts as undelivered if no alert was ever sent, because a host name that
-            // does not resolve causes no failed request.
+            // Waiting alerts alone are not a failure, because alerts also queue briefly for a healthy receiver. Earlier
+            // versions of Engram do not report when delivery began to fail, so for those versions use the failure
+            // counter instead. Also report waiting alerts if no alert has ever been sent. This detects a host name that
+            // does not resolve, which never counts as a failed request.
             let isFailing = since.map { $0 > 0 } ?? (count > 0 && value(failures) ?? 0 > 0)
             guard isFailing || (count > 0 && value(sent) ?? 0 == 0) else { return nil }
             let receiver = Self.receiver(labels["webhook"], labels["alertmanager"])

@@ -58,7 +58,7 @@ enum StoreChecks {
         }
     }
 
-    /// Fewer free connections than this are a problem, because one more process would use them up.
+    /// The number of free connections below which a problem is reported, because one more process would use them up.
     private static let fewConnections = 8
 
     static func problems(_ server: DatabaseServer) -> [Problem] {

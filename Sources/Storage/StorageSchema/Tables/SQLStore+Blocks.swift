@@ -14,9 +14,9 @@ extension SQLStore {
                     } else {
                         try Self.publish(block, connection, insertBody)
                     }
-                // Record an import, so that its loss in a database rollback can be detected. Only imports publish
-                // blocks above level 0. A block in the bucket needs no record, because it survives a loss of the
-                // database.
+                // A block above level 0 comes from an import, because only imports publish such blocks. Record the
+                // import, so that its loss in a database rollback can be detected. A block in the bucket needs no such
+                // record, because it survives a loss of the database.
                 if isNew, block.record.level > 0, block.record.objectKey == nil {
                     try noteImport(connection)
                 }
@@ -57,7 +57,7 @@ extension SQLStore {
         BlockBodyReader(catalog: objectCatalog, bucket: memory.bucket.withLock { $0 })
     }
 
-    /// Publishes a block from an ingester that has missed no deletion request.
+    /// Publishes a block from an ingester that has flushed its samples for every deletion request.
     private static func publish(
         _ block: NewBlock,
         _ connection: Connection,
@@ -111,14 +111,15 @@ extension SQLStore {
         return true
     }
 
-    /// Reopens the processed deletion requests that overlap a block and have not been applied to it.
+    /// Reopens the processed deletion requests that overlap a block but have not been applied to that block.
     static func reopenDeletions(
         unseenBy record: BlockRecord,
         seen: Int64,
         _ connection: Connection
     ) throws {
-        // The update also matches requests whose phase is already 'stored', and so locks their rows. A transaction that
-        // is about to mark such a request as processed then waits for this one, and sees the new block.
+        // The update also matches requests whose phase is already 'stored' (flushed, but not yet processed), in order
+        // to lock their rows. A transaction that is about to mark such a request as processed then waits for this
+        // transaction, and sees the new block.
         try connection.execute(
             """
             update deletions set phase = 'stored', finished_at = null

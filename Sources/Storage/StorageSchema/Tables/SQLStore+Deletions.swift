@@ -9,7 +9,8 @@ extension SQLStore {
     ) async throws -> SeriesDeletion {
         try await write(.tenant(tenant)) { connection in
             // The lock makes a tenant's deletion requests commit in the order of their numbers. Otherwise a block's
-            // `deletions_seen` could be set to a number while a request with a lower number is not committed yet.
+            // `deletions_seen` could be set to some number while a request with a lower number is still uncommitted.
+            // That request would then never be applied to the block.
             try connection.lock("deletions/\(tenant.name)")
             let number = try connection.next(.deletionNumbers)
             let rows = try connection.query(

@@ -1,9 +1,10 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Detects the loss of imported blocks, which no ingester can store again.
+/// Detects the loss of imported blocks; unlike flushed blocks, they cannot be stored again by an ingester.
 extension SQLStore {
-    /// Records that this transaction stores an imported block; each call gets a later time than the one before.
+    /// Records the time at which this transaction stores an imported block; each call records a later time than the
+    /// previous call.
     func noteImport(_ connection: Connection) throws {
         let now = try connection.query("select \(.nowMilliseconds)") { try $0.integer(0) }[0]
         try connection.execute(
@@ -14,9 +15,10 @@ extension SQLStore {
         )
     }
 
-    /// Returns the time of the latest import, and records a data loss if the database has lost the import at `known`.
+    /// Returns the time of the latest import, and records a data loss if the database has lost an import that was seen
+    /// earlier.
     ///
-    /// - Parameter known: The result of an earlier call; 0 means that there was no import.
+    /// - Parameter known: The import time that an earlier call returned; 0 means that there was no import.
     package func checkImports(known: Int64) async throws -> Int64 {
         let (latest, hasKnown) = try await read(.cluster) { connection in
             try connection.query(
@@ -28,7 +30,7 @@ extension SQLStore {
         }
         guard known > 0, !hasKnown else { return latest }
         try await write(.cluster) { connection in
-            // This row keeps other processes from recording the same loss again.
+            // Insert a marker row, which keeps other processes from recording the same loss again.
             let added = try connection.query(
                 """
                 insert into imports (term, first_at, last_at) values (\("lost \(known)"), \(known), \(known))

@@ -6,7 +6,8 @@ extension SQLStore {
     /// Notes that this process will call ``migrate()``.
     ///
     /// After this call, reads and writes fail with ``StoreError/unavailable(_:)`` as long as the schema is old. They do
-    /// not throw the usual `schemaMismatch`, because its message would tell operators to migrate the schema themselves.
+    /// not throw the usual `schemaMismatch`, because the message of that error would tell operators to migrate the
+    /// schema themselves.
     package func expectMigration() { memory.isMigrationExpected.store(true, ordering: .relaxed) }
 
     /// Applies the missing migrations, each in its own transaction.

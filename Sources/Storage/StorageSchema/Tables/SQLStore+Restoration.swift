@@ -1,8 +1,9 @@
 extension SQLStore {
     /// Prepares a restored database for use by processes that have seen a later state of it.
     ///
-    /// New leases, deletions, elections and limits get numbers that no process knows yet, and HA replicas are elected
-    /// again. An SQLite file needs no preparation, because no process keeps running while the file is replaced.
+    /// The sequences for leases, deletions, elections and limits skip ahead, so that they never repeat a number that a
+    /// process already knows. The HA elections are also deleted, so that the replicas are elected again. An SQLite file
+    /// needs no preparation, because no process keeps running while the file is replaced.
     package func skipKnownNumbers() async throws {
         try await write(.allTenants) { connection in
             guard connection.dialect == .postgres else { return }
@@ -21,7 +22,8 @@ extension SQLStore {
 extension SQLConnection {
     /// Restarts the delay before a change of each tenant's retention takes effect.
     ///
-    /// This is needed because a lost commit may have extended a tenant's retention.
+    /// This is needed because a lost commit may have extended a tenant's retention. Applying the older, shorter
+    /// retention at once would delete samples that should be kept.
     ///
     /// - Returns: Whether any tenant has a retention.
     @discardableResult

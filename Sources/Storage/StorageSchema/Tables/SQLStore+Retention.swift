@@ -108,7 +108,8 @@ private struct RetentionTables<Store: SQLStore>: RetentionStore {
     }
 
     func mark(_ blocks: [BlockID], of tenant: TenantID, with digest: Int64) async throws {
-        // Each row gets its own transaction, so that no row lock is held while waiting for a merge.
+        // Update each row in its own transaction. If a merge has locked one row, no locks on other rows are then held
+        // during the wait.
         for id in blocks {
             try await store.write(.tenant(tenant)) { connection in
                 _ = try connection.execute(

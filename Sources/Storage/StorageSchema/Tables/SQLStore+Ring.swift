@@ -64,8 +64,9 @@ extension SQLStore {
         memory.knownTokens.withLock { $0.note(member) }
     }
 
-    /// - Returns: Whether the row was changed. If `withTokens` is false, a row in the pending state is left unchanged,
-    ///   because such a row indicates that the database was rolled back and may have lost the tokens.
+    /// - Returns: Whether the row was changed. If `withTokens` is false, a row in the pending state is left unchanged.
+    ///   Such a row indicates that the database was rolled back and may have lost the tokens, so the tokens must be
+    ///   written again.
     private static func update(
         _ member: RingMember,
         withTokens: Bool,
@@ -86,11 +87,14 @@ extension SQLStore {
         ) > 0
     }
 
-    /// The SQL assignments that record a member's history, for processes that were not reading the ring at the time.
+    /// The SQL assignments that record when a member's placement changed, so that a process that reads the ring only
+    /// later can still tell.
     ///
-    /// `placed_at` is set to the current time as long as the stored row is not eligible for tenant shards. `zone_since`
-    /// is set when the row gets its tokens, and afterwards changes only if the member moves to another zone and keeps
-    /// its tokens.
+    /// Each update sets `placed_at` to the current time for as long as the stored row is not eligible for tenant
+    /// shards. So `placed_at` ends up as the time at which the member became eligible.
+    ///
+    /// `zone_since` is set when the row gets its tokens. Afterwards it changes only if the member moves to another zone
+    /// and keeps its tokens.
     private static func history(of member: RingMember) -> SQLStatement {
         """
         placed_at = case when ring_members.state in ('LEAVING', 'READONLY')
@@ -118,7 +122,7 @@ extension SQLStore {
     /// another epoch, the call throws `StoreError.fenced`.
     package func unregister(_ member: RingMember) async throws {
         try await write(.allTenants) { connection in
-            // Find the highest number up to which no deletion request of any tenant is pending.
+            // Find the highest number such that no deletion request up to that number, of any tenant, is still pending.
             let processed = try connection.query(
                 """
                 select coalesce(min(case when phase = 'ordered' then number - 1 end), max(number), 0)
@@ -145,11 +149,13 @@ extension SQLStore {
         }
     }
 
-    /// The instances that have left the ring and are not back; `heartbeatAge` is the time since they left.
+    /// The instances that have left the ring and have not rejoined it; their `heartbeatAge` is the time since they
+    /// left.
     package func departedMembers() async throws -> [RingMember] {
         let departed: SQLStatement = "instance not in (select instance from ring_members)"
         return try await write(.cluster) { connection in
-            // Earlier versions do not set `left_at`, so use the current time; a time that is too late does no harm.
+            // Earlier versions of Engram do not set `left_at`, so fill in the current time. That is later than the real
+            // departure, which does no harm.
             try connection.execute(
                 "update ring_epochs set left_at = \(.now) where left_at is null and \(departed)"
             )
@@ -186,7 +192,10 @@ extension SQLStore {
         }
     }
 
-    /// Reads the changes in one statement, so that the rows and the summary of the other members are consistent.
+    /// Reads the changes of the ring; see `RingChanges`.
+    ///
+    /// A single statement reads both the rows of the selected members and the summary of all other members, so that the
+    /// two are consistent.
     package func changes(_ request: RingChanges.Request) async throws -> RingChanges {
         let named = SQLStatement.list((request.instances + [""]).map { "\($0)" })
         return try await read(.cluster) { [memory] connection in

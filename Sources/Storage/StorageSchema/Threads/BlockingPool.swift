@@ -1,9 +1,10 @@
 import Synchronization
 import Telemetry
 
-/// Runs blocking calls on a few threads, each with its own worker, such as a connection.
+/// Runs blocking calls on a few dedicated threads, each with its own worker, such as a connection.
 ///
-/// Swift's own threads, one per core, must never wait for a database.
+/// Dedicated threads are needed because Swift's cooperative pool has only one thread per core, and those threads must
+/// never block on a database.
 package final class BlockingPool<Worker>: Sendable {
     private let queue = WorkQueue<Worker>()
     private let threads: BlockingThreads

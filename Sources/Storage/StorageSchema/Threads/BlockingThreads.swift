@@ -27,7 +27,7 @@ final class BlockingThreads: Sendable {
         }
     }
 
-    /// Returns once the last thread has left its body.
+    /// Returns once `body` has returned on all threads.
     func waitUntilEnded() async {
         await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
             let hasEnded = state.withLock { state in

@@ -46,8 +46,8 @@ struct Backup {
             guard result.damage.isEmpty || attempt == Self.maximumAttempts else { continue }
             try await copyDatabase(&line)
             let copy = try EmbeddedStore(path: copyPath, settings: .alone)
-            // Start over if a deletion was flushed meanwhile: the copied log may have samples that the copied database
-            // considers deleted.
+            // Start over if a deletion request was flushed during the backup. The copied log could otherwise contain
+            // samples that the copied database treats as already deleted.
             let isConsistent = try await copy.flushedDeletionCount() == deletions
             if isConsistent { try await verify(copy, &result, &line) }
             await copy.close()

@@ -100,7 +100,9 @@ struct BackupCommand: AsyncParsableCommand {
 }
 
 extension EmbeddedStore {
-    /// Throws unless `directory` contains this store's write-ahead log; a store that no server has used needs none.
+    /// Throws unless `directory` contains this store's write-ahead log.
+    ///
+    /// The check always passes for a store that no server has used yet, because such a store has no log.
     fileprivate func requireLog(at directory: String) async throws {
         let ids = try await read(.cluster) {
             try $0.query("select log_id from cluster where log_id is not null") { try $0.text(0) }

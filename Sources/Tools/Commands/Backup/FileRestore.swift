@@ -20,7 +20,7 @@ struct FileRestore {
     ///   - replaces: Whether existing data may be renamed to make room for the backup.
     ///   - prepare: Changes the copied database before a server can open it. The closure also receives the path of the
     ///     existing SQLite file, if there is one.
-    /// - Returns: The new paths of the existing data.
+    /// - Returns: The paths to which the existing files and log directory were renamed.
     func run(
         replaces: Bool,
         prepare: (EmbeddedStore, _ formerDatabase: String?) async throws -> Void
@@ -47,8 +47,8 @@ struct FileRestore {
                 "\(present[0]) exists; with --force, the data that is there is set aside"
             )
         }
-        // The marker file keeps servers from starting. If an interrupted restore left one, keep it even if this restore
-        // fails, because files may already have been moved.
+        // The marker file keeps servers from starting. If an interrupted restore has left a marker, keep it even if
+        // this restore fails, because the interrupted restore may already have moved some files.
         let marker = path + Self.unfinished
         let wasInterrupted = access(marker, F_OK) == 0
         if !wasInterrupted { _ = try FileHandle.creating(marker) }

@@ -135,7 +135,8 @@ struct RestoreCommand: AsyncParsableCommand {
         }
         let isNew = try await access.database.schemaVersion() == 0
         _ = try await access.migrate()
-        // Accept the restore first, because ingesters that have seen a later state send no heartbeats until then.
+        // Accept the restore first. Until then, ingesters that have seen a later state of the database refuse to use
+        // it, and so send no heartbeats.
         try await RingCommand.acceptAsRestored(access)
         let members = try await settledMembers(access)
         if members.isEmpty, !isNew {
@@ -163,8 +164,9 @@ struct RestoreCommand: AsyncParsableCommand {
         while true {
             let waited = Int64((.now - began) / .milliseconds(1))
             let members = try await access.store.members()
-            // Wait for heartbeats sent since this wait began. A live ingester's last heartbeat may be old, because the
-            // ingester refused to use this database until the restore was accepted.
+            // Wait for a new heartbeat from each member, instead of judging by the stored one. Even a live ingester's
+            // last heartbeat may be old, because the ingester refused to use this database until the restore was
+            // accepted.
             let open = members.filter { $0.heartbeatAge >= waited }
             guard !open.isEmpty, waited <= heartbeat.timeout else { return members }
             line.show(

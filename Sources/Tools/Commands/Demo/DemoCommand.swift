@@ -26,7 +26,8 @@ struct DemoCommand: AsyncParsableCommand {
 
     @OptionGroup(visibility: .hidden) var flags: ConfigurationFlags
 
-    /// Flags that would bring real data into the demo, or hide that its data is made up.
+    /// The flags that the demo refuses, because they would bring in real data or hide that the demo's data is
+    /// simulated.
     private static let refusedFlags = [
         "--config", "--data-directory", "--store-url", "--store-url-file", "--rules-directory",
         "--auth-mode",
@@ -82,7 +83,8 @@ struct DemoCommand: AsyncParsableCommand {
 
     /// Whether the demo reads an environment variable.
     ///
-    /// Only HTTP and UI settings are read; others may name a real store, or an Alertmanager that would page somebody.
+    /// Only HTTP and UI settings are read. Other variables might point to a real store, or to a real Alertmanager that
+    /// would page somebody.
     private static func isRead(_ variable: String) -> Bool {
         ["ENGRAM_HTTP_", "ENGRAM_UI_"].contains(where: variable.hasPrefix)
     }

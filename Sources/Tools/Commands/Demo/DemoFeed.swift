@@ -84,7 +84,8 @@ actor DemoFeed: SampleFeed {
                         limits: limits.limits(for: .anonymous)
                     )
                 )
-                // The user may be trying out limits, so report rejected samples in the terminal as the web UI does.
+                // The user may be experimenting with limits, so report rejected samples in the terminal, as the web UI
+                // does.
                 if let message = outcome.message { printError("Refused: \(message)\n") }
                 return
             } catch let error as PushError {

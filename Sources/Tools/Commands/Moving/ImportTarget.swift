@@ -66,7 +66,8 @@ extension StoreAccess {
             try await body(target)
         }
         do {
-            // Try to be the main writer of an SQLite file, because only the main writer keeps SQLite's WAL short.
+            // Try to open an SQLite file as its main writer, because only the main writer checkpoints SQLite's WAL and
+            // so keeps the WAL short.
             try await open(arguments, isNew: !isDryRun, compacts: !isDryRun, use)
         } catch is Compacted {
             try await open(arguments, use)

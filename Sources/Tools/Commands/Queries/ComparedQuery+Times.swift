@@ -8,7 +8,8 @@ extension ComparedQuery {
 
     /// Returns the query with its tolerance set to 1e-14 if it is a bare selector; other queries are unchanged.
     ///
-    /// The tolerance is not 0, because bucket bounds may still differ in the last digit.
+    /// A bare selector returns stored samples, which should be equal on both servers. The tolerance is still not 0,
+    /// because the bucket bounds of histograms may differ in the last digit.
     var strictForSamples: ComparedQuery {
         var query = self
         switch try? Parser.parse(expression) {

@@ -72,7 +72,8 @@ struct QueryCommand: ServerCommand {
     /// - Throws: A `ValidationError` if the options contradict each other.
     var query: Query {
         get throws {
-            // Skip the `--` that precedes configuration flags, so that the error names the flag itself.
+            // Report an unknown option. A bare `--` is skipped: it only precedes configuration flags, and the error
+            // should name the flag itself.
             if let option = expression.first(where: { $0.hasPrefix("--") && $0 != "--" }) {
                 throw ValidationError("unknown option \(option)")
             }

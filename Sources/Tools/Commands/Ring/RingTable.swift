@@ -26,7 +26,8 @@ struct RingTable {
             $0.state.takesWrites && $0.heartbeatAge <= heartbeatTimeout
         }
         let ring = shard(whole).map(whole.restricted(to:)) ?? whole
-        // The fallback of 3 is arbitrary: any replication factor above 1 gives the same result here.
+        // If the members do not report a replication factor, assume 3. The choice is arbitrary, because `reasonToKeep`
+        // gives the same result for every factor above 1.
         let dead = DeadMembers(
             heartbeatTimeout: heartbeatTimeout,
             quorum: Quorum(replicationFactor: SharedSettings.replicationFactor(of: members) ?? 3)

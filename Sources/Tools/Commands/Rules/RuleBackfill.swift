@@ -12,11 +12,12 @@ struct RuleBackfill {
     fileprivate struct Recording {
         var rule: Rule
         var schedule: EvaluationSchedule
-        /// The group's `query_offset`: the milliseconds by which samples precede their evaluation time.
+        /// The group's `query_offset` in milliseconds; each query runs at the evaluation time minus this offset.
         var queryOffset: Int64
         /// The maximum number of series per evaluation; 0 for no limit.
         var limit: Int
-        /// The series that had a sample at the most recent evaluation time written so far.
+        /// The series that had a sample at the last evaluation written so far; each gets a staleness marker if it does
+        /// not continue.
         var open: Set<Labels> = []
         var writtenCount = 0
         /// The number of samples that were not written because the server already had another value at their time.
@@ -36,13 +37,15 @@ struct RuleBackfill {
     fileprivate static let requestSize = 20_000
     /// The maximum number of distinct warnings that are shown for each rule.
     fileprivate static let maximumWarnings = 20
-    /// The rejection reason for a timestamp that already has a sample; it does not fail the backfill.
+    /// The reason that the server gives if a series already has another value at a timestamp; this rejection does not
+    /// fail the backfill.
     fileprivate static let harmless = "new-value-for-timestamp"
 
     private var recordings: [Recording]
 
     /// - Parameters:
-    ///   - fileName: The name of the rule file, from which a server derives the evaluation times.
+    ///   - fileName: The name of the rule file. It is needed because a server derives a group's evaluation times from
+    ///     the names of the file and the group.
     ///   - known: The groups that the server evaluates.
     init(_ parts: [RuleFile.Part], fileName: String, known: [SeriesServer.RuleGroup]) throws {
         let stem = URL(fileURLWithPath: fileName).deletingPathExtension().lastPathComponent
@@ -189,7 +192,8 @@ extension RuleBackfill.Recording {
         for (labels, samples) in values {
             let samples = samples.sorted { $0.timestamp < $1.timestamp }
             var output: [Sample] = []
-            // The time of the previous sample; one step before the range if the series continues from the last range.
+            // `previous` is the time of the series' previous sample. If the series continues from the last range, that
+            // sample is one interval before this range.
             var previous = open.contains(labels) ? times.lowerBound - schedule.interval : nil
             for sample in samples {
                 if sample.timestamp == previous {
@@ -234,7 +238,8 @@ extension RuleBackfill.Recording {
         var request = WriteRequestEncoder()
         var count = 0
         for (labels, samples) in series {
-            // A series is never split across requests, since it has at most one window of samples.
+            // A series need not be split across requests, because it holds the samples of only one window and so stays
+            // small.
             request.add(labels, samples)
             count += samples.count
             if count >= RuleBackfill.requestSize {

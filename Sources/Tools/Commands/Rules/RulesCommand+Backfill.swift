@@ -102,7 +102,8 @@ extension RulesCommand {
                 }
                 var progress = BackfillProgress(isTerminal: isatty(STDERR_FILENO) == 1)
                 do {
-                    // The warnings matter after a failure too, because the results until then are stored.
+                    // Print the warnings even after a failure, because the results written before the failure remain
+                    // stored.
                     defer {
                         StandardError.write(progress.end())
                         for text in backfill.warnings {

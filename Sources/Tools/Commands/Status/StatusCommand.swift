@@ -21,7 +21,9 @@ struct StatusCommand: ParsableCommand {
         @Flag(help: "Print the answer of the server as it is.")
         var json = false
 
-        /// Runs a request that only one cluster role serves; if the route is not found, the error names that role.
+        /// Runs a request that only one role of a cluster serves.
+        ///
+        /// If the server does not have the route, the error tells the user to send the request to that role.
         func answer(of role: String, _ read: () async throws -> String) async throws -> String {
             do {
                 return try await read()

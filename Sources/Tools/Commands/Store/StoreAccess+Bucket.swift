@@ -23,7 +23,7 @@ extension StoreAccess {
         }
     }
 
-    /// The bucket with the settings for moving blocks into it; nil if `store.objects` is not set.
+    /// The bucket, together with the settings for moving blocks into it; nil if `store.objects` is not set.
     var managedBucket: ManagedBucket? {
         bucket.map {
             ManagedBucket(
@@ -49,9 +49,10 @@ extension StoreAccess {
         return compaction
     }
 
-    /// Writes the object descriptions that a recovery needs, if this database owns the bucket and may write to it.
+    /// Writes the object descriptions from which the catalog can be recovered, if this database owns the bucket and may
+    /// write to it.
     ///
-    /// Commands call it after they have changed blocks.
+    /// Commands call this method after they have changed blocks.
     func describeObjects() async throws {
         guard let managedBucket, !managedBucket.settings.isReadOnly else { return }
         do { try await BucketDescriber(managedBucket).describeAll() } catch is NotOwner {}

@@ -15,9 +15,9 @@ extension StoreAccess {
         try await database.acknowledge(loss: number)
     }
 
-    /// Waits until all queriers have read the losses recorded so far.
+    /// Waits until all queriers have read the losses recorded so far, and so warn of them in query results.
     ///
-    /// Call it before removing the samples that those losses cover.
+    /// Call this method before removing the samples that those losses cover.
     func awaitLossWarnings() async throws {
         let delay = settings.roles.membership.propagationDelay
         print(

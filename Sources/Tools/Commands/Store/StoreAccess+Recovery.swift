@@ -40,7 +40,8 @@ extension StoreAccess {
     ///
     /// - Throws: An error if the recovery fails, or leaves objects unrecovered that may contain samples.
     func recover(_ options: RecoveryOptions) async throws {
-        // Check the catalog for lost rows first, because newly added rows would hide the loss.
+        // Check the catalog for lost rows first. The check compares row counts, so rows added by the recovery would
+        // hide a loss.
         if !options.isDryRun { try await database.checkCatalog(onlyIfDue: false) }
         let line = Mutex(ProgressLine())
         let recovery = CatalogRecovery(

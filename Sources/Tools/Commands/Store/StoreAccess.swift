@@ -119,7 +119,8 @@ struct StoreAccess: Sendable {
 
     /// An editor for the limits in the store.
     ///
-    /// It may change any limit, not only the limits that the overrides file allows to be changed.
+    /// The editor acts as an operator, so it may change any limit, even one that the overrides file does not allow
+    /// tenants to change.
     var overridesEditor: some OverridesEditing {
         OverridesEditor(
             store: opened.kind,

@@ -38,8 +38,8 @@ struct TenantTable {
         let factor = try await api.page("/config").firstMatch(of: /\n +replicationFactor: (\d+)/)
         let copies = max(1, factor.flatMap { Double($0.1) } ?? 1)
         let metrics = MetricsPage(try await api.page("/metrics"))
-        // This route also lists tenants whose data is all in blocks. Ignore errors, because only queriers serve the
-        // route.
+        // Unlike `/all_user_stats`, this route also lists the tenants that have data only in blocks. Ignore errors,
+        // because only queriers serve the route.
         let stored: ServerAPI.Envelope<[String]>? = try? api.decode(
             try await api.page("/api/v1/tenants")
         )

@@ -28,7 +28,8 @@ enum WebTokenCheck {
 
     /// Verifies the token.
     ///
-    /// This is a separate function because Swift 6.3 cannot optimise its error handling in async code.
+    /// This is a separate, synchronous function because Swift 6.3 cannot optimise this error handling inside an async
+    /// function.
     @inline(never)
     private static func caller(
         presenting token: String,
