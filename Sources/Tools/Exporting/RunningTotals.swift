@@ -10,10 +10,10 @@ struct RunningTotals {
 
     /// Converts the next deltas of a series to running totals.
     ///
-    /// Each counter begins with a sample of value zero at the start of its first delta.
+    /// Each counter begins with a sample of value zero at the start timestamp of its first delta.
     ///
-    /// - Parameter earliest: The earliest allowed time for that zero sample. A first delta at exactly this time is
-    ///   moved 1 ms later.
+    /// - Parameter earliest: The earliest allowed time for that zero sample. If the first delta is at exactly this
+    ///   time, the delta is moved 1 ms later to make room for the zero sample.
     mutating func convert(_ series: inout HistoryReader.Series, earliest: Int64) {
         let (floats, histograms) = (series.samples, series.samples.histograms)
         var deltas = zip(floats.timestamps, floats.values).map {
@@ -51,8 +51,8 @@ struct RunningTotals {
             append(sum ?? delta, at: time)
         }
         totals[series.labels] = total
-        // Keep a temporality label, because otherwise the series could collide with a counter whose other labels are
-        // the same.
+        // Change the temporality label instead of removing it. Without the label, the series could collide with an
+        // ordinary counter that has the same other labels.
         series.labels = series.labels.setting(Labels.temporality, to: "cumulative")
     }
 

@@ -10,8 +10,9 @@ package struct ImportCounts: Sendable, Equatable {
     package var size = 0
     /// The number of ``samples`` that are stored although an earlier deletion request covers them.
     package var undeleted = 0
-    /// The number of ``samples`` that are past their series' retention period, but within the tenant's longest
-    /// retention period.
+    /// The number of ``samples`` that are stored although they are past the retention period of their series.
+    ///
+    /// They are stored because they are still within the tenant's longest retention period.
     package var hidden = 0
 
     /// Samples at times for which the store already has a sample of the series.
@@ -22,7 +23,8 @@ package struct ImportCounts: Sendable, Equatable {
     package var redundant = 0
     /// Samples that were skipped because of a possible conflict with data from another source.
     ///
-    /// The store has, or may have, samples of the same series from that source in the same time range.
+    /// A conflict means that the store has, or may have, samples of the same series and time range that came from a
+    /// different source.
     package var conflicting = 0
     /// Samples that are older than the tenant's retention.
     package var expired = 0
@@ -32,7 +34,8 @@ package struct ImportCounts: Sendable, Equatable {
     package var refused = 0
     /// Histograms that no block can hold.
     package var invalid = 0
-    /// Exemplars with invalid labels, or without a new sample of their series near them.
+    /// Exemplars that were skipped because their labels are invalid, or because no new sample of their series is near
+    /// them in time.
     package var lostExemplars = 0
 
     package init() {}

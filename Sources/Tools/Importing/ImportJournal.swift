@@ -5,9 +5,9 @@ internal import MetricsModel
 /// Remembers in a local file which days are imported, so that a repeated import need not read them.
 ///
 /// An entry is a hash of three things: the day in the source, the import settings, and the blocks that the store had
-/// after the import. Block IDs are derived from their content, so an entry is valid for every store that has these
-/// blocks, and for no other. A day without an entry is read and compared with the store, which has the same result but
-/// takes longer.
+/// after the import. A block's ID is derived from its content, so an entry is valid for any store that has these
+/// blocks, and for no other store. If a day has no entry, the importer reads the day and compares it with the store.
+/// That gives the same result, but takes longer.
 struct ImportJournal {
     /// The file cannot be written.
     struct Failure: Error, CustomStringConvertible {

@@ -63,7 +63,7 @@ package struct MeshModel {
 
     private mutating func advance(to end: Int64) {
         replacePods()
-        // The peak is at 15:00 UTC.
+        // The request volume follows a daily cycle that peaks at 15:00 UTC.
         let volume =
             1 + 0.4 * cos(2 * .pi * (Double(now) / 86_400_000 - 15.0 / 24)) + 0.03
             * sin(Double(now) / 400_000)

@@ -41,7 +41,7 @@ enum FileFormat {
         for line in bytes.split(separator: 0x0a, maxSplits: Self.searchedLines).prefix(
             Self.searchedLines
         ) {
-            // Ignore blanks and the byte-order mark.
+            // Compare only printable ASCII characters, so that white space and a byte-order mark are ignored.
             let marks = Array(line.prefix(200).filter { $0 > 0x20 && $0 < 0x80 })
             if Self.jsonMembers.contains(where: { marks.starts(with: "{\"\($0)\":".utf8) }) {
                 self = .jsonLines

@@ -1,10 +1,11 @@
 internal import MetricsModel
 internal import TextFormats
 
-/// Passes text-format samples to a ``SampleSpill``, with the start timestamp from the `_created` line that follows.
+/// Passes text-format samples to a ``SampleSpill``, and gives each the start timestamp from its `_created` line.
 ///
-/// To do so, it buffers the samples of a counter, histogram or summary until their timestamp changes. The `_created`
-/// line is also imported as a series of its own, as in Prometheus.
+/// The `_created` line comes after the samples that it describes. So the samples of a counter, histogram or summary are
+/// buffered until their timestamp changes. The `_created` line is also imported as a series of its own, as in
+/// Prometheus.
 struct MetricPoint {
     private struct Held {
         let key: Range<Int>
@@ -41,7 +42,8 @@ struct MetricPoint {
     mutating func add(_ sample: MetricsLineParser.Sample, at timestamp: Int64) throws {
         if timestamp != self.timestamp || keys.count >= Self.maximumKeysSize { try flush() }
         self.timestamp = timestamp
-        // No `_created` line comes between consecutive samples of one series, so these need no buffering.
+        // Buffer the sample in case a `_created` line follows. A sample that repeats the previous line's series needs
+        // no buffering, because no `_created` line comes between consecutive samples of one series.
         if mayHaveStart, !sample.repeatsSeries { return try hold(sample) }
         try flush()
         let series = try (sample.repeatsSeries ? series : nil) ?? spill.series(key: sample.key)
@@ -123,7 +125,8 @@ struct MetricPoint {
         var wanted = other.next()
         while let (name, value) = cursor.next() {
             guard let label = wanted, compareBytes(name, label.name) == 0 else {
-                // `quantile` is not allowed here: quantiles are not cumulative, so they have no start timestamp.
+                // Only `le` may be an extra label. A series with `quantile` does not match, because quantiles are not
+                // cumulative and so have no start timestamp.
                 guard name.equals("le") else { return false }
                 continue
             }

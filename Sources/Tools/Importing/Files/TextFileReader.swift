@@ -74,7 +74,8 @@ struct TextFileReader: ~Copyable {
 
     /// The smallest 13-digit timestamp in milliseconds, a time in 2001.
     ///
-    /// If the last line has no line feed, a timestamp at least this large shows that none of its digits were cut off.
+    /// A last line without a line feed may be truncated. If its timestamp is at least this large, none of the digits
+    /// were cut off.
     private static var firstOfThirteenDigits: Int64 { 1_000_000_000_000 }
 
     private mutating func finish() throws {

@@ -34,7 +34,8 @@ struct BlockListing {
                 let mark = folder["markers/\(name)-\(Self.deletionMark)"]
                 add(folder[name], isMarked: Folder.exists(mark))
             }
-            // List again if a block has disappeared: a server has just compacted it into a block that is not listed.
+            // If a block has disappeared, list the folder again. A running server has just compacted that block into a
+            // new block, which this listing may have missed.
             if partial.allSatisfy(Folder.exists) { return }
         }
     }
@@ -54,9 +55,9 @@ struct BlockListing {
         }
     }
 
-    /// The time before which WAL samples are ignored.
+    /// The time up to which blocks hold the samples; earlier samples in the WAL are ignored.
     ///
-    /// The blocks contain these samples too, and they record deletions more reliably than the WAL does.
+    /// The blocks are preferred because they record deletions more reliably than the WAL does.
     var endOfBlocks: Int64 {
         (raw + marked).filter { !$0.meta.isPartOfHead }.map(\.meta.range.end).max() ?? .min
     }

@@ -66,7 +66,8 @@ final class DataFolder {
     var days: [SourceDay] {
         content.map { key, day in
             let versions = day.blocks.map(\.block.version) + [day.log?.version].compactMap(\.self)
-            // Tombstones in the WAL do not change the hash of its samples, so add their count to the version.
+            // The WAL's version is a hash of its samples, which tombstones do not change. So add the number of
+            // tombstones to the day's version.
             let deletions = day.log == nil ? [] : ["\(log?.deletionCount ?? 0)"]
             return SourceDay(
                 tenant: key.tenant,
@@ -143,9 +144,11 @@ final class DataFolder {
 
     /// Returns the blocks to import, each with its tenant.
     ///
-    /// Outside a bucket, a block's labels may name its tenant: `__org_id__` of Cortex, or `tenant_id` of Thanos. If the
-    /// user names a tenant, all blocks are imported into it. The exception is when the labels name several tenants:
-    /// then blocks that are labelled with a different tenant than the user's are skipped.
+    /// In a bucket, the folder determines the tenant. Elsewhere, a block's labels may name its tenant: `__org_id__` of
+    /// Cortex, or `tenant_id` of Thanos.
+    ///
+    /// If the user names a tenant, all blocks are normally imported into that tenant. But if the labels name several
+    /// tenants, the blocks that are labelled with any other tenant are skipped.
     private func owners(
         of blocks: [SourceBlock],
         context: ImportContext

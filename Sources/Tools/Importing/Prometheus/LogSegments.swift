@@ -27,8 +27,8 @@ struct LogSegments {
             checkpoint == nil && (Self.numbered(folder, prefix: "").first?.number ?? 0) > 0
         let first = segments.count
         add(folder, after: checkpoint?.number)
-        // Prometheus starts a new segment before it repairs the previous one, so the last non-empty
-        // segment may be torn.
+        // Prometheus starts a new segment before it repairs the previous one. So the last non-empty segment may end
+        // with an incomplete record even if empty segments follow, and it also counts as the newest.
         let newest = segments[first...].lastIndex { $0.size > 0 } ?? first
         for index in newest..<segments.count { segments[index].isNewest = true }
     }

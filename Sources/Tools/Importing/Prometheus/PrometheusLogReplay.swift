@@ -48,8 +48,8 @@ struct PrometheusLogReplay {
 
     /// Whether the newest part of the WAL is missing.
     ///
-    /// Series references only grow, so this is the case if an out-of-order sample has a higher reference than any
-    /// series that the WAL defines.
+    /// Prometheus assigns series references in increasing order. So if an out-of-order sample has a higher reference
+    /// than any series defined in the WAL, the part that defined its series is missing.
     var lacksNewestSeries: Bool { highestLateOrphan > byReference.keys.max() ?? 0 }
 
     /// The time up to which blocks and log have samples.
@@ -102,8 +102,8 @@ struct PrometheusLogReplay {
 
     /// The index in `series` of a sample's series; nil if the sample is dropped.
     ///
-    /// A sample of the main WAL that is not newer than its series' last sample is dropped, because the WAL also
-    /// contains samples that the server went on to refuse as out of order.
+    /// A sample of the main WAL is dropped unless it is newer than the last sample of its series. This is needed
+    /// because the WAL also contains samples that the server then refused as out of order.
     private mutating func accept(_ reference: UInt64, _ time: Int64, _ isLate: Bool) -> Int? {
         guard isLate || time >= endOfBlocks else { return nil }
         guard let index = byReference[reference] else {
@@ -121,8 +121,8 @@ struct PrometheusLogReplay {
     private mutating func delete(_ times: ClosedRange<Int64>, of reference: UInt64) {
         guard let index = byReference[reference] else { return }
         var times = times
-        // A tombstone for all time marks a series that moved from the head to a block. Make the tombstone end at the
-        // series' newest sample, because the series may come back with later samples.
+        // Prometheus writes a tombstone that covers all time when a series moves from the head to a block. End the
+        // tombstone at the series' newest sample so far, because the series may come back with later samples.
         if times == .min ... .max { times = .min...(series[index].newest ?? .min) }
         deletions[series[index].labels, default: []].append(times)
     }

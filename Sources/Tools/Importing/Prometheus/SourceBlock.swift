@@ -64,8 +64,8 @@ struct SourceBlock {
             }
         }
         if run.count > 0 { counts[run.day, default: 0] += run.count }
-        // If the index is damaged, count every day of the block. Damage is reported only when a day is read, and a day
-        // without a count would not be read.
+        // If the index is damaged, give every day of the block a count. Otherwise a day without a count would not be
+        // read, and its damage would never be reported.
         if hasDamage, !meta.range.isEmpty,
             let days = try days(meta.range.start, meta.range.end - 1, range)
         {
@@ -130,7 +130,10 @@ struct SourceBlock {
         }
     }
 
-    /// The selectors that match the external labels, with their matchers on those labels removed.
+    /// Returns the selectors to apply to the series of a block with the given external labels.
+    ///
+    /// A selector that contradicts the external labels is dropped. The remaining selectors lose their matchers on those
+    /// labels.
     private static func selectors(
         _ selectors: [[LabelMatcher]],
         forSeriesWith external: Labels

@@ -2,9 +2,11 @@ internal import MetricsModel
 
 /// Merges the series of HA replicas, which scrape the same target at different times, into one series.
 ///
-/// Keeping all samples would double `count_over_time` and `sum_over_time`, so each replica only fills the gaps of the
-/// replicas before it in the list. Whether a sample fills a gap depends on its neighbours and on its own replica's
-/// interval, so merging the result with the same replicas again adds nothing.
+/// Keeping all samples would double `count_over_time` and `sum_over_time`. So each replica only fills the gaps left by
+/// the replicas before it in the list.
+///
+/// Whether a sample fills a gap depends only on the neighbouring samples and on the scrape interval of the sample's own
+/// replica. As a result, merging the same replicas into the result a second time adds nothing.
 struct ReplicaMerge {
     /// The time range of the samples; times outside it are unknown and do not count as gaps.
     let range: TimeRange
@@ -66,8 +68,9 @@ struct ReplicaMerge {
             let isInner = before != nil && after != nil
             let length = (after ?? range.end) - (before ?? range.start)
             guard length > interval + (isInner ? interval / 2 : interval / 10) else { continue }
-            // Keep half an interval away from the edges of the gap: a timestamp marks only the start of a scrape, so
-            // close samples of two replicas may have been read in the opposite order.
+            // Use only samples that are at least half an interval away from the edges of the gap. A timestamp marks
+            // only the start of a scrape, so two replicas may have read close samples in the opposite order of their
+            // timestamps.
             let first = before.map { time in
                 replica.times.partitioningIndex { $0 - time > interval / 2 }
             }
@@ -119,7 +122,8 @@ private struct Line {
         hasCountingHistograms || !zip(values, values.dropFirst()).contains { $0 > $1 }
     }
 
-    /// The times of staleness markers after which another replica still scraped the series.
+    /// The times of this replica's staleness markers that another replica contradicts, because it still scraped the
+    /// series just afterwards.
     func markers(contradictedBy lines: [Line], except own: Int) -> [Int64] {
         let markers = times.indices.filter { StaleMarker.isMarker(values[$0]) }.map { times[$0] }
         guard !markers.isEmpty else { return [] }
@@ -136,7 +140,8 @@ private struct Line {
     /// Whether filling a gap with this replica's samples would create a counter reset that this replica does not have.
     ///
     /// `run` holds the indexes of the samples to insert, and `before` and `after` are the values on either side of the
-    /// gap. Such a reset means that the replicas count different things, as is the case for Prometheus' own metrics.
+    /// gap. Such a reset means that the replicas count different things. For example, each Prometheus replica has its
+    /// own values for its metrics about itself.
     func invents(resetWith run: Range<Int>, between before: Double, _ after: Double) -> Bool {
         let (first, last) = (run.lowerBound, run.upperBound - 1)
         let risesInto = first > 0 && values[first - 1] <= values[first]

@@ -14,7 +14,7 @@ package final class ImportContext {
     package let tenant: TenantID?
     /// The time range to import.
     ///
-    /// The importer drops samples outside the range, so a source uses this only to save work.
+    /// The importer itself drops samples outside the range, so a source needs the range only to avoid unnecessary work.
     package let range: TimeRange
     /// The selectors of the series to import; an empty list selects all series.
     ///
@@ -23,7 +23,7 @@ package final class ImportContext {
     package let selectors: [[LabelMatcher]]
     /// A folder for temporary files.
     package let temporaryDirectory: String
-    /// Counts of the data of the current day that a ``SampleSpill`` has skipped.
+    /// The counts of the current day's data that a ``SampleSpill`` has skipped.
     var leftOut = ImportCounts()
     private let receive: (Event) -> Void
 

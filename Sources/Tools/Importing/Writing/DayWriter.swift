@@ -37,8 +37,9 @@ struct DayWriter {
         let pending = state.deletions.first { $0.phase == .ordered && $0.range.overlaps(day.taken) }
         if let pending { throw ImportError.pendingDeletion(pending.number) }
         let deletions = try DeletionRules(state.deletions, parse: settings.parseSelector)
-        // Give blocks the compaction level of a merged day only if the day is over and has no blocks yet. Otherwise
-        // give them the lower level of a merged time window, so that the compactor still merges them.
+        // If the day is over and has no blocks yet, give the new blocks the compaction level of a merged day. Otherwise
+        // give them the lower level of a merged time window, so that the compactor later merges them with the day's
+        // other blocks.
         let isWhole =
             state.blocks.isEmpty && day.source.range.end <= now - settings.compaction.delay
         let level = isWhole ? CompactionPlan.dayLevel : CompactionPlan.windowLevel
@@ -156,8 +157,8 @@ struct DayWriter {
     /// Whether the samples seem to come from a different source than the stored samples.
     ///
     /// This is assumed in two cases. The first is that imported and stored values differ at equal timestamps. The
-    /// second is that the imported samples that lie between stored samples outnumber those that have the timestamp of a
-    /// stored sample. Imported samples that fill a gap in the stored series are not counted.
+    /// second is that the timestamps mostly differ: more imported samples fall between stored samples than coincide
+    /// with them. Imported samples that fill a gap in the stored series are not counted.
     private func isOfOtherSource(
         _ series: SeriesJoin.Series,
         _ unknown: SampleColumns,
@@ -197,7 +198,9 @@ struct DayWriter {
         return different >= max(10, equal)
     }
 
-    /// Returns the exemplars that are not stored yet and lie near `samples` in time, as a block requires.
+    /// Returns the exemplars that are not stored yet and lie near `samples` in time.
+    ///
+    /// A block can only hold exemplars that are near its samples.
     private mutating func newExemplars(
         _ exemplars: [Exemplar],
         known: [Exemplar],

@@ -12,8 +12,8 @@ extension Expression {
         case .aggregation(let node):
             return node.expression.allowsPinning && (node.parameter?.allowsPinning ?? true)
         case .call(let node):
-            // Allow only a plain selector as the input of `info`. If the input mixed different `@` times, `info` would
-            // read at the evaluation time.
+            // Allow only a plain selector as the input of `info`. A more complex input could mix different `@` times,
+            // and `info` would then read its info series at the evaluation time.
             if node.function == .info {
                 guard case .vectorSelector = node.arguments[0] else { return false }
             }
@@ -59,8 +59,8 @@ extension Expression {
 extension TimeShift {
     /// Adds `@` if there is none.
     ///
-    /// An arithmetic expression in the offset is put in parentheses, because its printed form could otherwise be parsed
-    /// with another meaning: `offset --2m * 2` becomes `offset 2m * 2`.
+    /// If the offset is an arithmetic expression, it is put in parentheses. Without them, printing the query and
+    /// parsing it again could change its meaning: `offset --2m * 2` becomes `offset 2m * 2`.
     fileprivate mutating func pin(at time: Int64) {
         if at == nil { at = .timestamp(time) }
         guard case .operation(var operation)? = offsetExpression, operation.left != nil,
