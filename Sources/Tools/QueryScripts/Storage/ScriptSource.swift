@@ -2,7 +2,8 @@ internal import PromQL
 
 /// Runs the queries of a script over one kind of storage.
 protocol ScriptSource: Sendable {
-    /// Whether a changed query is printed and parsed again, which changes the positions in annotations.
+    /// Whether this source prints a rewritten query and parses it again, which changes the source positions in
+    /// annotations.
     var printsQueries: Bool { get }
 
     /// Runs one query.
