@@ -123,8 +123,8 @@ public struct HashRing: Sendable {
 
     /// Returns the ring for a newly read list of members.
     ///
-    /// If only the members' ages have changed, it returns this ring, because building a ring of half a million tokens
-    /// takes 0.1 s, which is too long to repeat for each heartbeat.
+    /// If only the members' ages have changed, the method returns this ring unchanged. Building a ring of half a
+    /// million tokens takes 0.1 s, which is too long to repeat for each heartbeat.
     public func updated(
         _ members: [RingMember],
         isHealthy: (RingMember) -> Bool
@@ -155,7 +155,7 @@ public struct HashRing: Sendable {
             zones: &zones,
             into: &replicas
         )
-        // Each further round allows one more member of a zone.
+        // Each further walk around the ring allows one more replica per zone.
         var zoneAllowance = 2
         while replicas.count < wanted {
             walk(
@@ -181,8 +181,9 @@ public struct HashRing: Sendable {
     /// The failure domain of a member: its zone if the ring has at least `replicationFactor` zones, else the member
     /// alone.
     ///
-    /// Acknowledgements and missing answers are counted by failure domain. So the loss of one zone never loses all
-    /// acknowledged copies of a sample, even if two copies are in the same zone because another zone was down.
+    /// Acknowledgements and missing answers are counted by failure domain. Two copies of a sample may be in the same
+    /// zone because another zone was down, but their acknowledgements count only once. A quorum therefore spans several
+    /// zones, and the loss of one zone never loses all acknowledged copies.
     public func failureDomain(of member: Int, replicationFactor: Int) -> UInt32 {
         failureDomain(of: member, byZone: hasZones(for: replicationFactor))
     }

@@ -15,6 +15,8 @@ public struct LogGap: Sendable, Equatable {
 
     /// The part of this gap in which all acknowledged copies of a sample may be gone; nil if there is none.
     ///
+    /// That is the part in which the gaps of a whole write quorum overlap.
+    ///
     /// - Parameters:
     ///   - gaps: The gaps of all members, including this gap.
     ///   - byZone: Whether several replicas in the same zone count as a single replica.

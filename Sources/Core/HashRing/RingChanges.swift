@@ -1,8 +1,8 @@
 /// An incremental update for a process that has read the ring before; its size does not grow with the ring.
 ///
-/// Heartbeats update every row constantly, so rows are selected by content, not by modification time. A member is
-/// *steady* if it is active, has a recent heartbeat and no gap, has reported the age of its oldest unflushed write, and
-/// has not recently joined or returned. Only members that are not steady are read.
+/// Heartbeats update every row constantly, so rows are selected by content, not by modification time. Only members that
+/// are not *steady* are read. A member is steady if it is active, has a recent heartbeat and no ``LogGap``, has
+/// reported the age of its oldest unflushed write, and has not recently joined or returned.
 public struct RingChanges: Sendable, Equatable {
     /// Selects the members to read; times are milliseconds.
     public struct Request: Sendable, Equatable {
@@ -66,9 +66,9 @@ public struct RingChanges: Sendable, Equatable {
 
     /// Applies the update and returns all members, sorted by instance; nil if the ring has to be read as a whole.
     ///
-    /// For members that were not read, ``RingMember/heartbeatAge`` and ``RingMember/unstoredAge`` are upper bounds.
-    /// That is sufficient, because only the maximum of each age decides when a dead member is removed or a gap is
-    /// closed, and both maxima are exact.
+    /// For members that were not read, ``RingMember/heartbeatAge`` and ``RingMember/unstoredAge`` are only upper
+    /// bounds, but the maximum of each age over these members is exact. That is sufficient, because only the maxima
+    /// decide when a dead member is removed or a ``LogGap`` is closed.
     ///
     /// - Parameter elapsed: An upper bound on the time since `known` was read, in milliseconds.
     public func apply(to known: [RingMember], _ request: Request, elapsed: Int64) -> [RingMember]? {

@@ -33,7 +33,8 @@ public struct RingDepartures: Sendable {
             isFirst = false
         }
         for name in present.subtracting(next) { departed[name] = now }
-        // A member that has returned is queried again, and reports itself which data it no longer has.
+        // A member that has returned no longer counts as departed. Queries ask it again, and its responses say which
+        // data it no longer has.
         for name in next { departed[name] = nil }
         present = next
         while departed.count > Self.maximumRemembered,

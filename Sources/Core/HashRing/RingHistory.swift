@@ -1,8 +1,8 @@
-/// A process's record of the ring's past: which members may hold a tenant's samples that are in no block yet.
+/// Records the ring's past as this process has seen it, to find the members that may hold a tenant's unflushed samples.
 ///
-/// Each member reports the age of its oldest unflushed sample. The member's unflushed samples can only belong to
-/// tenants whose shards have included it since it accepted that sample. This process knows those past shards if it has
-/// watched the ring for long enough. All times are milliseconds of a monotonic clock.
+/// Each member reports the age of its oldest unflushed sample. The member can hold unflushed samples of a tenant only
+/// if it was in the tenant's shard at some time within that age. This process knows the past shards if it has watched
+/// the ring for long enough. All times are milliseconds of a monotonic clock.
 public struct RingHistory: Sendable {
     private struct Sighting {
         /// The time since which the member has been eligible for shards without a break; nil if it is not eligible.
@@ -16,7 +16,8 @@ public struct RingHistory: Sendable {
     /// The cap on reported ages, in milliseconds: about 35,000 years, longer than any process runs.
     private static let maximumAge: Int64 = 1 << 50
 
-    /// See the parameter of ``init(lag:)``.
+    /// The maximum difference, in milliseconds, between the times at which this process and another one learn of a
+    /// change to the ring or the limits.
     private let lag: Int64
     private var began: Int64?
     private var sightings: [String: Sighting] = [:]
@@ -31,8 +32,8 @@ public struct RingHistory: Sendable {
         var seen: [String: Sighting] = [:]
         for member in members {
             var sighting = sightings[member.instance] ?? Sighting()
-            // Use the store's time too, because the member may have been ineligible between two reads by this process,
-            // and other processes may have seen that.
+            // Also use the time that the store reports. The member may have been ineligible for shards between two
+            // reads by this process, and other processes may have read the ring at that moment.
             sighting.placedAt = member.placedAge.map { now - min(max(0, $0), Self.maximumAge) }
             let placedAt = sighting.placedAt ?? Int64.min
             sighting.placedSince =
@@ -81,14 +82,14 @@ public struct RingHistory: Sendable {
 
     /// A safety margin for *stray* writes, which go to a member that is no longer in the tenant's shard.
     ///
-    /// Some time after a member has left a shard, queriers stop querying it for that tenant. The member begins to treat
-    /// the tenant's writes as stray earlier than that, by this margin. The raw value is the margin in eighths of the
-    /// `lag` passed to ``RingHistory/init(lag:)``.
+    /// Some time after a member has left a shard, queriers stop querying it for that tenant. The margin says how long
+    /// before that moment the member begins to treat the tenant's writes as stray. The raw value is the margin in
+    /// eighths of the `lag` passed to ``RingHistory/init(lag:)``.
     package enum Margin: Int64 {
         /// The margin at which the member refuses stray writes that it has not announced to queriers.
         ///
-        /// This margin is shorter than ``long``, so it is reached later. A continuous stream of stray writes has been
-        /// announced by then, and is therefore never refused.
+        /// This margin is shorter than ``long``, so refusing begins later than announcing. If stray writes arrive
+        /// continuously, the member announces them first and therefore never refuses them.
         case short = 1
         /// The margin at which the member announces stray writes to queriers.
         case long = 2
@@ -119,7 +120,7 @@ public struct RingHistory: Sendable {
 }
 
 extension RingHistory.LookBack {
-    /// The members that may hold a tenant's samples which are in no block yet; nil if all members may.
+    /// The members that may hold unflushed samples of a tenant; nil if all members may.
     ///
     /// - Parameter shard: The tenant shard, with the largest size that was in force since ``since``.
     /// - Returns: Indexes in the ring's list of members, ascending.

@@ -44,8 +44,8 @@ public struct RingMember: Sendable, Equatable {
     /// The sequence number up to which all deletion requests had been flushed when the member left the ring.
     ///
     /// The member has missed all deletions with higher numbers; the value is nil if it has missed none. The store
-    /// reports the value at registration. The member then repeats it in heartbeats until it has flushed the samples
-    /// that it held when it returned.
+    /// reports the value when the member registers again. The member then repeats the value in its heartbeats until it
+    /// has flushed the samples that it held on its return.
     public var deletionsSeen: Int64?
     /// The random name of the cluster, which the store fills in.
     public var cluster = ""
@@ -63,7 +63,8 @@ public struct RingMember: Sendable, Equatable {
     /// How long the member has been eligible for tenant shards without a break, in milliseconds; nil if it is not
     /// known.
     package var placedAge: Int64?
-    /// The milliseconds since the member's zone joined the ring, or got a member from another zone; nil if not known.
+    /// The time in milliseconds since the member's zone was added to the ring, or since a member moved into that zone
+    /// from another zone; nil if not known.
     package var zoneAge: Int64?
     /// An upper bound on ``unstoredAge`` for use while that property is nil, derived from an earlier heartbeat or from
     /// the registration.
@@ -71,9 +72,10 @@ public struct RingMember: Sendable, Equatable {
     /// The member's shared settings; nil if an earlier version registered it.
     package var settings: SharedSettings?
 
-    /// Whether the member may hold samples, so that a complete answer needs it.
+    /// Whether the member may hold samples, so that a query has to ask it to get a complete result.
     ///
-    /// A new pending member holds nothing. A restarted one is pending too, but has tokens, and samples in its log.
+    /// A new pending member holds nothing. A restarted member is pending too, but it has tokens, and it has samples in
+    /// its log.
     public var mayHoldSamples: Bool { state != .pending || !tokens.isEmpty }
 
     public init(

@@ -1,9 +1,9 @@
-/// The life of one ingester on the ring: it registers, replays its log, serves, flushes and leaves.
+/// A state machine for one ingester on the ring, which registers, replays its log, serves, flushes and leaves.
 ///
-/// The caller feeds it events and carries out its effects. Replay and registration run side by side. So an ingester
-/// answers reads after its replay even while the store is unavailable. It accepts writes once it is registered. If the
-/// store is unavailable, it also accepts writes without registering, provided that the last known ring still has the
-/// row of its previous run. Invariant: there are no effects after ``Phase/stopped``.
+/// The caller passes events in and carries out the returned effects. Replay and registration run concurrently, so an
+/// ingester answers reads after its replay even while the store is unavailable. It accepts writes once it is
+/// registered. If the store is unavailable, it also accepts writes without registering, provided that the last known
+/// ring still has the row of its previous run. Invariant: there are no effects after ``Phase/stopped``.
 public struct RingMembership: Sendable {
     /// The intervals at which the ingester calls the store, and the waits when it joins or leaves.
     public struct Timing: Sendable, Equatable {
@@ -205,11 +205,11 @@ public struct RingMembership: Sendable {
         }
     }
 
-    /// Registers again with the same tokens.
+    /// Registers again with the same tokens, after the store has lost the registration.
     ///
-    /// A leaving ingester registers too, because the row may belong to an earlier process, and an ingester can remove
-    /// only its own row. The registration waits for all pending calls, so that their answers are not mistaken for its
-    /// own.
+    /// Even a leaving ingester registers again. The store may still have a row from an earlier process, and an ingester
+    /// can remove only a row that it has registered itself. The registration waits until all pending calls are
+    /// answered, so that their answers are not mistaken for the answer to the registration.
     private mutating func forgotten() -> [Effect] {
         guard pendingCallCount == 0 else { return [] }
         nextCall = nil
@@ -264,7 +264,7 @@ public struct RingMembership: Sendable {
     /// Enters ``Phase/restoring``, in which an ingester that has missed deletions flushes all its samples.
     ///
     /// Queriers skip the member meanwhile, because it is either joining or a new member whose row has no tokens.
-    /// Samples that arrive during this phase are flushed in the same way as the older ones.
+    /// Samples that arrive during this phase are flushed like the samples that the ingester already held.
     private mutating func restore() -> [Effect] {
         phase = .restoring
         guard member.state != .pending else {

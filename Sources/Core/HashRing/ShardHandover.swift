@@ -1,8 +1,9 @@
 /// Keeps members in their tenant shards until queriers know the members that replace them.
 ///
-/// A read-only or leaving member still answers queries, so a querier with an outdated ring does not query its
-/// replacement. That querier would miss a write that only replacements acknowledged. So members are kept in their
-/// shards if their replacements alone could form a write quorum. Times are milliseconds.
+/// When a member becomes read-only or leaves, another member replaces it in its shards. A querier with an outdated ring
+/// still asks the old member, gets an answer, and does not ask the replacement. That querier would miss a write that
+/// only replacements acknowledged. So the old members are kept in their shards if their replacements alone could form a
+/// write quorum. Times are milliseconds.
 package struct ShardHandover: Sendable {
     private let quorum: Quorum
     private let delay: Int64

@@ -1,7 +1,7 @@
 /// The settings of an ingester on which other processes depend, as stored in its row.
 ///
-/// An empty ring allows any settings. The old replication factor matters only while samples are unflushed, and an
-/// ingester keeps its row as long as it may have unflushed samples.
+/// If the ring is empty, a process may use any settings, even a different replication factor. This is safe because the
+/// old factor matters only for unflushed samples, and an ingester keeps its row as long as it may have any.
 package struct SharedSettings: Sendable, Equatable, Codable {
     /// The error for a setting of this process that conflicts with the settings of the ring's members.
     package struct Conflict: Error, Equatable, CustomStringConvertible {
@@ -25,8 +25,8 @@ package struct SharedSettings: Sendable, Equatable, Codable {
 
     /// The replication factor of a ring; nil if no member reports one.
     ///
-    /// Members that have joined an empty ring at the same moment may differ. Then the majority wins, or in a tie the
-    /// larger factor.
+    /// Members that joined an empty ring at the same moment may report different factors. Then the most common factor
+    /// wins, or in a tie the larger one.
     package static func replicationFactor(of members: [RingMember]) -> Int? {
         var counts: [Int: Int] = [:]
         for case let other? in members.lazy.map(\.settings) {

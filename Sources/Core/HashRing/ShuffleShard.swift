@@ -19,7 +19,7 @@ public struct ShuffleShard: Sendable, Hashable {
 
     /// The members that get the tenant's series, dead ones included; nil if all members do.
     ///
-    /// A member that is leaving or read-only is replaced by the next one in the order.
+    /// A member that is leaving or read-only is replaced by the next member of its zone in the tenant's hash order.
     /// - Returns: Indexes in the ring's list of members, ascending.
     public func writers(of ring: HashRing, replicationFactor: Int) -> [Int]? {
         let eligible = ring.members.map(\.holdsPlaceInShards)
@@ -30,9 +30,9 @@ public struct ShuffleShard: Sendable, Hashable {
 
     /// The members that may have received series of the tenant in the past; nil if all members may have.
     ///
-    /// - Parameter settled: For each member, whether it was eligible for shards the whole time. For each picked member
-    ///   that was not, the next member in the tenant's order is picked too, because it may have received the series as
-    ///   a replacement.
+    /// - Parameter settled: For each member, whether it was eligible for shards during the whole period in question.
+    ///   While a picked member was not eligible, the next member in the tenant's hash order may have received its
+    ///   series, so that next member is picked too.
     /// - Returns: Indexes in the ring's list of members, ascending.
     public func readers(
         of ring: HashRing,

@@ -3,8 +3,8 @@
 /// Random tokens would make the shares differ by about 10 %; the chosen tokens reduce that to a few per cent. Existing
 /// tokens do not move, so series move only to the new member.
 ///
-/// If there are as many zones as copies, each zone holds every series once, and its members divide the series among
-/// themselves.
+/// Shares are balanced within each zone. If the number of zones equals the replication factor, each zone holds every
+/// series once, and its members divide the series among themselves.
 public enum TokenChoice {
     /// The default number of tokens, enough to spread the series of a leaving member evenly over the others.
     public static let defaultCount = 512
@@ -14,9 +14,9 @@ public enum TokenChoice {
     /// The first member of a zone gets one token at a random place in each of `count` equal arcs. Later members take
     /// their share in pieces, each from the largest arc of the member that owns the largest share.
     ///
-    /// Two members that took pieces at the same time would get the same tokens, and one of them would get no series. A
-    /// member therefore places its tokens randomly, like a first member, if it sees another member of its zone without
-    /// tokens. Members register before they read the ring, so at least one of the two sees the other.
+    /// If two members joined at the same time, this method would give both the same tokens, and one of them would get
+    /// no series. So if a member sees another member of its zone without tokens, it places its own tokens randomly,
+    /// like a first member. Members register before they read the ring, so at least one of the two sees the other.
     /// - Parameter members: The other members on the ring.
     public static func tokens(
         joining zone: String,

@@ -5,7 +5,7 @@
 /// when a member moves to another zone. So after a change of the zones, missing responses are counted by member until
 /// all samples from before the change are in blocks.
 ///
-/// The first seconds of a cluster, in which its members join one by one, are ignored.
+/// Changes of the zones are ignored during the first seconds of a new cluster, when its members join one by one.
 public struct ZoneHistory: Sendable {
     /// The time of the last change of the ring's zones, in milliseconds; nil if the ring has too few zones.
     private var since: Int64?
@@ -53,15 +53,16 @@ public struct ZoneHistory: Sendable {
             || Self.haveStored(holders, for: now - since)
     }
 
-    /// Whether the cluster began only shortly before a change that is `age` milliseconds old.
+    /// Whether a change of the zones that is `age` milliseconds old happened within ``beginning`` of the cluster's
+    /// start.
     private static func began(_ members: [RingMember], before age: Int64) -> Bool {
         members.allSatisfy { max($0.zoneAge ?? .max, $0.registeredAge ?? 0) - age < beginning }
     }
 
-    /// Whether all members have flushed every sample that they accepted before a change that is `time` milliseconds
-    /// old, or within ``margin`` after it.
+    /// Whether all members have flushed the samples that they accepted until ``margin`` after a change of the zones.
     ///
-    /// A member also passes if its oldest unflushed write is less than ``beginning`` milliseconds old.
+    /// The change is `time` milliseconds old. A member also passes if its oldest unflushed write is less than
+    /// ``beginning`` milliseconds old.
     private static func haveStored(_ members: [RingMember], for time: Int64) -> Bool {
         members.allSatisfy {
             $0.unstoredAge ?? $0.formerUnstoredAge ?? .max < max(time - margin, beginning)

@@ -89,7 +89,8 @@ extension Head {
                 place: place(ofInstance: number)
             )
         )
-        // Tell `others` that the newest sample is now a float, because the record does not track the sample's kind.
+        // The series' ``OtherSamples`` track whether its newest sample is a histogram, so tell them that it is now a
+        // float.
         if record.pointee.flags.contains(.others) { noteNewestIsFloat(number) }
     }
 
@@ -131,8 +132,9 @@ extension Head {
         lookup.add(.init(value), at: timestamp, key)
         windows.note(timestamp, segment: segment, settings)
         counts.samples += 1
-        // Inserting a chunk walks the series' chunk list. A series with a lookup table has many chunks, which makes
-        // that walk slow, so it collects 16 times as many out-of-order samples before they are closed into a chunk.
+        // Closing the samples into a chunk walks the series' chunk list, which is slow if the list is long. Only series
+        // with many chunks get a lookup table, so such a series collects 16 times as many out-of-order samples before
+        // they are closed.
         let count = outOfOrder[number]?.count ?? 0
         if count >= settings.samplesPerChunk,
             count >= 16 * settings.samplesPerChunk || lookup.completeThrough(key) == .min

@@ -2,8 +2,9 @@ internal import MetricsModel
 
 /// Finds the sample that a series already has at a timestamp.
 extension Head {
-    /// The thresholds at which a lookup builds a ``SampleLookup`` table for the series' window: the number of chunks
-    /// that it has decoded, and the number that it has visited.
+    /// The cost at which a lookup builds a ``SampleLookup`` table for the series' window.
+    ///
+    /// The table is built if one lookup has decoded `decodedCount` chunks or has walked over `passedCount` chunks.
     private static let costlyLookup = (decodedCount: 3, passedCount: 256)
 
     /// The size in bytes of the lookup tables for out-of-order samples.
@@ -66,8 +67,9 @@ extension Head {
             chunk = self.chunk(header.older)
         }
         let costly = Self.costlyLookup
-        // An expensive lookup raises the size limit of the lookup tables, so that a table can be built and the total
-        // cost of lookups stays linear. Only series with far more samples than scraping produces reach this threshold.
+        // After an expensive lookup, raise the size limit of the lookup tables so that a table for this series fits.
+        // The table keeps the total cost of lookups linear in their number. Lookups are this expensive only for series
+        // with far more samples than scraping produces.
         if case let work = passedCount + sampleCount / 16, work >= costly.passedCount {
             lookup.countLookup(weight: work / 4)
         }
@@ -92,9 +94,9 @@ extension Head {
             }
             chunk = self.chunk(header.older)
         }
-        // Estimate how many table entries each chunk costs. A chunk counts as at least `samplesPerChunk` entries, and
-        // as more if it has many bytes: a chunk with few histograms is no faster to decode than a full chunk, and may
-        // hold megabytes.
+        // Estimate how many table entries each chunk costs. A chunk counts as at least `samplesPerChunk` entries,
+        // because a chunk with a few histograms is no faster to decode than a full chunk. Such a chunk may also hold
+        // megabytes, so a large chunk counts as more entries.
         var counts = headers.map { [least = settings.samplesPerChunk] in
             max(Int($0.count), least, Int($0.size) / 16)
         }

@@ -97,8 +97,8 @@ extension Head {
 
     /// Closes the open float chunk before a newer sample is stored in `others`.
     ///
-    /// If the chunk stayed open, its next timestamp would be encoded relative to that sample, which the chunk does not
-    /// contain. The series' ``OtherSamples`` are closed too if `timestamp` is in a new window.
+    /// The open chunk encodes each timestamp relative to the series' newest sample, so the chunk cannot stay open once
+    /// the newest sample is outside it. The series' ``OtherSamples`` are closed too if `timestamp` is in a new window.
     private mutating func closeOpenSamples(of number: UInt32, before timestamp: Int64) {
         let record = records[number]
         precondition(record.pointee.flags.contains(.live), "series \(number) left memory")

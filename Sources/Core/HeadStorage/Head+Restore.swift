@@ -76,7 +76,7 @@ extension Head {
                 windows.note(record.pointee.newest, segment: segment, settings)
             }
             try restoreChunks(of: series.number, &reader, &chunks)
-            // No chunk crosses the border of a window.
+            // No chunk crosses the border of a window, so its first timestamp determines its window.
             for chunk in chunks where chunk.cut == 0 {
                 windows.note(chunk.minTime, segment: segment, settings)
             }

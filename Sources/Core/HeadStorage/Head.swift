@@ -4,11 +4,11 @@ internal import Synchronization
 
 /// Holds the recent samples of one tenant in memory, and supports appending, selecting and cutting them for a flush.
 ///
-/// Each series is identified by a number, which is an index into flat tables. They hold a record with the series' open
-/// chunk, and chains of cells with its closed chunks, including those of pending cuts. Three kinds of samples are
-/// stored separately from the open chunk: out-of-order samples, floats whose start timestamps keep changing, and
-/// histograms. A series never has two samples with the same timestamp. The same calls in the same order always produce
-/// the same head.
+/// Each series is identified by a number, which is an index into flat tables. A series has a ``SeriesRecord`` with its
+/// open chunk. Its closed chunks, including those of pending cuts, are stored in chains of fixed-size cells (see
+/// ``CellArena``). Three kinds of samples are stored separately from the open chunk: out-of-order samples, floats whose
+/// start timestamps keep changing, and histograms. A series never has two samples with the same timestamp. The same
+/// calls in the same order always produce the same head.
 public struct Head: ~Copyable, Sendable {
     public let settings: HeadSettings
     var records = PagedTable<SeriesRecord>(pageShift: 9)
@@ -36,7 +36,8 @@ public struct Head: ~Copyable, Sendable {
     var cuts: [HeadCut] = []
     /// The number of the next series that the newest cut has to visit; nil once the cut has visited all series.
     var unvisited: UInt32?
-    /// The value that the record flag `cutParity` has in every series that the newest cut has already visited.
+    /// Tells visited series from unvisited ones: a series' `cutParity` flag has this value once the newest cut has
+    /// visited the series.
     var cutParity = false
     /// The ``HeadCut/mark`` of the newest cut.
     var latestMark: UInt32 = 0
@@ -50,10 +51,10 @@ public struct Head: ~Copyable, Sendable {
     var fingerprints = FingerprintIndex()
     /// Numbers of series that left memory; new series use them again.
     var freeNumbers: [UInt32] = []
-    /// A field with a fixed address, which keeps the compiler from copying all 900 bytes of a head to the stack for
-    /// each call of a read-only method.
+    /// A dummy field that makes the compiler keep the head at a fixed address.
     ///
-    /// The value has no meaning.
+    /// Without it, the compiler copies all 900 bytes of a head to the stack for each call of a read-only method. The
+    /// value has no meaning.
     private let pin = Atomic<UInt8>(0)
 
     /// - Precondition: In `settings`, a window lasts at least 1 ms, and `samplesPerChunk` is between 1 and 65,535.
@@ -144,8 +145,9 @@ public struct Head: ~Copyable, Sendable {
         prefetchFullChunks(of: series)
     }
 
-    /// Prefetches the cells of those open chunks that are full, for series whose records ``lookUp(_:into:)`` has
-    /// already fetched.
+    /// Prefetches the cells of the series' open chunks that are full and are about to be closed.
+    ///
+    /// ``lookUp(_:into:)`` should already have fetched the records of these series.
     package func prefetchFullChunks(of series: [SeriesReference?]) {
         withUnsafeTemporaryAllocation(of: UInt32.self, capacity: series.count) { cells in
             var count = 0

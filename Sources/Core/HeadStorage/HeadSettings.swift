@@ -15,10 +15,10 @@ public struct HeadSettings: Sendable, Equatable {
     public var chunksPerMerge = 4
     /// The number of different lengths that a series' first chunk in a window can have.
     ///
-    /// The first chunk is shortened by `0..<firstChunkSpread` samples, depending on the `instance` label, but is never
-    /// empty. Most series begin a window at the same time, so without this spread they would all close their chunks at
-    /// once. The series of one scrape target deliberately get the same limit, because chunks with the same timestamps
-    /// are faster to read.
+    /// Most series begin a window at the same time, and would all close their chunks at once if the chunks had the same
+    /// length. So the first chunk is shortened by `0..<firstChunkSpread` samples, depending on the `instance` label,
+    /// but is never empty. The series of one scrape target deliberately get the same length, because chunks with the
+    /// same timestamps are faster to read.
     public var firstChunkSpread = 90
 
     public init() {}

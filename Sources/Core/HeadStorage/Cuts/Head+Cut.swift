@@ -3,9 +3,9 @@ internal import MetricsModel
 
 /// Cuts, the head's part of a flush: samples before a time are frozen, stored in blocks, and then dropped from memory.
 ///
-/// A cut takes effect immediately, but visits the series incrementally, in slices. If a series is about to change
-/// before the cut has reached it, it is visited right then. This keeps the head locked only briefly, with the same
-/// result as visiting all series at the start.
+/// A cut takes effect immediately, but it visits the series a few at a time, in slices. If a series is about to change
+/// before the cut has reached it, the cut visits that series first. This keeps the head locked only briefly, and gives
+/// the same result as visiting all series at the start.
 extension Head {
     /// Begins a cut of all samples before a time.
     ///
@@ -60,7 +60,8 @@ extension Head {
         return false
     }
 
-    /// The number of histogram buckets at which a slice ends; compressing that many takes a few milliseconds.
+    /// A call of ``continueCut(limit:)`` stops after this many histogram buckets, which take a few milliseconds to
+    /// compress.
     private static let elementsPerSlice = 1 << 17
 
     /// Begins a cut and does all its work.

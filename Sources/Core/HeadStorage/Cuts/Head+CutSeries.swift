@@ -21,8 +21,8 @@ extension Head {
 
     /// Like ``cutSeries(_:window:slice:)``, but faster for a cut with many windows if they are read newest first.
     ///
-    /// For each series it remembers the position in the chunk list at which the search for the next older window
-    /// begins. Otherwise, reading a window would walk past the chunks of all newer windows.
+    /// For each series, the cut remembers how far the previous read got in the chunk list, and the next read continues
+    /// from there. Otherwise, reading a window would walk past the chunks of all newer windows.
     ///
     /// - Parameters:
     ///   - count: The maximum number of series to look at.
@@ -88,7 +88,8 @@ extension Head {
 
     /// Lists the chunks that a series has in a cut and a window, the oldest first.
     ///
-    /// - Parameter start: The chunk at which the walk begins; the cut must have no newer chunk in the window.
+    /// - Parameter start: The chunk at which the walk from newer to older chunks begins. It must not be older than any
+    ///   wanted chunk.
     private func findChunks(
         of cut: HeadCut,
         window: Int64,

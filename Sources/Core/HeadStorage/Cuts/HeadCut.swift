@@ -24,8 +24,8 @@ struct HeadCut {
     var newest = Int64.min
     /// For each of `series`, the chunk at which the search for the next older window begins.
     ///
-    /// Windows are read newest first. Each entry is the newest chunk that the series has in the last window that was
-    /// read for it, or `CellArena.none` before the first read. The array is empty if the cut has a single window.
+    /// Windows are read newest first. Each entry is the series' newest chunk in the most recently read window, or
+    /// `CellArena.none` before the first read. The array is empty if the cut has a single window.
     var reached: [UInt32] = []
     /// The start of the window that was read last.
     var lastRead = Int64.max

@@ -1,6 +1,6 @@
 internal import MetricsModel
 
-/// For each window, the oldest log segment with samples that do not belong to a cut.
+/// For each window, the oldest log segment that holds samples of the window which are not in a cut yet.
 struct WindowSegments {
     /// The segment numbers, by start of the window.
     private var segments: [Int64: UInt64] = [:]

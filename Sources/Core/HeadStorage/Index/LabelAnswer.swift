@@ -2,8 +2,9 @@ public import MetricsModel
 
 /// The cached result of a search for label names or values over all series.
 ///
-/// The search found one sample for each name or value. The result is valid for every time range that contains all of
-/// these samples, as long as none of them has left memory and no new name or value has been added.
+/// For each name or value, the search found one sample of a series that has it. The result is valid for every time
+/// range that contains all of these samples, as long as none of them has left memory and no new name or value has been
+/// added.
 public struct LabelAnswer: Sendable {
     /// The label names or values, in byte order.
     public let strings: [String]

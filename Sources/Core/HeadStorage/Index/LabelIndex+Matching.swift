@@ -4,9 +4,9 @@ extension LabelIndex {
     /// Returns the ascending serials of the series that may match `matchers` (the candidates), and the tests that each
     /// candidate still has to pass.
     ///
-    /// The most selective matcher determines the candidates. If it has a fixed list of values, their postings are read;
-    /// otherwise each value of its label is tested once. The postings of other matchers are intersected with the
-    /// candidates if that is cheaper than testing the labels of each candidate.
+    /// The most selective matcher determines the candidates. If that matcher has a fixed list of values, the postings
+    /// of these values are read; otherwise each value of its label is tested once. The postings of other matchers are
+    /// intersected with the candidates if that is cheaper than testing the labels of each candidate.
     func candidates(
         for matchers: [LabelMatcher]
     ) -> (serials: [UInt32], tests: [PairTest]) {

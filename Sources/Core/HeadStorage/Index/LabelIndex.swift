@@ -18,9 +18,10 @@ struct LabelIndex: ~Copyable {
     /// For each serial, the series' number; `dead` if the series was removed.
     private var numbers = PagedTable<UInt32>(pageShift: 13)
     private(set) var deadCount = 0
-    /// The number of series that were removed before the checkpoint from which this index was restored.
+    /// The number of series that had already been removed when the checkpoint was written from which this index was
+    /// restored.
     ///
-    /// They have no serial, but their labels may still be in the tables.
+    /// These series have no serial, but their labels may still be in the tables.
     var lostCount = 0
     /// An upper bound on the size of any series key, in bytes.
     private(set) var largestKeySize = 0
@@ -252,8 +253,8 @@ struct LabelIndex: ~Copyable {
     /// Whether a rebuild would free most of the index.
     var isMostlyDead: Bool {
         let removedCount = deadCount + lostCount
-        // A few removed series with long labels can hold most of the memory, so sizes are compared too. The factor 2
-        // allows for string pages that are only half full.
+        // A few removed series with long labels can hold most of the memory, so compare bytes as well as numbers of
+        // series. The factor 2 allows for pages of the symbol table that are only half full.
         if removedCount > 0, symbols.textSize > 2 * liveKeySize + 1 << 20 { return true }
         return removedCount > 1024 && removedCount > serialCount - deadCount
     }

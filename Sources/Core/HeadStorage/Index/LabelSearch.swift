@@ -14,8 +14,8 @@ public struct LabelSearch: Sendable {
     var positions: [Int32] = []
     /// The index of the next name or value to probe; nil when probing is done.
     ///
-    /// Probing checks a few series of each name or value for samples, before the search falls back to checking all
-    /// series.
+    /// To probe a name or value is to check whether a few of its series have samples in the range. The search checks
+    /// all series only if probing leaves some names or values undecided.
     var next: Int?
     /// Indexes in ``isFound`` of the names or values that probing left undecided.
     var undecided: [Int] = []
@@ -25,7 +25,7 @@ public struct LabelSearch: Sendable {
     var knownSampleTimes: ClosedRange<Int64>?
     var hasUnknownSampleTime = false
 
-    /// Records the time of a sample that shows a name or value to be in use.
+    /// Records the time of a sample whose series has a label name or value that the search found.
     ///
     /// - Parameter time: The sample's timestamp; nil if it is not known.
     mutating func note(sampleTime time: Int64?) {
@@ -40,10 +40,11 @@ public struct LabelSearch: Sendable {
 
     /// The approximate number of series that are probed for one name or value before all series are searched.
     static let probeCount = 32
-    /// When a label name is probed, its series are picked from at least this many of its values, or from all values if
-    /// it has fewer.
+    /// The minimum number of a label's values from which series are picked to probe the label's name.
+    ///
+    /// If the label has fewer values, series are picked from all of them.
     static let probedPairs = 8
-    /// If a name or value has at most this many series, all of them are tried: searching all series would take
-    /// longer.
+    /// If a name or value has at most this many series, all of them are probed, which is faster than searching every
+    /// series of the head.
     static let fewSeries = 1024
 }

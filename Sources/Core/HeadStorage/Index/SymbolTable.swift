@@ -6,7 +6,7 @@ internal import MetricsModel
 /// Each string is stored once. The strings are in pages, because a single array would double in size when it grows. For
 /// a tenant with long labels, one write could then double the memory usage.
 ///
-/// It is `Sendable` because it cannot be copied, and only its mutating methods write to its pages.
+/// The table is `Sendable` because it cannot be copied, and only its mutating methods write to its pages.
 struct SymbolTable: ~Copyable, @unchecked Sendable {
     /// All strings, without separators; no string continues in another page.
     private var pages: [UnsafeMutableBufferPointer<UInt8>] = []

@@ -3,8 +3,9 @@ internal import MetricsModel
 extension [String] {
     /// The strings in the order of their bytes.
     public func sortedByBytes() -> [String] {
-        // The sort compares prefixes of the strings, because comparing two `String` values takes ten times as long. The
-        // prefixes are copied into one array, and their first 16 bytes are also held as integers.
+        // Comparing two `String` values takes ten times as long as comparing copied bytes. So a prefix of each string
+        // is copied into one array, and the sort compares these prefixes. The first 16 bytes of each prefix are also
+        // held as integers.
         var bytes: [UInt8] = []
         var keys: [ByteKey] = []
         bytes.reserveCapacity(reduce(0) { $0 + Swift.min($1.utf8.count, ByteKey.size) })

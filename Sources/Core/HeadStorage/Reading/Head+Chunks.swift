@@ -3,12 +3,12 @@ internal import MetricsModel
 
 /// Closed chunks of series.
 extension Head {
-    /// The series' newest closed chunk that does not belong to a finished cut.
+    /// The series' newest closed chunk, skipping the chunks of a finished cut that have not been freed yet.
     func newestChunk(of number: UInt32) -> (chunk: UInt32, header: ClosedChunks.Header)? {
         chunk(records[number].pointee.chunks)
     }
 
-    /// The given chunk, or the next older one that does not belong to a finished cut.
+    /// The given chunk or the next older one, skipping the chunks of a finished cut that have not been freed yet.
     func chunk(_ chunk: UInt32) -> (chunk: UInt32, header: ClosedChunks.Header)? {
         var candidate = chunk
         while candidate != CellArena.none {

@@ -82,7 +82,7 @@ extension Head {
     private func newestFloat(of number: UInt32, in range: TimeRange) -> (Int64, Double)? {
         let record = records[number]
         let isOpen = record.pointee.sampleCount > 0 && record.pointee.firstTimestamp < range.end
-        // Unless the series has out-of-order or other separately stored samples, the open chunk has the newest ones.
+        // The open chunk holds the newest samples, unless the series also has out-of-order samples or ``OtherSamples``.
         if isOpen, record.pointee.flags.isDisjoint(with: [.outOfOrder, .others]),
             newestChunk(of: number).map({ $1.maxTime < record.pointee.firstTimestamp }) ?? true
         {

@@ -178,8 +178,8 @@ extension Head {
             if let serial, isUsed(serial, in: range) { return .found(serial) }
         }
         let areAllAsked = areFew(pairs)
-        // If there are many pairs, the probes are spread over the whole list, because the first pairs may all belong to
-        // series outside the time range.
+        // If there are many label pairs, pick pairs evenly from the whole list, because the first pairs may all belong
+        // to series without samples in the time range.
         let step = areAllAsked ? 1 : max(1, pairs.count / LabelSearch.probedPairs)
         let perPair = LabelSearch.probeCount / max(1, min(pairs.count, LabelSearch.probedPairs))
         let limit = areAllAsked ? Int.max : perPair

@@ -3,8 +3,8 @@ public import MetricsModel
 
 /// Reads series into ``SeriesPage`` values, each of which is a large array that holds many series.
 ///
-/// With small arrays for each series, a query of thousands of series would spend a third of its time on allocating and
-/// freeing them.
+/// If each series had its own small arrays, a query of thousands of series would spend a third of its time on
+/// allocating and freeing these arrays.
 extension Head {
     /// Continues a search, and returns the same series and chunks as ``select(_:limit:)``, packed into pages.
     ///
@@ -255,7 +255,7 @@ extension Head {
     }
 }
 
-/// The parts that the items of a page contain.
+/// Selects whether the items of a ``SeriesPage`` contain labels, chunks or both.
 ///
 /// Pages without labels are only used to compute checksums, and their items are not sorted.
 public struct ItemContent: OptionSet, Sendable {

@@ -93,7 +93,8 @@ extension Head {
         let end = search.position + min(limit, search.leftCount)
         let distance = 16
         while search.position < end {
-            // Labels are prefetched, because each candidate would miss the CPU cache if the candidates are far apart.
+            // Prefetch the labels, because reading them would miss the CPU cache for each candidate if the candidates
+            // are far apart in memory.
             if search.position + 2 * distance < search.end {
                 labelIndex.prefetchPlace(of: search.candidates[search.position + 2 * distance])
                 labelIndex.prefetchLabels(of: search.candidates[search.position + distance])
@@ -116,7 +117,8 @@ extension Head {
     /// timestamps give the answer.
     func hasSamples(_ number: UInt32, in range: TimeRange) -> Bool {
         let record = records[number]
-        // `newest` covers samples of all kinds, so a range that starts after it contains none.
+        // `newest` is the latest timestamp among all kinds of samples, so a range that starts after it contains no
+        // sample.
         guard record.pointee.newest >= range.start, !range.isEmpty else { return false }
         let isOpen = record.pointee.sampleCount > 0
         if isOpen, range.contains(record.pointee.newest) { return true }

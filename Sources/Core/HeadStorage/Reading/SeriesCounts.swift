@@ -9,7 +9,7 @@ struct SeriesCounts {
     private var metrics: [UInt32: Int] = [:]
     /// The label sets that are counted.
     ///
-    /// A series may belong to several sets. The empty set counts the series that belong to no other one.
+    /// A series belongs to every set whose labels it has. The empty set counts the series that belong to no other set.
     private var sets: [Labels] = []
     /// Number of series in each set.
     private var setCounts: [Int] = []
@@ -94,13 +94,14 @@ extension Head {
         return count
     }
 
-    /// Calls the body with each label set that a series belongs to, and with the number of series in memory in
-    /// that set.
+    /// Calls the body with each label set that a series belongs to, and with the number of series in memory in that
+    /// set.
     ///
-    /// A series belongs to a set if it has all labels of the set. It belongs to the empty set if it belongs to
-    /// no other one.
+    /// A series belongs to a set if it has all labels of the set. It belongs to the empty set if it belongs to no other
+    /// set.
     ///
-    /// - Parameter sets: If they differ from those of the last call, all series are counted again.
+    /// - Parameter sets: The label sets to count. If they differ from the sets of the last call, all series are counted
+    ///   again.
     public mutating func visitSets(
         _ sets: [Labels],
         of key: UnsafeBufferPointer<UInt8>,

@@ -41,7 +41,8 @@ public struct SeriesTally: Sendable {
         current.removeAll(keepingCapacity: true)
     }
 
-    /// Adds a label to the series if the current piece already contains that label, and returns whether it did.
+    /// Adds a label to the current series if the current piece already contains that label, and returns whether the
+    /// label was added.
     @inline(__always)
     fileprivate mutating func addKnown(_ pair: UInt32) -> Bool {
         let number = numbers[Int(pair)]

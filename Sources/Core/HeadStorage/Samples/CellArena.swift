@@ -196,8 +196,8 @@ struct CellArena: ~Copyable, @unchecked Sendable {
             let count = min(Self.payloadSize - offset, target.count - position)
             let source = address(cell)
             if offset == 0, target.count - position >= Self.cellSize {
-                // A fixed-size copy avoids a call to `memcpy`. It also copies the cell's link, but the next cell's
-                // bytes overwrite that in the target.
+                // A fixed-size copy avoids a call to `memcpy`. It also copies the link at the end of the cell, but the
+                // payload of the next cell overwrites those bytes in the target.
                 let bytes = source.load(as: SIMD64<UInt8>.self)
                 (base + position).storeBytes(of: bytes, as: SIMD64<UInt8>.self)
             } else {

@@ -29,8 +29,8 @@ public struct ExemplarRing: Sendable {
 
     /// The maximum number of exemplars that the ring keeps.
     public private(set) var limit: Int
-    /// The limit on ``size``; when it is exceeded, the oldest exemplars are dropped even if there are fewer than
-    /// ``limit``.
+    /// The limit on ``size``; when it is exceeded, the oldest exemplars are dropped even if the ring has fewer than
+    /// ``limit`` exemplars.
     package var maximumSize = Int.max
     /// The approximate number of bytes of the exemplars and of the labels of their series.
     package private(set) var size = 0
@@ -103,9 +103,9 @@ public struct ExemplarRing: Sendable {
         return .stored
     }
 
-    /// The number of a series' newest exemplars that are searched for a duplicate.
+    /// How many of a series' newest exemplars are searched for a duplicate.
     ///
-    /// A duplicate of an exemplar older than these is reported as out of order.
+    /// A duplicate of an older exemplar is reported as out of order.
     private static let maximumLookBack = 256
 
     /// Why an exemplar cannot be added to its series; nil if it can.

@@ -31,7 +31,8 @@ struct OtherSamples {
     var size: Int {
         let times = columns.timestamps.capacity + columns.values.capacity
         let starts = columns.startTimestamps.capacity + columns.histograms.startTimestamps.capacity
-        // The stride counts twice, because the dictionary `Head.others` is at least half empty after it has grown.
+        // The stride counts twice to allow for unused slots in the dictionary `Head.others`, which is at least half
+        // empty just after it has grown.
         return 2 * MemoryLayout<OtherSamples>.stride + histogramSize
             + columns.histograms.values.capacity * MemoryLayout<Histogram>.stride
             + (newestHistogram?.allocatedSize(sharingWith: columns.histograms.values.last) ?? 0)

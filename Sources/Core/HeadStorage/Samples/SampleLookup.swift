@@ -4,8 +4,8 @@ internal import MetricsModel
 
 /// A cache with which a head quickly checks whether it already has an out-of-order or repeated sample.
 ///
-/// Without the cache, checking each such sample decodes all chunks around its timestamp, and samples in random order
-/// take quadratic time. The cache affects only speed, and is emptied whenever samples leave memory.
+/// Without the cache, each check decodes all chunks around the sample's timestamp, so appending samples in random order
+/// takes quadratic time. The cache affects only speed, and is emptied whenever samples leave memory.
 struct SampleLookup {
     /// Identifies the lookup table for one series and one window.
     struct Key: Hashable {
@@ -61,6 +61,8 @@ struct SampleLookup {
     /// The timestamp up to which the table of a window has all samples; `Int64.min` if there is no table.
     func completeThrough(_ key: Key) -> Int64 { tables[key]?.through ?? .min }
 
+    /// Counts a lookup, which raises the limit on the number of table entries by `weight`.
+    ///
     /// - Parameter weight: The cost of the lookup, as the number of entries that could be built in the same time.
     mutating func countLookup(weight: Int = 1) { lookupCount += weight }
 
