@@ -6,7 +6,7 @@ package protocol JSONConvertible {
 extension JSON: JSONConvertible, ExpressibleByDictionaryLiteral {
     package var json: JSON { self }
 
-    /// An object with the members in this order; those that are nil are omitted.
+    /// An object with the members in this order; members whose value is nil are omitted.
     package init(dictionaryLiteral members: (String, (any JSONConvertible)?)...) {
         self = .object(members.compactMap { name, value in value.map { Member(name, $0.json) } })
     }

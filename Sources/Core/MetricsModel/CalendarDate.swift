@@ -40,7 +40,7 @@ package struct CalendarDate {
         month = monthFromMarch < 10 ? monthFromMarch + 3 : monthFromMarch - 9
         year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0)
         let leapDay: Int64 = Self.isLeap(year) ? 1 : 0
-        // March 1st is day 59 of the year, counted from 0, without the leap day.
+        // Counted from 0, March 1st is day 59 of the year, or day 60 in a leap year.
         dayOfYear = month <= 2 ? dayFromMarch - 306 + 1 : dayFromMarch + 59 + leapDay + 1
     }
 

@@ -19,7 +19,8 @@ public struct ByteString: Sendable, Hashable, Comparable {
     public func hash(into hasher: inout Hasher) {
         var string = string
         string.withUTF8 { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
-        // UTF-8 never has this byte, so ("ab", "c") and ("a", "bc") get different hashes.
+        // The byte 0xFF never occurs in UTF-8. It marks the end of the string, so that ("ab", "c") and ("a", "bc") get
+        // different hashes.
         hasher.combine(UInt8.max)
     }
 

@@ -5,7 +5,8 @@ package enum FloatText {
     /// The shortest exact decimal without an exponent: `100000`, `0.000001`, `NaN`, `+Inf`.
     package static func plain(_ value: Double) -> String {
         if let special = special(value) { return special }
-        // Most values in labels are small whole numbers, which need no search for digits.
+        // Most values in labels are small whole numbers. Format them as integers, which avoids the search for the
+        // shortest decimal.
         if value.magnitude < 1e15, let whole = Int64(exactly: value),
             whole != 0 || value.sign == .plus
         {
@@ -71,7 +72,7 @@ package enum FloatText {
         }
     }
 
-    /// The fewest digits that read back as the same finite float.
+    /// The shortest sequence of decimal digits that parses back to a given finite float.
     private struct Digits {
         let sign: String
         /// The digits without leading or trailing zeros; the number zero has the single digit 0.
@@ -84,7 +85,8 @@ package enum FloatText {
             var digits: [UInt8] = []
             var exponent = 0
             var pointPosition: Int?
-            // Swift's description is the shortest decimal that reads back as the same: 12.5, 5e-324 or 1e+16.
+            // Swift's `description` is the shortest decimal that parses back to the same float, such as 12.5, 5e-324 or
+            // 1e+16.
             var text = value.magnitude.description.utf8[...]
             while let byte = text.popFirst() {
                 if byte == UInt8(ascii: ".") {

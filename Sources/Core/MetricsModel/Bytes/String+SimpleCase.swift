@@ -4,7 +4,8 @@
 extension String {
     package var simpleUppercased: String {
         mapScalars { scalar in
-            // Greek letters such as `ᾳ` become two capitals in the full mapping; their simple mapping is the title case.
+            // For Greek letters such as `ᾳ`, the full upper-case mapping has two scalars. The simple mapping of these
+            // letters equals their title-case mapping.
             Self.onlyScalar(of: scalar.properties.uppercaseMapping)
                 ?? Self.onlyScalar(of: scalar.properties.titlecaseMapping) ?? scalar
         }

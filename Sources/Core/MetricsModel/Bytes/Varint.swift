@@ -28,7 +28,7 @@ package enum Varint {
         var shift: UInt64 = 0
         while true {
             let byte = try next()
-            // The tenth byte has room for one bit.
+            // Nine bytes hold 63 bits, so the tenth byte may add only one bit.
             guard shift < 63 || byte <= 1 else { return nil }
             value |= UInt64(byte & 0x7f) &<< shift
             guard byte >= 0x80 else { return value }

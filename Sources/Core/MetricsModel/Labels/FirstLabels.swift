@@ -2,10 +2,10 @@
 package struct FirstLabels: Sendable {
     private let limit: Int
     private var candidates: [Labels] = []
-    /// The cutoff for new label sets: only those that sort before it are added.
+    /// The cutoff for new label sets: only sets that sort before it are added.
     ///
-    /// It is the largest set that was kept when the candidates were last trimmed, or nil until a trim has kept `limit`
-    /// sets.
+    /// The candidates are trimmed to at most `limit` sets from time to time, and the cutoff is the largest set that the
+    /// last trim kept. It is nil until a trim has kept `limit` sets.
     private var last: Labels?
 
     /// - Parameter limit: At least 1.

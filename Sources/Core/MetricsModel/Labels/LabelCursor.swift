@@ -28,7 +28,7 @@ public struct LabelCursor {
     )? {
         let left = bytes.count &- start
         guard left > 0, let base = bytes.baseAddress else { return nil }
-        // Nearly all labels are so short that their three lengths have one byte each.
+        // Fast path: in nearly all labels, the lengths of the label, its name and its value fit into one byte each.
         let label = base + start
         guard left >= 6, label[0] == 0x0a, label[2] == 0x0a else { return anyLabel() }
         let (size, nameCount) = (Int(label[1]), Int(label[3]))

@@ -17,7 +17,7 @@ public struct LabelMatcher: Sendable, Hashable {
     private let expression: RegularExpression?
     private var shortcut: Shortcut?
 
-    /// Lets a costly matcher (see ``isCostly``) skip its regular expression.
+    /// A way for a costly matcher (see ``isCostly``) to decide on a value without running its regular expression.
     private indirect enum Shortcut {
         /// The hashes of the values that pass.
         case known(Set<Fingerprint>)
@@ -90,8 +90,9 @@ public struct LabelMatcher: Sendable, Hashable {
     /// Returns a matcher that stops testing values once the query has to end, so that every loop over values ends
     /// quickly.
     ///
-    /// From then on no value passes, and the caller must discard the values that it has selected; see
-    /// ``wasInterrupted``. Only a costly matcher (see ``isCostly``) is changed; any other matcher is returned as it is.
+    /// After the interruption the matcher rejects every value, and the caller must discard the values selected so far;
+    /// see ``wasInterrupted``. Only a costly matcher (see ``isCostly``) is changed; any other matcher is returned as it
+    /// is.
     ///
     /// - Parameter isOver: Returns whether the query has to end. Once it has returned true, it must keep returning
     ///   true.

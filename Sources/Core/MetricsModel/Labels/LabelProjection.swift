@@ -38,7 +38,7 @@ public struct LabelProjection: Sendable, Hashable {
         guard !isEmpty else { return }
         var cursor = LabelCursor(key)
         var begin = 0
-        // A key has each name only once, so reading can stop as soon as all names to keep have been found.
+        // Each name occurs only once in a key, so reading can stop as soon as all names to keep have been found.
         var left = keeps ? names.count : .max
         while left > 0, let (name, _) = cursor.next() {
             if names.contains(name) == keeps {

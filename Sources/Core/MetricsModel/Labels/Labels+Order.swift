@@ -67,7 +67,7 @@ extension SeriesKey {
     ) -> Int {
         var start = 0
         while true {
-            // The label's length comes after the tag, and nearly always has one byte.
+            // A label begins with a tag byte and its length. The length nearly always fits into one byte.
             while start &+ 1 < offset, key[start &+ 1] < 0x80 {
                 let next = start &+ 2 &+ Int(key[start &+ 1])
                 guard next <= offset else { return start }

@@ -62,8 +62,8 @@ package struct PatternCost {
 
     /// The bytes that RE2 may use for the program and for the states that it caches while it matches.
     ///
-    /// The cache needs a limit because even a short pattern can fill a cache of any size. The smaller the cache, the
-    /// sooner RE2 falls back to a slower matching method.
+    /// The cache needs a limit because matching even a short pattern can produce enough states to fill any cache. The
+    /// smaller the cache, the sooner RE2 falls back to a slower matching method.
     var memoryLimit: Int {
         let wanted = 384 << 10 + Self.clamped(3072 * whole.instructionCount)
         return min(wanted, Int(RegularExpression.maximumProgramSize))

@@ -38,9 +38,10 @@ struct PatternShape: Sendable {
 
     /// Concatenates this shape and `other`.
     ///
-    /// - Returns: nil if a shape cannot express the result. That happens if a case-sensitive and a case-insensitive
-    ///   literal would be joined, or if two adjacent gaps would require two characters (`.+.+`): the minimum length of
-    ///   a gap is in bytes, and two bytes may be a single character.
+    /// - Returns: nil if a shape cannot express the result, which happens in two cases. The first is that a
+    ///   case-sensitive and a case-insensitive literal would be joined. The second is that two adjacent gaps require
+    ///   two characters (`.+.+`). A gap's minimum length is in bytes, so it cannot tell two characters from one
+    ///   character of two bytes.
     func followed(by other: PatternShape) -> PatternShape? {
         guard let last = literals.last, let joint = last.joined(with: other.first) else {
             return nil

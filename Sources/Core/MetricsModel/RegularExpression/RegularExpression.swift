@@ -5,8 +5,8 @@ internal import CRE2
 /// `.` also matches newlines. Groups may be named `(?<name>…)` or `(?P<name>…)`.
 ///
 /// Matching takes time linear in the length of the value. Expressions that consist of literals, alternatives, `.*` and
-/// `.+` are matched without RE2 (``PatternShortcut``). These expressions treat invalid UTF-8 bytes as characters, as Go
-/// does; RE2 itself accepts only valid UTF-8.
+/// `.+` are matched without RE2 (``PatternShortcut``). In these expressions `.` also matches bytes that are invalid
+/// UTF-8, as it does in Go; RE2 itself matches only valid UTF-8.
 public final class RegularExpression: Sendable {
     public let pattern: String
     private let shortcut: PatternShortcut?

@@ -1,6 +1,6 @@
-/// A text in which `$1`, `${1}`, `$name` and `${name}` are replaced by what groups matched.
+/// A text in which `$1`, `${1}`, `$name` and `${name}` are replaced by the text that the capture groups matched.
 ///
-/// `$$` is a dollar sign. Names are as long as possible: `$1x` is the group named `1x`.
+/// `$$` is a dollar sign. A name without braces extends as far as possible: `$1x` refers to the group named `1x`.
 public struct ReplacementTemplate: Sendable {
     private enum Part: Sendable {
         case text(String)

@@ -90,8 +90,9 @@ public final class Relabeling: Sendable, Equatable {
         case .labeldrop, .labelkeep:
             for (name, _) in labels.pairs
             where step.expression.matches(name) == (rule.action == .labeldrop) {
-                // `labelkeep` never removes the temporality and sender labels of a delta series. Without them, deltas
-                // would be read as a flat counter, or collide with the deltas of other senders.
+                // `labelkeep` never removes the temporality and sender labels of a delta series. Without the
+                // temporality label, queries would read the deltas as a counter that does not grow. Without the sender
+                // label, the deltas of different senders would collide.
                 if rule.action == .labelkeep, name == Labels.temporality || name == Labels.sender,
                     labels[Labels.temporality] == "delta"
                 {

@@ -1,7 +1,7 @@
 /// Merges many overlapping sources of one series in O(n log n) time.
 ///
-/// ``SampleMerge`` alone would pass over all samples once for each source. If several sources have a sample with the
-/// same timestamp, the value of the first source is used.
+/// Adding the sources to one ``SampleMerge`` would be slower, because it would pass over all samples once for each
+/// source. If several sources have a sample with the same timestamp, the value of the first source is used.
 package struct BalancedMerge {
     /// Partial results, each merged from consecutive sources; each has more than twice as many samples as the next.
     private var runs: [SampleColumns] = []

@@ -1,7 +1,6 @@
 /// The properties that encodings need to store a histogram losslessly.
 extension Histogram {
-    /// The maximum ``elementCount`` of one histogram, which is a hundred times as many elements as clients usually
-    /// send.
+    /// The maximum ``elementCount`` of one histogram, a hundred times what clients usually send.
     public static let maximumElementCount = 1 << 14
 
     /// The number of elements in its lists: bucket counts of both signs, and custom bounds.

@@ -1,7 +1,7 @@
 /// Describes a run of samples that a summary omits between two kept samples; see `docs/design/summaries.md`.
 ///
-/// Neither the omitted samples nor their two neighbours are staleness markers. A query window contains either all of
-/// these omitted samples or none.
+/// There is no staleness marker among the omitted samples and the two kept samples around them. A window of a query
+/// contains either the whole run or none of it.
 public struct OmittedSamples: Sendable, Equatable {
     /// The timestamp of the last sample before the omitted samples, in milliseconds.
     public var after: Int64
@@ -25,9 +25,10 @@ public enum SummaryFact: Sendable, Hashable {
     case counter
     case changes
     case resets
-    /// The lowest omitted value is returned as a sample, a millisecond after the sample that precedes the omitted run.
+    /// The function needs the lowest omitted value, which the read returns as an extra sample 1 ms after the last kept
+    /// sample before the run.
     case minimum
-    /// The highest omitted value is returned in the same way as for ``minimum``.
+    /// The function needs the highest omitted value, which the read returns as an extra sample; see ``minimum``.
     case maximum
 }
 

@@ -64,7 +64,7 @@ public struct SampleMerge {
         var (times, values) = (
             exchange(&columns.timestamps, with: []), exchange(&columns.values, with: [])
         )
-        // The result is written backwards from the end, which leaves one unused slot for each duplicate timestamp.
+        // The merge fills the arrays backwards from the end. Each duplicate timestamp leaves one slot unused.
         var place = old + new
         times.withUnsafeMutableBufferPointer { times in
             values.withUnsafeMutableBufferPointer { values in

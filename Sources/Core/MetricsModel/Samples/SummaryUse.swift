@@ -54,7 +54,8 @@ package struct SummaryUse: Sendable, Hashable {
         package static let resets = Needs(rawValue: 1)
         /// The second-to-last sample of each window, which `irate` and `idelta` need.
         package static let pairs = Needs(rawValue: 2)
-        /// The sum of the omitted samples, which a read for ``SummaryFact/nothing`` returns as one sample.
+        /// The sum of the omitted samples, which the read returns as one extra sample if its fact is
+        /// ``SummaryFact/nothing``.
         ///
         /// With this option, samples are omitted only from series whose sums are exact in any order of addition.
         package static let sums = Needs(rawValue: 4)
@@ -89,9 +90,10 @@ package struct SummaryUse: Sendable, Hashable {
         return areFew ? times.sorted() : nil
     }
 
-    /// The longest slot length whose summaries can answer the query from `first` to `last`; nil if there is none.
+    /// The longest ``SummarySlot`` whose summaries are sufficient for the query from `first` to `last`; nil if there is
+    /// none.
     ///
-    /// The summaries of all shorter slots can then answer it too.
+    /// Summaries with shorter slots are then sufficient too.
     package func longestSlot(from first: Int64, to last: Int64) -> SummarySlot? {
         guard needs.isDisjoint(with: [.sums, .starts]), SummarySlot.times.contains(first),
             SummarySlot.times.contains(last)
@@ -117,7 +119,7 @@ package enum SummarySlot: UInt8, Sendable, CaseIterable {
     case sixHours = 6
     case day = 24
 
-    /// A slot's summary is still usable for a window that starts up to this many milliseconds before the slot's end.
+    /// How many milliseconds before the end of a slot a query window may start and still use the slot's summary.
     ///
     /// This allows for Grafana's `$__rate_interval`, which exceeds the step by one scrape interval.
     package static let margin: Int64 = 60_000

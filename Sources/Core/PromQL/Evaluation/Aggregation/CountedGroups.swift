@@ -1,9 +1,9 @@
 public import MetricsModel
 
-/// The source for a selector whose count was pushed down to where its series are stored.
+/// The source for a selector whose series were already counted where they are stored, as a pushed-down `count`.
 ///
-/// It has one series for each group. That series has a single sample, whose value is the number of series in the group.
-/// See ``PlannedSelector/countedBy``.
+/// The source has one series for each group. That series has a single sample, whose value is the number of series in
+/// the group. See ``PlannedSelector/countedBy``.
 public struct CountedGroups: SeriesSource {
     private let groups: [(labels: Labels, count: Int)]
     /// The time at which the selector is evaluated, in milliseconds.

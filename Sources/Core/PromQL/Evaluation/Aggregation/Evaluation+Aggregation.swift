@@ -22,8 +22,9 @@ extension Evaluation {
         }
         var columns = try vector(node.expression, grid)
         switch node.expression.withoutParentheses {
-        // In a tie, the element that comes first wins. If the operand is an aggregation or a binary operation, the
-        // order of its elements may depend on other steps, so the elements are sorted into a fixed order.
+        // `topk` and similar aggregations break ties by the order of the elements. The order of the result of an
+        // aggregation or a binary operation may depend on other steps, so such an operand is sorted into a fixed order
+        // first.
         case .aggregation, .binary: columns = ListStream(columns, grid).columns
         default: break
         }
@@ -55,8 +56,8 @@ extension Evaluation {
             let index = plan.selectorIndex[selector.sourceRange],
             plan.selectors[index].countedBy != nil, let groups = sources[index] as? CountedGroups
         else { return try folded(node, grid, CountFold.self, .count, finish) }
-        // The query statistics must count one sample per series, but the fold sees only one sample per group, so the
-        // difference is added here.
+        // The query statistics must count one sample per counted series. `folded` reads only one sample per group, so
+        // the difference is added here.
         samplesProcessed += groups.seriesCount - groups.count
         samplesRead += groups.seriesCount - groups.count
         return try folded(node, grid, SumFold.self, .sum, finish)

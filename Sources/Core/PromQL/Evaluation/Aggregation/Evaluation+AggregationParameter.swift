@@ -5,8 +5,8 @@ extension Evaluation {
     ///
     /// The parameter can differ between steps. Errors and annotations mention only its largest and its smallest value.
     ///
-    /// - Returns: False if the aggregation selects nothing, because `k` of `topk`, `bottomk` or `limitk` is below 1 at
-    ///   all steps, or the ratio of `limit_ratio` is 0 at all steps. Then nothing else is checked.
+    /// - Returns: False, without further checks, if the aggregation selects nothing. That is the case if `k` of `topk`,
+    ///   `bottomk` or `limitk` is below 1 at all steps, or if the ratio of `limit_ratio` is 0 at all steps.
     func check(
         _ parameter: inout [Double],
         of node: Aggregation

@@ -21,7 +21,8 @@ extension Evaluation {
 
     /// Evaluates the expression of a subquery.
     ///
-    /// Its results are counted later, as samples in the windows of the subquery.
+    /// The samples that the expression processes are left out of `samplesProcessed`. Its results are counted later
+    /// instead, as samples in the windows of the subquery.
     func withinSubquery<Value>(
         _ body: () throws(EvaluationError) -> Value
     ) throws(EvaluationError) -> Value {

@@ -73,8 +73,8 @@ extension Evaluation {
     /// Selects some of each group's elements at each step.
     ///
     /// - Parameters:
-    ///   - takesHistograms: Whether histograms can be selected too. The `value` of such a candidate is the marker for
-    ///     absent values.
+    ///   - takesHistograms: Whether histograms can be selected too. A histogram's candidate has `Double.absent` as its
+    ///     `value`.
     ///   - choose: Removes the candidates that are not selected, and sorts the remaining candidates into the order in
     ///     which an instant query returns them.
     private func selected(

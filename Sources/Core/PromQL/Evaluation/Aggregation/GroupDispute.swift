@@ -2,8 +2,9 @@ internal import MetricsModel
 
 /// Determines the annotations for a group and step whose histograms are incompatible or have different custom bounds.
 ///
-/// The annotations depend on the label order of the series, because series after the first incompatible one are
-/// ignored. An aggregation does not receive its elements in label order, so such groups need a second pass.
+/// The annotations must be those that result from adding the series in label order and stopping at the first
+/// incompatible series. An aggregation does not receive its elements in label order, so a second pass over the group's
+/// elements collects what is needed here.
 struct GroupDispute {
     private struct Member {
         let labels: Labels
@@ -59,7 +60,8 @@ struct GroupDispute {
         guard let first = custom.map({ Self.first(exponential, $0) }) ?? exponential else {
             return []
         }
-        // If a float comes before all histograms in label order, no histogram is added, so no other annotation arises.
+        // If a float comes first in label order, every histogram is incompatible with it. No histogram is then added,
+        // so no other annotation arises.
         if let float, Self.precedes(float, first) { return [mixedKinds] }
         var misfit: Member?
         if let exponential, let custom {
