@@ -70,8 +70,9 @@ struct Annotations: Sendable {
 }
 
 extension Annotations: PartCodable {
-    /// The annotations in the form that ``write(to:)`` sends, so that they compare equal to annotations received from
-    /// another querier.
+    /// The annotations as another querier would receive them from ``write(to:)``.
+    ///
+    /// In this form they compare equal to annotations that were received from another querier.
     var told: Annotations {
         var told = Annotations()
         for annotation in order {
@@ -144,8 +145,8 @@ extension SourceRange {
     /// Returns the source range for an annotation about one of this operation's operands: from the start of `operand`
     /// to the end of the operation.
     ///
-    /// Parentheses around the operand are ignored. The result of a subquery has no position in the query text, so the
-    /// start of the query is used.
+    /// Parentheses around the operand are ignored. If the operand is a subquery, the range begins at the start of the
+    /// query, because the result of a subquery has no position in the query text.
     func pointing(to operand: Expression) -> SourceRange {
         let operand = operand.withoutParentheses
         if case .subquery = operand { return SourceRange(start: 0, end: end) }

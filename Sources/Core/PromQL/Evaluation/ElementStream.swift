@@ -60,14 +60,14 @@ final class EvaluationMemory {
     var windows: WindowRunner?
     /// Checks regularly whether the evaluation has to stop.
     var stopCheck: StopCheck
-    /// The resets of the current series, for counters whose timestamps have a ``GrowthShape``.
+    /// The counter resets of the current series; used when its rate is computed with a cached ``GrowthShape``.
     var resets = ResetCursor()
     /// The source's encoded timestamps for the current series; see ``SeriesSource/readValues(_:into:_:accept:)``.
     var encodedTimes: [UInt8] = []
-    /// How many more values-only reads may miss the timestamp cache before this thread stops trying them.
+    /// How many more cache misses this thread accepts before it stops reading series without their timestamps.
     ///
-    /// Each hit allows one more miss. After a miss the series is read again, so values-only reads waste time if most
-    /// series have different timestamps.
+    /// Such a values-only read succeeds only if ``GrowthShapes`` has cached the series' timestamps. After a miss the
+    /// series is read again, which wastes time if most series have different timestamps. Each hit allows one more miss.
     var remainingWastedReads = 256
 
     /// Charges the memory of ``samples`` to the query's account.

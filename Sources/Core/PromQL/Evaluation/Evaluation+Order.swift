@@ -57,8 +57,9 @@ extension Expression {
         }
     }
 
-    /// Whether the elements of the result have a defined order, assuming that operands without an order are first
-    /// sorted by labels.
+    /// Whether the elements of the result have a defined order.
+    ///
+    /// This assumes that operands without an order are sorted by labels before they are used.
     fileprivate var hasOrder: Bool {
         guard valueType == .vector else { return false }
         return switch withoutParentheses {
@@ -72,8 +73,7 @@ extension Expression {
 }
 
 extension BinaryOperation {
-    /// Whether the operand that supplies the result's elements has an order that the query sets explicitly, for example
-    /// with `sort`.
+    /// Whether the query explicitly orders the operand that supplies the result's elements, for example with `sort`.
     fileprivate var hasChosenOrder: Bool {
         if operation == .or { return left.hasChosenOrder || right.hasChosenOrder }
         let isRight = matching?.cardinality == .oneToMany || left.valueType == .scalar

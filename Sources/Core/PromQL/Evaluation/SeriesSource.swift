@@ -16,12 +16,12 @@ public protocol SeriesSource: Sendable {
     /// the order in which results are added up.
     func labels(at index: Int) -> Labels
 
-    /// The position ("place") of a series among all possible series; places ascend with `index` and are spread evenly
-    /// over `UInt64`.
+    /// A number that locates a series in the order of all possible series, called its *place*.
     ///
-    /// Aggregations first add up the series within fixed ranges of places, and then add up these partial sums. If each
-    /// series' place is independent of the other series, then so is the order of these additions. The result at a step
-    /// is then unaffected by series that have samples only at other steps.
+    /// Places ascend with `index` and are spread evenly over `UInt64`. Aggregations first add up the series within
+    /// fixed ranges of places, and then add up these partial sums. A place should not depend on the other series. The
+    /// order of the additions is then fixed, so series that have samples only at other steps do not affect the rounding
+    /// at a step.
     func place(at index: Int) -> UInt64
 
     /// Calls the body with the canonical key of a series' labels.
@@ -66,10 +66,10 @@ public protocol SeriesSource: Sendable {
         omitted: inout [OmittedSamples]
     ) throws
 
-    /// Reads the floats of a series without their timestamps, if the series has only plain floats.
+    /// Reads the floats of a series without decoding their timestamps, if the series has only plain floats.
     ///
-    /// Skipping the timestamps saves time: they take as long to decode as the values, and all series of a scrape have
-    /// the same timestamps.
+    /// Timestamps take as long to decode as values. All series of a scrape have the same timestamps, so the caller can
+    /// decode them once and reuse them.
     ///
     /// - Parameters:
     ///   - values: Replaced by the floats.

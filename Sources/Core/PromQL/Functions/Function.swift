@@ -241,8 +241,8 @@ extension FunctionDefinition {
 
 /// Hyperbolic functions that return the same results as in Prometheus.
 ///
-/// For arguments far from 0 they overflow as soon as `exp` does; the C library's `sinh` and `cosh` overflow only at
-/// slightly larger arguments.
+/// As in Prometheus, they overflow for every argument at which `exp` overflows. The C library's `sinh` and `cosh`
+/// overflow only at slightly larger arguments.
 private enum Hyperbolic {
     static func sine(_ value: Double) -> Double {
         value.magnitude > 21 ? halfExponential(value) : sinh(value)

@@ -12,7 +12,7 @@ struct FunctionDefinition: Sendable {
     private(set) var ordersElements = false
     /// The labels that the function needs from its argument.
     ///
-    /// If nil, it needs the same labels that the enclosing expression needs from the function's result.
+    /// If nil, the argument must supply the same labels that the enclosing expression needs from the function's result.
     private(set) var neededLabels: NeededLabels?
     /// The parts of histograms that the function reads.
     ///

@@ -9,8 +9,8 @@ extension Histogram {
         if share < 0 { return HistogramEstimate(-.infinity) }
         if share > 1 { return HistogramEstimate(.infinity) }
         if count == 0 || share.isNaN { return HistogramEstimate(.nan) }
-        // Observations of NaN are counted but are in no bucket, so the rank is only correct if counted from
-        // below.
+        // The rank is normally counted from the nearer end. If there are NaN observations it must be counted from
+        // below, because they are part of `count` but are in no bucket.
         let goesUp = sum.isNaN || share < 0.5
         let rank = (goesUp ? share : 1 - share) * count
         let buckets = buckets

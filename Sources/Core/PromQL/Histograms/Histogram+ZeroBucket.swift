@@ -50,8 +50,8 @@ extension Histogram {
 
     /// Raises the threshold of the zero bucket, and merges the buckets below the new threshold into it.
     ///
-    /// If the threshold stays the same, the method does nothing. That holds even if a reduction of the resolution has
-    /// made a bucket overlap the zero bucket.
+    /// If the threshold stays the same, the method does nothing, even if a bucket overlaps the zero bucket because the
+    /// resolution was reduced earlier.
     mutating func widenZeroBucket(to bucket: WidenedZeroBucket) {
         guard bucket.threshold > zeroThreshold else { return }
         zeroCount = bucket.count

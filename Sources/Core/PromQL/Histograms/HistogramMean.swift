@@ -23,7 +23,8 @@ struct HistogramMean: Sendable {
         if !isIncremental {
             magnitudeLimit += histogram.totalMagnitude
             if magnitudeLimit < .greatestFiniteMagnitude / 2 {
-                // The sum cannot overflow, so no copy is needed to undo the addition.
+                // The sum is far from overflowing, so add in place. Only near an overflow is a copy of the sum needed,
+                // to undo the addition.
                 try state.add(histogram)
                 count += 1
                 return

@@ -110,7 +110,7 @@ extension HistogramSeries {
         return HistogramOutcome(result, notes)
     }
 
-    /// The difference of the last and the first sample, plus everything that was lost at resets.
+    /// The difference of the last and the first sample, plus the value that the counter had before each reset.
     private func counterGrowth(over window: HistogramWindow) -> HistogramOutcome {
         // If the first sample is followed by a reset, neither its value nor its layout matters.
         let ignoresFirst = isKnownReset(window.first + 1)

@@ -67,9 +67,10 @@ extension ExpressionParser {
         return try node(operation, left, right, modifiers)
     }
 
-    /// Builds the operation.
+    /// Builds the node for a binary operation.
     ///
-    /// Unless both operands are vectors, a matching clause goes into ``inapplicableMatchings`` instead of the tree.
+    /// A matching clause is stored in the node only if both operands are vectors. Otherwise it is recorded in
+    /// ``inapplicableMatchings``.
     private mutating func node(
         _ operation: BinaryOperator,
         _ left: Node,

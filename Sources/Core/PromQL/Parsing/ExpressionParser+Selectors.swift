@@ -80,9 +80,9 @@ extension ExpressionParser {
         try take()
         context = .matcherValue
         let value = stringLiteral(try expect(.string))
-        // No series has a label whose name or value is invalid UTF-8, so such a matcher has the same result for all
-        // series. The decoded text must not be matched instead: its invalid bytes became U+FFFD, which a label may
-        // contain.
+        // No series has a label whose name or value is invalid UTF-8, so a matcher with invalid UTF-8 has the same
+        // result for all series. Matching the decoded text would be wrong: decoding has replaced the invalid bytes by
+        // U+FFFD, which a real label may contain.
         if let bytes = value.invalidBytes {
             guard operation == .equal || operation == .notEqual else {
                 let quoted = QuotedText.quote(bytes: bytes)

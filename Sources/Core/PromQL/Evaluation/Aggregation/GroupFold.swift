@@ -3,7 +3,7 @@ internal import MetricsModel
 /// Accumulates the floats of each group at each step, in flat arrays.
 ///
 /// A slot holds the state of one group at one step. The inner loop runs over all steps of one element, so that it needs
-/// no branches. Every slot receives the values of its elements in the order of the elements.
+/// no branches. Each slot accumulates values in the order in which the elements are added.
 protocol GroupFold: Sendable {
     /// The bytes of one slot.
     static var slotSize: Int { get }
@@ -52,7 +52,7 @@ struct SumFold: GroupFold {
     }
 
     mutating func grow(by slots: Int) {
-        // Adding -0 does not change any number, not even -0.
+        // A new sum starts at -0, because adding -0 leaves every number unchanged, including -0.
         sums.append(contentsOf: repeatElement(-0.0, count: slots))
         compensations.append(contentsOf: repeatElement(0, count: slots))
         counts.append(contentsOf: repeatElement(0, count: slots))
@@ -92,7 +92,7 @@ struct SumFold: GroupFold {
         let range = otherSlot..<otherSlot + count
         other.sums.withUnsafeBufferPointer { added in
             other.compensations.withUnsafeBufferPointer { errors in
-                // Slots without a value hold -0, which changes nothing.
+                // Empty slots of `other` hold -0, so adding them changes nothing.
                 add(
                     UnsafeBufferPointer(rebasing: added[range]),
                     UnsafeBufferPointer(rebasing: errors[range]),
@@ -172,7 +172,8 @@ struct ExtremeFold<Order: ExtremeOrder>: GroupFold {
     mutating func fold(_ values: UnsafeBufferPointer<Double>, at slot: Int) {
         best.withUnsafeMutableBufferPointer { best in
             for (index, value) in values.enumerated() where !value.isAbsent {
-                // The marker for absent values is a NaN, so any number replaces it.
+                // An empty slot holds the marker for absent values. The marker is a NaN, so the test `old.isNaN` lets
+                // the first value replace it.
                 let old = best[slot + index]
                 if Order.beats(value, old) || old.isNaN { best[slot + index] = value }
             }

@@ -40,7 +40,7 @@ struct MeanAccumulator: Sendable {
 
     /// Creates an empty accumulator.
     init() {
-        // Adding -0 does not change any number, not even -0.
+        // The sum starts at -0, because adding -0 leaves every number unchanged, including -0.
         state = KahanSum(-0.0)
         count = 0
     }

@@ -40,7 +40,8 @@ enum Quantile {
             return false
         }
         var (low, high) = (0, values.count)
-        // Unlucky pivots must not make the time quadratic.
+        // Limit the total work, so that bad pivots cannot make the time quadratic. If the budget runs out, the caller
+        // sorts instead.
         var budget = 12 * values.count
         while high - low > 1 {
             budget -= high - low

@@ -81,7 +81,7 @@ final class SpanFold<Fold: GroupFold>: Sendable {
 
     /// Empties a partial result and releases its charge against the budget, but keeps its memory for later spans.
     ///
-    /// - Parameter count: The number of its groups that were moved to another partial result and stay charged to the
+    /// - Parameter count: How many of its groups were moved to another partial result. These groups stay charged to the
     ///   budget.
     func drop(_ part: inout Part, keeping count: Int = 0) {
         let slotCount = (part.groupCount - count) * stepCount

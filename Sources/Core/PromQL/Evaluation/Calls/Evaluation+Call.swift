@@ -99,8 +99,8 @@ extension Evaluation {
             call.arguments.count > 1 ? try scalar(call.arguments[1], grid) : constant(1, grid)
         return try renamed(base, grid) { memory in
             memory.column.mapFloats { step, value in
-                // Multiplying and dividing by the inverse keeps the result exact when rounding to a decimal fraction
-                // such as 0.1.
+                // Multiply by the inverse of `nearest` instead of dividing by `nearest`. This avoids rounding errors
+                // for decimal fractions such as 0.1, whose inverse is a whole number.
                 let inverse = 1 / nearest[step]
                 return (value * inverse + 0.5).rounded(.down) / inverse
             }

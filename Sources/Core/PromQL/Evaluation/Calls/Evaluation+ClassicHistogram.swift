@@ -172,7 +172,8 @@ extension Evaluation {
     /// Parses the value of an `le` label; nil if it is not a valid bound.
     private static func bound(_ text: String) -> Double? {
         guard let value = Double(text), !value.isNaN else { return nil }
-        // A finite number that is too large for a float is not a valid bound.
+        // An infinite bound is valid only if it is spelled out, as in `+Inf`. A number such as `1e999`, which merely
+        // overflows a float, is not valid.
         let isNamed = text.utf8.contains { $0 == UInt8(ascii: "n") || $0 == UInt8(ascii: "N") }
         return value.isInfinite && !isNamed ? nil : value
     }

@@ -8,7 +8,8 @@ extension Evaluation {
         guard let index = plan.infoIndex[call.sourceRange] else {
             preconditionFailure("call at \(call.sourceRange) was not planned")
         }
-        // The values are sample timestamps in ms: if several info series match, the one with the newest sample is used.
+        // This stream yields the sample timestamps in ms instead of the values. They are needed because, if several
+        // info series match, the one with the newest sample is used.
         let stream = SelectorStream(
             sources[index],
             request.shift,
@@ -52,7 +53,7 @@ private struct InfoJoin {
     /// If the matching info series change from step to step, there is one column for each set of labels.
     func columns(_ budget: SampleBudget) throws(EvaluationError) -> [SeriesColumn] {
         guard !sources.isEmpty else { return unmatched.map { [$0] } ?? [] }
-        // Info series rarely change, so labels are computed only for the steps at which they do.
+        // Info series rarely change, so labels are computed only for the steps at which the matching series change.
         var builders: [Labels: ColumnBuilder] = [:]
         var order: [Labels] = []
         var previous: [Int]?

@@ -50,8 +50,8 @@ extension Evaluation {
     /// ends, because nested calls can multiply their size.
     ///
     /// - Parameters:
-    ///   - parts: Upper bounds for what a new label value is made of. `text` is the number of bytes of fixed text, and
-    ///     `labels` is the number of values that are copied from the element's labels.
+    ///   - parts: Limits the size of a new label value. The value consists of at most `text` bytes of fixed text, and
+    ///     at most `labels` copies of label values of the element.
     ///   - instructionCount: The number of instructions of the regular expression that is run on a label value.
     private func relabeled(
         _ columns: [SeriesColumn],

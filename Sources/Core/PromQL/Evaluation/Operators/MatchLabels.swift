@@ -80,8 +80,8 @@ struct MatchLabels {
                 if order == 0 {
                     key.append(contentsOf: one[begin.position..<partner.position])
                 } else {
-                    // `wanted` is missing. The cursor goes back, because a later call may have to copy the label that
-                    // was just read.
+                    // The labels have no `wanted`. Move the cursor back, because a later call may have to copy the
+                    // label that was just read.
                     partner = begin
                 }
                 return

@@ -108,9 +108,10 @@ extension VectorMatcher {
         hasHistograms(element, element) || partners.contains { one[$0].hasHistograms }
     }
 
-    /// Whether an element and its partner at a step count as a match.
+    /// Whether an element of the "many" side and its partner on the "one" side count as a match at a step.
     ///
-    /// A pair counts if the operator is defined for it, even if a comparison then filters it out.
+    /// A pair counts if the operator is defined for the kinds of its two samples, even if a comparison then filters the
+    /// pair out.
     private func areCompatible(
         _ element: SeriesColumn,
         _ partners: ArraySlice<Int>,

@@ -4,8 +4,8 @@ internal import Synchronization
 /// Divides the elements of a vector into ranges (spans), computes them on several threads, and merges the results in
 /// order.
 ///
-/// The spans depend only on the ``SeriesSource/place(at:)`` of each element. So the same values are always added in the
-/// same order, and the result is affected neither by the number of threads nor by elements that have no values.
+/// An element's span depends only on its ``SeriesSource/place(at:)``. So floats are always added in the same order, and
+/// rounding errors depend neither on the number of threads nor on elements that have no values.
 struct ParallelSpans {
     private let spans: [Range<Int>]
 

@@ -8,7 +8,7 @@ struct StopCheck {
 
     /// The number of samples between two checks.
     static let interval = 1 << 18
-    /// A native histogram takes as much time as this many floats.
+    /// The cost of a native histogram, expressed as the number of floats that take the same time.
     static let histogramWeight = 64
 
     /// The fixed cost of reading and computing a series, expressed as the number of floats that take the same time.
@@ -41,7 +41,8 @@ struct StopCheck {
 ///
 /// Such operations take long if there are hundreds of thousands of elements.
 extension EvaluationControl {
-    /// The cost of removing, finding or comparing the labels of an element, in samples.
+    /// The cost of removing, finding or comparing the labels of an element, expressed as the number of samples that
+    /// take the same time.
     static let labelWeight = 8
 
     /// Transforms each element.
@@ -75,7 +76,7 @@ extension EvaluationControl {
                 return precedes(left, right)
             }
         } catch {
-            // The comparison throws no other errors.
+            // The comparison throws only `EvaluationError`, so the fallback is never used.
             throw error as? EvaluationError ?? .cancelled
         }
     }

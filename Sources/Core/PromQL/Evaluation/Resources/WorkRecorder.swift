@@ -38,8 +38,8 @@ final class WorkRecorder {
             samplesRead: end.samplesRead - frame.start.samplesRead,
             time: end.time - frame.start.time
         )
-        // A node that is first evaluated as a stream and then collected has two nested frames, which count as one
-        // evaluation.
+        // A node has two nested frames if it is evaluated as a stream whose elements are then collected. Only the outer
+        // frame counts as an evaluation.
         let isOuter = open.last?.node != frame.node
         var work = nodes[frame.node] ?? QueryTrace.NodeWork()
         if isOuter { work.evaluationCount += 1 }

@@ -8,8 +8,8 @@ enum Sharding {
 }
 
 extension Evaluation {
-    /// Whether an evaluation computes an aggregation as a whole, computes it for some shards, or joins the results of
-    /// all shards.
+    /// Whether an evaluation computes an aggregation over all series, computes it over some shards only, or merges the
+    /// partial results of all shards.
     enum AggregationRole {
         case whole
         case part

@@ -49,10 +49,10 @@ struct DeltaWindow {
             ? starts[indexes.lowerBound] : nil
     }
 
-    /// Whether a new sender that started at `birth` has replaced this sender.
+    /// Whether a new sender that started at `birth` has replaced the sender of this window's samples.
     ///
-    /// That is the case if the new sender started after this sender's last sample, and this sender's next sample was
-    /// due by `time`.
+    /// That is the case if the new sender started after the old sender's last sample, and the old sender's next sample
+    /// was due by `time`.
     func isReplaced(bySenderBornAt birth: Int64, before time: Int64) -> Bool {
         guard birth > start, let length = lastInterval?.seconds else { return false }
         // In a rollout the new sender starts shortly before the old one stops. Accept such an overlap only if the old
@@ -73,8 +73,9 @@ struct DeltaWindow {
 
     /// The duration in seconds that the sum of the deltas covers.
     ///
-    /// This is the window length, unless several contiguous samples span the window. Then it is the time that those
-    /// samples cover, so that a steady rate stays steady even if the window is not a multiple of the interval.
+    /// This is normally the window length. If the window has several samples whose reporting intervals cover it without
+    /// gaps, the duration is the total of these intervals instead. A steady rate then stays steady even if the window
+    /// length is not a multiple of the reporting interval.
     var coveredSeconds: Double {
         let (first, last) = (indexes.lowerBound, indexes.upperBound - 1)
         guard first < last, let firstLength = seconds(of: first),
@@ -87,10 +88,11 @@ struct DeltaWindow {
         return HistogramWindow.seconds(from: starts[first], to: timestamps[last])
     }
 
-    /// The samples in the latest reporting interval and its length in seconds; nil if it cannot be determined.
+    /// The samples in the latest reporting interval, and the interval's length in seconds; nil if the interval cannot
+    /// be determined.
     ///
     /// The interval is that of the sender that wrote the window's last sample. It holds several samples if other
-    /// senders write to the same series during it.
+    /// senders wrote to the same series in that time.
     var lastInterval: (indexes: Range<Int>, seconds: Double)? {
         let last = indexes.upperBound - 1
         func after(_ index: Int) -> (indexes: Range<Int>, seconds: Double) {
@@ -108,8 +110,8 @@ struct DeltaWindow {
             // Some senders never advance their start timestamp, so measure their interval from the previous sample.
             if starts[first] == starts[last] { return after(first) }
         }
-        // The sender's previous sample is the sample nearest to the last sample's start timestamp. It may be slightly
-        // later than that start timestamp.
+        // Find the sender's previous sample, which is the sample nearest to the last sample's start timestamp. It may
+        // be slightly later than that start timestamp.
         let late = HistogramWindow.seconds(from: starts[last], to: timestamps[first])
         let early =
             first > indexes.lowerBound

@@ -24,7 +24,7 @@ struct ExtendedWindow {
 
     /// Makes an extended window from a window that also contains the samples around its edges.
     ///
-    /// Nil if there is no sample after the start or, for a smoothed window, if all samples are after the end.
+    /// Returns nil if there is no sample after the start or, for a smoothed window, if all samples are after the end.
     init?(_ window: Window, isSmoothed: Bool) {
         let times = window.timestamps
         let count = times.count
@@ -61,7 +61,7 @@ struct ExtendedWindow {
         return from..<max(from, to)
     }
 
-    /// The indexes from the anchor, whose value is used for the window's start, through the last sample.
+    /// The indexes from the sample that supplies the value at the window's start (the anchor) through the last sample.
     var fromAnchor: Range<Int> { first..<last + 1 }
 
     /// The growth from one edge to the other.

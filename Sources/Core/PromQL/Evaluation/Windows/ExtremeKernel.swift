@@ -48,8 +48,8 @@ struct ExtremeKernel: WindowKernel {
             queue.removeAll(keepingCapacity: true)
             first = 0
         }
-        // If two samples are equal, the earlier one stays in front. The order matters because 0 and -0 are equal but
-        // not identical.
+        // If two samples are equal, the earlier one stays in front. Which one is returned matters only for 0 and -0,
+        // which are equal but not identical.
         while queue.count > first {
             let other = series.values[Int(queue[queue.count - 1])]
             guard isMaximum ? other < value : other > value else { break }

@@ -121,9 +121,9 @@ struct Extrapolation: Sendable {
         self.toStart = toStart
         self.toEnd = toEnd
         divisor = isRate ? range : 1
-        // If an edge is at least 1.1 average sample intervals away from the nearest sample, extrapolation covers only
-        // half an interval on that side. Usually both edges are clearly nearer than that, and this test recognises the
-        // usual case without a division.
+        // If a window edge is at least 1.1 average sample intervals away from the nearest sample, extrapolation covers
+        // only half an interval on that side. Usually both edges are clearly nearer than that. This test detects that
+        // case without a division, and skips the exact checks.
         if max(toStart, toEnd) * Double(count - 1) >= sampled * 1.0999 {
             let average = sampled / Double(count - 1)
             let threshold = average * 1.1
@@ -135,8 +135,8 @@ struct Extrapolation: Sendable {
 
     /// Whether extrapolating a counter backwards from its first sample might reach 0.
     ///
-    /// Counters are never negative, so the extrapolation must stop at 0. The extrapolation always subtracts less than
-    /// twice `growth` from `first`, so it cannot reach 0 if `first` is at least twice `growth`.
+    /// Counters are never negative, so the extrapolation must stop at 0. Going backwards lowers the value by less than
+    /// twice `growth`, so 0 cannot be reached if `first` is at least twice `growth`.
     @inline(__always)
     static func mayReachZero(_ growth: Double, from first: Double) -> Bool {
         growth > 0 && first >= 0 && first < 2 * growth

@@ -1,10 +1,10 @@
 internal import Glibc
 
-/// The part of `rate`, `increase` and `delta` that depends only on timestamps: the samples of each window, and
-/// how far to extrapolate.
+/// The part of `rate`, `increase` and `delta` that depends only on timestamps: the samples of each window, and how far
+/// to extrapolate.
 ///
-/// This part takes most of the time of these functions, mainly for divisions. All series of a scrape have the same
-/// timestamps, so it is computed once for all of them.
+/// Computing this part takes most of the time of these functions, mainly because of divisions. All series of a scrape
+/// have the same timestamps, so one shape serves all of them.
 final class GrowthShape: Sendable {
     /// The precomputed data of one window.
     ///

@@ -17,7 +17,7 @@ final class GrowthShapes: Sendable {
         var size = 0
     }
 
-    /// A shape for series that were read without their timestamps.
+    /// A cached shape that is found by the encoded timestamps of a series, so that these need not be decoded.
     private struct EncodedShape {
         let shape: GrowthShape
         /// The source's encoded timestamps.
@@ -125,7 +125,7 @@ final class GrowthShapes: Sendable {
     ) {
         var resets: ResetCursor?
         if isCounter {
-            // Moved out of `memory`, so that the arrays have a single owner and are not copied.
+            // Move the cursor out of `memory`, so that its array has a single owner and is not copied on write.
             resets = memory.resets
             memory.resets = ResetCursor()
         }

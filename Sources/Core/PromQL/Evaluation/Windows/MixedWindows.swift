@@ -81,13 +81,13 @@ struct MixedWindows {
         }
     }
 
-    /// Returns the runs of omitted histograms, with each run's `pairCount` set to its sample count for the query
-    /// statistics.
+    /// Returns the runs of omitted histograms, with each run's `pairCount` set to its weight in the query statistics.
     ///
-    /// `pairCount` can be reused for this, because no range function reads it for these runs.
+    /// The weight is the number of histograms in the run times the ``SampleValue/budget`` of one of them. `pairCount`
+    /// can be reused for this, because no range function reads it for these runs.
     private func weighted(_ omitted: [OmittedSamples]) -> [OmittedSamples] {
         omitted.map { run in
-            // Omitted histograms have the layout of their neighbours.
+            // Omitted histograms have the same buckets as the kept histogram after them, and so the same weight.
             let next = histograms.timestamps.partitioningIndex { $0 > run.after }
             let weight = next < histograms.values.count ? histograms.values[next].budget : 0
             return OmittedSamples(after: run.after, count: run.count, pairCount: weight * run.count)
@@ -167,7 +167,9 @@ struct MixedWindows {
         }
         let values = samples.values
         let times = samples.histograms.timestamps
-        // Two samples are neighbours only if there is no sample of the other kind between them.
+        // Returns the correction to `count` for a histogram that follows a float. That pair always counts as 1. But the
+        // histogram was already compared with the previous histogram, which is not its neighbour, so that result is
+        // subtracted.
         func countBehindFloat(_ index: Int) -> Int {
             guard index > histogram.lowerBound else { return 1 }
             let pair = index - 1..<index + 1

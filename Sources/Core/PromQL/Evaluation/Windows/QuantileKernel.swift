@@ -1,9 +1,9 @@
 /// `quantile_over_time`: keeps the samples of the window sorted by value from step to step.
 ///
-/// Samples are inserted and removed by binary search. An insertion or removal shifts the other samples, but they are
-/// contiguous in memory. For windows of up to a few tens of thousands of samples, this is faster than sorting each
-/// window. A window that has little in common with the one before it, such as that of an instant query, is not sorted
-/// at all.
+/// Samples are inserted and removed by binary search. An insertion or removal shifts the other samples, which is cheap
+/// because they are contiguous in memory. For windows of up to a few tens of thousands of samples, this is faster than
+/// sorting each window. If a window shares few samples with the previous window, or is the only window of an instant
+/// query, its quantile is selected without sorting.
 struct QuantileKernel: WindowKernel {
     /// The quantile at each step.
     let quantiles: [Double]

@@ -5,11 +5,12 @@ internal import MetricsModel
 /// If all values are integers whose sums are exact, the kernel keeps a running sum and subtracts the samples that leave
 /// the window.
 ///
-/// For other values, short windows are added up again for each step, in order of time. A longer window is split at the
-/// one multiple of the window length that it contains. The sum up to that split point is precomputed for each possible
-/// first sample, and the sum after it is kept as a running sum. So the cost of a step does not depend on the length of
-/// the window, and the result at a step does not depend on the steps before. Because rounding errors are compensated,
-/// the result is the same as if the samples were added in order of time.
+/// For other values, short windows are added up again for each step, in order of time. A longer window is split in two.
+/// Each window contains exactly one time that is a multiple of the window length, and that time is the split point. The
+/// sum before the split point is precomputed for each possible first sample, and the sum after it is kept as a running
+/// sum. So the cost of a step does not depend on the length of the window, and the result at a step does not depend on
+/// the steps before. Because rounding errors are compensated, the result is the same as if the samples were added in
+/// order of time.
 struct SumKernel: WindowKernel {
     let isAverage: Bool
     private var series: FloatSeries
@@ -48,7 +49,8 @@ struct SumKernel: WindowKernel {
 
     @inline(__always)
     mutating func value(_ window: Window) -> Double {
-        // Samples are omitted only from series with exact sums.
+        // A window with omitted samples can use the exact sum too, because summaries omit samples only from series
+        // whose sums are exact.
         if isExact || window.omittedCount > 0 {
             let sum = exactSum(window.indexes)
             return isAverage ? sum / Double(window.count + window.omittedCount) : sum

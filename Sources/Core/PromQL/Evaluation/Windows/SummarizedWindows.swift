@@ -1,7 +1,7 @@
 internal import MetricsModel
 
 extension WindowRunner {
-    /// Does the same as ``run`` for a series from which summaries have omitted some floats.
+    /// Computes the function at all steps for a series from which summaries have omitted some floats.
     ///
     /// Summaries keep the samples at window edges and at resets, so the kernel gets the same result as from all
     /// samples. Only the counts of omitted samples and of their changes or resets have to be added.
