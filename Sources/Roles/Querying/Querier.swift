@@ -21,7 +21,8 @@ public final class Querier: Sendable {
     /// - Parameters:
     ///   - nearby: A cache of blocks' bytes on the local disk.
     ///   - deletions: The store of tenants' deletions; nil if there are none.
-    ///   - deletionCopy: A copy of the deletions for answers without the store; nil if such answers are not allowed.
+    ///   - deletionCopy: A copy of the deletions, used while the store is unavailable; nil if queries may not be
+    ///     answered without the store.
     ///   - executor: Where queries run; nil for the executors of the settings.
     ///   - clock: Measures the time limits of queries, and how long slow ingesters are waited for.
     public init(
@@ -170,8 +171,9 @@ public final class Querier: Sendable {
         _ read: TenantRead
     ) async throws -> PlanTree {
         var tree = plan.tree
-        // Lift the label size limit if the access token hides series. A block's labels are not read if they exceed the
-        // limit, so the estimate would then count the hidden series too.
+        // Lift the label size limit if the access token hides some series. If a block's labels exceed the limit, the
+        // estimate does not read them and counts all series of the matching metrics, which would include the hidden
+        // series.
         let limit =
             read.tenants.visible.isEmpty ? admission.settings.maximumEstimateLabelSize : .max
         for selector in plan.selectors {
@@ -213,9 +215,10 @@ public final class Querier: Sendable {
         try await gate.compute(for: tenant, isForRule: false, work)
     }
 
-    /// When queries and remote reads last asked this querier for metrics of the tenants.
+    /// Reports when queries and remote reads last asked this querier for each metric of the tenants.
     ///
-    /// - Parameter names: The metric names to test against the recorded regular expressions.
+    /// - Parameter names: The metric names to test against the regular expressions that earlier requests have used to
+    ///   select metrics.
     package func metricUses(of tenants: TenantSet, _ names: [String]) async throws -> MetricUses {
         try await compute(for: tenants.tenants[0]) { [admission] check in
             try admission.metricUse.uses(of: tenants.tenants, names, check: check)

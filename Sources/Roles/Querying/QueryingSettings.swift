@@ -28,7 +28,7 @@ public struct QueryingSettings: Sendable {
     /// The approximate number of bytes of samples that a streaming read, such as remote read, holds in memory at a
     /// time.
     ///
-    /// There may be a few copies of these samples, and a single series may exceed the size.
+    /// The read may hold a few copies of these samples, and a single series may exceed this size.
     package var readPartSize = 4 << 20
     /// The maximum number of queries that run at the same time; others wait.
     public var maximumConcurrent = 20
@@ -40,7 +40,8 @@ public struct QueryingSettings: Sendable {
     ///
     /// The pool needs these threads in addition to one for each core.
     public var maximumParked = 0
-    /// Where the queries of a tenant run, so that they do not hold up other tenants; nil for the default executor.
+    /// Returns the executor that runs a tenant's queries, so that they do not hold up other tenants; nil for the
+    /// default executor.
     public var executors: @Sendable (TenantID) -> (any TaskExecutor)? = { _ in nil }
     /// The process-wide record of each tenant's compute time; if nil, the querier creates its own record.
     ///
@@ -54,12 +55,12 @@ public struct QueryingSettings: Sendable {
     public var retention = Retention.forever
     /// The store of pending retention changes and of the sizes of all tenants; nil if there is none.
     package var retentionStore: (any RetentionStore)?
-    /// The losses of samples that answers warn of; nil if none are recorded.
+    /// The recorded losses of samples, from which answers get their warnings; nil if losses are not recorded.
     public var losses: LossCopy?
     /// Waits until the ring may be used after a database failover; see `StoreFollower.awaitCheck(sleep:)`.
     package var awaitStoreCheck: @Sendable () async throws -> Void = {}
 
-    /// The zone whose ingesters are asked to send samples; empty for any.
+    /// The preferred zone of the ingesters that are asked to send samples; empty for no preference.
     package var zone = ""
     /// How long the catalog's blocks and deletions are cached; zero if each query reads them.
     package var catalogCacheTime = Duration.zero
@@ -81,7 +82,7 @@ public struct QueryingSettings: Sendable {
     /// Called for each request that has ended.
     public var onFinished: @Sendable (FinishedQuery) -> Void = { _ in }
 
-    /// The maximum number of series that one request about cardinality may count, with about 40 bytes of memory each.
+    /// The maximum number of series that one cardinality request may count; each series takes about 40 bytes of memory.
     public var maximumCountedSeries = 10_000_000
     /// The maximum stored size in bytes of the label pages that an estimate reads from one block.
     var maximumEstimateLabelSize = 32 << 20

@@ -8,7 +8,7 @@ public struct TenantQuerier: ExpressionEvaluator {
     private let querier: Querier
     private let limits: LimitsTable
 
-    /// The warning for a rule that records raw delta samples; queries of clients never get it.
+    /// The warning for a rule that records raw delta samples; queries from clients never get this warning.
     static let recordedDeltas =
         "the rule records single deltas, whose rate is not their growth; record rate or increase of the selector"
 

@@ -55,13 +55,15 @@ public struct TenantSet: Sendable, Equatable {
 
     public var isFederated: Bool { tenants.count > 1 || ruleTenant != nil || isFromPattern }
 
-    /// The tenants that the query belongs to: whoever has access to all of them may see its text, and cancel it.
+    /// The tenants that own the query.
+    ///
+    /// A user who has access to all of these tenants may see the query's text and cancel the query.
     package var owners: [TenantID] { ruleTenant.map { [$0] } ?? tenants }
 
-    /// Returns the tenants that a selector's matchers on ``label`` select, and the matchers to apply to these tenants'
-    /// series.
+    /// Splits a selector into the tenants that it selects and the matchers to apply to these tenants' series.
     ///
-    /// Every read of series goes through this method, so that the matchers in ``visible`` are always added.
+    /// In a federated query, the matchers on ``label`` select the tenants. Every read of series goes through this
+    /// method, so that the matchers in ``visible`` are always added.
     func pruned(
         _ matchers: [LabelMatcher]
     ) -> (tenants: [TenantID], matchers: [LabelMatcher]) {
@@ -81,10 +83,11 @@ public struct TenantSet: Sendable, Equatable {
         return builder.build()
     }
 
-    /// The stored name of a label in a federated answer.
+    /// Translates a label name from a federated answer back to the name under which the label is stored.
     static func storedName(_ name: String) -> String { name == originalLabel ? label : name }
 
-    /// Translates a matcher on the renamed label into one on the stored label.
+    /// Translates a matcher on ``originalLabel`` into a matcher on ``label``, the name under which that label is
+    /// stored.
     private static func onOriginal(_ matcher: LabelMatcher) -> LabelMatcher {
         guard matcher.name == originalLabel else { return matcher }
         // The pattern has been compiled before, so this does not fail.

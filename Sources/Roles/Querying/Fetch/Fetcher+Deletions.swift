@@ -9,8 +9,8 @@ extension Fetcher {
 
     /// The deletions that may affect the request, sorted by sequence number.
     ///
-    /// They are read before ingesters and blocks. A deletion that is processed later has either removed its samples
-    /// from the blocks by then, or still hides them.
+    /// Read the deletions before the ingesters and blocks. If one of these deletions is processed in between, its
+    /// samples stay invisible: either they are already gone from the blocks, or the query still hides them.
     func deletions(_ request: SelectRequest) async throws -> [SeriesDeletion] {
         guard let deletions else { return knownDeletions }
         return try await QueryError.translating {
@@ -26,9 +26,10 @@ extension Fetcher {
 
     /// Decides which samples of blocks are deleted or expired.
     ///
-    /// Usually no block has samples of a processed deletion. The exception is a block from an ingester that was
-    /// unavailable during the deletion. So if a block's `deletionsSeen` is below the number of the newest processed
-    /// deletion, the processed deletions are read too; see `docs/design/deletions.md`.
+    /// A processed deletion has already removed its samples from the blocks, so a query can usually ignore it. The
+    /// exception is a block from an ingester that was unavailable during the deletion. Such a block's `deletionsSeen`
+    /// is below the number of the newest processed deletion. In that case the processed deletions are read and applied
+    /// too; see `docs/design/deletions.md`.
     ///
     /// - Parameters:
     ///   - known: The result of ``deletions(_:)``.

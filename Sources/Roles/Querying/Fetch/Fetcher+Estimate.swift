@@ -36,7 +36,8 @@ extension StoredEstimate {
         let start = max(range.start, end)
         guard range.end > start else { return 0 }
         let samples = (Double(range.end) - Double(start)) / interval
-        // Return nil from a billion samples on, because such a count means that the range is far longer than the data.
+        // Return nil for a billion samples or more, because such a count means that the range extends far beyond the
+        // data.
         return samples < 1e9 ? Int(samples.rounded(.up)) : nil
     }
 }

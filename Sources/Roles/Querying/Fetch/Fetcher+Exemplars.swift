@@ -63,7 +63,7 @@ extension SelectedExemplars {
 }
 
 extension MetricMetadata {
-    /// About how many bytes it takes in a list.
+    /// The approximate size in bytes of this entry in a list.
     var sizeInList: Int { 192 + name.utf8.count + help.utf8.count + unit.utf8.count }
 }
 

@@ -42,7 +42,9 @@ extension Fetcher {
         return try await reader.labelValues(name, request, memory: lists)
     }
 
-    /// The label names or values from ingesters, as one list for each time range between two retention cutoffs.
+    /// The label names or values from ingesters, without those of deleted or expired series.
+    ///
+    /// The retention cutoffs divide the requested range into spans, and the result has one list for each span.
     private func visibleRecentLabels(
         _ name: String?,
         _ request: SelectRequest,
@@ -58,8 +60,8 @@ extension Fetcher {
                 found.append(try await recentLabels(name, part).answer)
                 continue
             }
-            // Fetch all label sets without a limit: hidden series are recognized only by their whole label sets, and
-            // the value that sorts first may belong to the last series.
+            // Fetch the whole label sets, because they are needed to tell which series are deleted or expired. Fetch
+            // them without a limit, because the value that sorts first may belong to the last series.
             (part.limit, fetcher.lists) = (nil, lists.part())
             var texts = LabelTexts(of: name, limit: request.limit, in: lists)
             for labels in try await fetcher.visibleRecentSeries(part, deleted).answer
@@ -71,9 +73,10 @@ extension Fetcher {
         return found
     }
 
-    /// Returns the lists of label names or values in `recent`, together with those of the blocks.
+    /// Returns the lists of label names or values in `recent`, together with the lists from the blocks.
     ///
-    /// A block needs extra work only if it has hidden series, or if the requested range starts or ends inside it.
+    /// A block needs extra work only if it has deleted or expired series, or if the requested range starts or ends
+    /// inside it.
     private func storedLabels(
         _ name: String?,
         _ request: SelectRequest,
@@ -126,8 +129,8 @@ extension Fetcher {
             let known = SortedUnion.strings(found)
             return SortedUnion.strings([known, texts]).count > known.count
         }
-        // Timestamps are read only if they can change the answer. The time range of a repeated query keeps moving, so
-        // results are cached only for rounded ranges.
+        // Read a block's timestamps only if the block could add to the answer. The time range of a repeated query keeps
+        // moving, so first try rounded ranges, whose results can be cached.
         for (block, atMost) in cut where addsTo(found, atMost) {
             if !rules.concern(.block(seen: block.record.deletionsSeen), within: block.record.range)
             {
@@ -201,7 +204,7 @@ extension Fetcher {
     ) async throws -> LabelTexts {
         var texts = LabelTexts(of: name, limit: request.limit, in: lists)
         var builder = BlockSeriesLabels()
-        // Metrics without the label need not be read.
+        // Require the label, so that metrics without it are not read.
         let labelled = try name.map { try LabelMatcher(name: $0, operation: .notEqual, value: "") }
         let matchers = request.matchers + [labelled].compactMap(\.self)
         try await blocks.forEachSeries(of: block, matching: matchers, memory: lists) { series in

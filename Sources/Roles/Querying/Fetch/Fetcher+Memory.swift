@@ -11,7 +11,7 @@ final class AnswerNotes: Sendable {
 
     var all: [String] { notes.withLock { $0.map(\.text) } }
 
-    /// Whether an ingester that the quorum did not need has failed to respond.
+    /// Whether some ingester did not respond, although enough others did to form a quorum.
     var lacksIngester: Bool { isIncomplete.load(ordering: .relaxed) }
 
     func noteMissingIngester() { isIncomplete.store(true, ordering: .relaxed) }
@@ -82,7 +82,7 @@ extension Fetcher {
 
     private static let fromMemory = "the answer is from the memory of the ingesters"
 
-    /// Whether a warning of this querier or of another says that an answer was given without the store.
+    /// Whether a warning says that an answer was given without the store; the warning may come from another querier.
     static func isOutageNote(_ warning: String) -> Bool { warning.contains(fromMemory) }
 
     /// The note on an answer that was given without the store.

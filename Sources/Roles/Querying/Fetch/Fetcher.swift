@@ -17,7 +17,7 @@ struct Fetcher: Sendable {
     var catalogCache: CatalogCache?
     /// The series shards that this querier reads.
     var shards = SeriesShards.all
-    /// How the query can use summaries; nil if it needs all samples.
+    /// How the query can use the blocks' summaries in place of samples; nil if it needs all samples.
     var summaryUse: SummaryUse?
     /// Aborts the fetch if the query turns out to be large; nil if this querier runs the query regardless of its size.
     var probe: SizeProbe?
@@ -25,14 +25,16 @@ struct Fetcher: Sendable {
     var deletions: (any DeletionStore)?
     /// The deletions to use if `deletions` is nil.
     var knownDeletions: [SeriesDeletion] = []
-    /// The current read's cache of compiled selectors, for deletions and earlier retention policies; nil outside a
-    /// read.
+    /// The cache of the selectors that this read has compiled from deletions and earlier retention policies; nil
+    /// outside a read.
     var storedSelectors: CompiledSelectors?
-    /// A copy of the deletions for answers without the store; nil if such answers are not allowed.
+    /// A copy of the deletions, used while the store is unavailable; nil if queries may not be answered without the
+    /// store.
     var deletionCopy: DeletionCopy?
-    /// The retention policy whose rules hide samples.
+    /// The retention policies, whose rules hide the expired samples of the series that they match.
     ///
-    /// The caller itself must leave out the samples that are older than the longest retention period.
+    /// The fetcher applies only these rules. Samples that are older than the longest retention period must be left out
+    /// by the caller.
     var retention = Retention.forever
     /// The store that records which blocks are free of expired series; nil if there is none.
     var retentionStore: (any RetentionStore)?
@@ -53,12 +55,13 @@ struct Fetcher: Sendable {
     var awaitStoreCheck: @Sendable () async throws -> Void = {}
     /// Called with the names of slow ingesters that the query stopped waiting for.
     var onGivenUp: @Sendable ([String]) -> Void = { _ in }
-    /// Called with the number of series that need another fetch because the replicas' digests differ.
+    /// Called with the number of series that are fetched again because the replicas have reported different checksums
+    /// for them.
     var onFetchedAgain: @Sendable (Int) -> Void = { _ in }
     /// Called for each answer that was given without the store.
     var onWithoutStore: @Sendable () -> Void = {}
 
-    /// A copy of this fetcher whose answers may lack samples of ingesters that do not answer.
+    /// A copy of this fetcher that may return partial answers, which lack the samples of ingesters that do not respond.
     ///
     /// - Parameter notes: Collects notes on the answer.
     func allowing(_ partial: PartialAnswer?, notes: AnswerNotes? = nil) -> Fetcher {
@@ -133,7 +136,9 @@ struct Fetcher: Sendable {
         ).summarizing(summaryUse, from: blocks, memory: memory, check: check)
     }
 
-    /// The block reader to use after asking the ingesters; it uses the catalog cache if none of them flushed recently.
+    /// The block reader to use after asking the ingesters.
+    ///
+    /// The reader uses the catalog cache only if all ingesters have answered and none has flushed recently.
     func blocks<Answer>(after asked: Asked<Answer>) -> BlockReader {
         var blocks = blocks
         if let catalogCache, let ingesters = asked.unflushed {

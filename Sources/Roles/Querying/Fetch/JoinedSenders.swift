@@ -1,9 +1,9 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Wraps a source and merges delta series that differ only in their sender label into one series.
+/// Wraps a source and merges delta series that differ only in their `__sender__` label into one series.
 ///
-/// `docs/design/deltas.md` explains why they are stored separately.
+/// `docs/design/deltas.md` explains why the deltas of each sender are stored separately.
 struct JoinedSenders: SizedSource, SenderSource {
     private struct Group {
         let fingerprint: Fingerprint

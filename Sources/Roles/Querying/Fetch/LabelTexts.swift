@@ -29,7 +29,8 @@ struct LabelTexts {
 
     private mutating func add(text: String) throws {
         if texts.insert(ByteString(text)).inserted { try memory.charge(text.utf8.count + 64) }
-        // A short result is not truncated, so that it can be cached.
+        // Truncate only when the set has grown to twice the limit. Keep small sets whole, because only a complete
+        // result can be cached.
         guard texts.count / 2 > max(limit, 256) else { return }
         for dropped in texts.sorted().dropFirst(limit) {
             texts.remove(dropped)

@@ -3,7 +3,9 @@ public import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// The latest copy of the data losses that no operator has acknowledged, from which queries get their warnings.
+/// This process's latest copy of the data losses that no operator has acknowledged.
+///
+/// Queries get their warnings about lost samples from this copy.
 public final class LossCopy: Sendable {
     private struct State {
         var losses: [DataLoss] = []
@@ -26,9 +28,8 @@ public final class LossCopy: Sendable {
     static let maximumWarnings = 10
 
     /// - Parameters:
-    ///   - maximumAge: The age of the copy in milliseconds beyond which a query reads the losses from the store again.
-    ///   - revision: Returns a number whose change also makes a query read the losses again; see
-    ///     `StoreFollower.revision`.
+    ///   - maximumAge: If the copy is older than this many milliseconds, a query reads the losses from the store again.
+    ///   - revision: Returns `StoreFollower.revision`. If this number has changed, a query also reads the losses again.
     ///   - uptime: Returns the time of a monotonic clock, in milliseconds.
     public convenience init(
         store: any DataLossStore,
@@ -75,9 +76,9 @@ public final class LossCopy: Sendable {
         let gone = Set(self.losses).subtracting(losses)
         if !gone.isEmpty {
             // If losses have vanished from the store, record them again, because the database may have reverted to an
-            // earlier state. If a loss vanished because it was acknowledged, this changes nothing. Skip
-            // `.objectsUnknown`: a recovery from the bucket removes that loss, and a sweep records it again if it still
-            // applies.
+            // earlier state. Recording a loss that was acknowledged has no effect. Skip the cause `.objectsUnknown`
+            // (blocks in the bucket that the catalog lacks): a recovery deletes that loss on purpose, and the sweep
+            // records it again if it still applies.
             for loss in self.losses where gone.contains(loss) && loss.cause != .objectsUnknown {
                 try await store.record(loss)
             }
@@ -95,10 +96,11 @@ public final class LossCopy: Sendable {
         }
     }
 
-    /// The warnings for an answer that has read these time ranges.
+    /// The warnings about lost samples for an answer that has read these time ranges.
     ///
-    /// Call it after the answer was fetched. Before a process discards samples, it records the loss and waits until
-    /// this copy has expired. Failovers and removals from the ring do not wait, so they make the next query read the
+    /// Call this after the answer was fetched, so that it also reports losses that occurred during the fetch. A process
+    /// that discards samples first records the loss, and then waits until this copy has expired. A database failover or
+    /// the removal of an ingester from the ring has no such wait; instead, either event makes the next query read the
     /// losses again.
     public func warnings(for tenants: [TenantID], in ranges: [TimeRange]) async -> [String] {
         await warnings(for: tenants, in: ranges, isWithoutStore: false)
@@ -130,7 +132,7 @@ public final class LossCopy: Sendable {
 }
 
 extension DataLoss {
-    /// What is lost and why, without a full stop.
+    /// A sentence that says what was lost and why, without a full stop.
     public var sentence: String {
         "samples of \(tenant.map { "tenant \"\($0.name)\"" } ?? "any tenant") from "
             + "\(CalendarDate.text(milliseconds: range.start)) to "

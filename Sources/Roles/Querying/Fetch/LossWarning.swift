@@ -1,6 +1,6 @@
-/// The kinds of warnings that report a data loss, or that a loss cannot be ruled out.
+/// The kinds of warnings that report a data loss, or that say that a loss cannot be ruled out.
 ///
-/// Each raw value is the beginning of the warning's text, by which the rule evaluation recognises the warning.
+/// Each raw value is the prefix of the warning's text. The rule evaluation recognises the warning by this prefix.
 package enum LossWarning: String, CaseIterable {
     case recorded = "data loss"
     case possible = "data loss is possible"

@@ -56,7 +56,7 @@ struct MergedSeriesCounts: Sendable {
         let fingerprint: Fingerprint
         var group = CountedRow.stale
         var markerAge = Int32.max
-        /// The bounds of the age of the newest sample that is not a staleness marker.
+        /// The lower and upper bound on the age of the newest sample that is not a staleness marker.
         var lowestAge = Int32.max
         var highestAge = Int32.max
 
@@ -81,7 +81,9 @@ struct MergedSeriesCounts: Sendable {
         parts.append((part, own))
     }
 
-    /// The groups, sorted by first fingerprint as in an aggregation; nil if the staleness of some series is not known.
+    /// The number of series in each group; nil if it is not known for some series whether it is stale.
+    ///
+    /// As in an aggregation, the groups are sorted by the smallest fingerprint among their series.
     func groups(on workers: any EvaluationWorkers) -> [GroupCount]? {
         let last = Fingerprint(high: .max, low: .max)
         let totals = Mutex<[(first: Fingerprint, count: Int)]>(

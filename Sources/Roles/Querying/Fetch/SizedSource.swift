@@ -4,7 +4,7 @@ internal import PromQL
 protocol SizedSource: SeriesSource {
     /// The approximate number of samples in all ingesters and blocks, where a histogram counts as several samples.
     var size: Int { get }
-    /// The number of series that were read, for the tenant's limit.
+    /// The number of series that were read, which is checked against the tenant's limit.
     var seriesCount: Int { get }
 }
 

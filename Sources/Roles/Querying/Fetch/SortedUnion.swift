@@ -5,7 +5,7 @@ internal import MetricsModel
 /// Most lists are already sorted, and many are equal, such as the values of a label in the blocks of several hours.
 /// Lists from other processes may be unsorted and are sorted here.
 enum SortedUnion {
-    /// Compares strings by their bytes, so strings that only look the same are different.
+    /// Returns the union of lists of strings, comparing the strings by their bytes and not by Unicode equivalence.
     static func strings(_ lists: [[String]]) -> [String] { unite(lists) }
 
     static func labels(_ lists: [[Labels]]) -> [Labels] { unite(lists) }

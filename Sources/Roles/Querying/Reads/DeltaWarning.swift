@@ -2,7 +2,8 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Warns if an export contains delta series, because another store would mistake them for cumulative totals.
+/// Warns if an export contains delta series, because another metrics store would mistake the deltas for cumulative
+/// totals.
 final class DeltaWarning: Sendable {
     private let hasDeltas = Atomic(false)
 

@@ -12,9 +12,9 @@ struct LabelPages {
         var pages: ArraySlice<NeededPage>
         /// The matching series that were read but not taken yet, in the order of the block.
         var series: ArraySlice<BlockSeries> = []
-        /// The size in bytes of each series as a separate label set.
+        /// The size in bytes that each series' labels take as a standalone label set.
         ///
-        /// This can be far more than the series takes in a page, because the series of a page share their label values.
+        /// This can be far more than the labels take in a page, because the series of a page share their label values.
         var sizes: [Int] = []
         /// The memory account that is charged for the most recently read pages.
         var memory: MemoryAccount?
@@ -65,7 +65,7 @@ struct LabelPages {
         }
     }
 
-    /// The bytes that a series takes in memory beside its labels.
+    /// The bytes that a series takes in memory in addition to its labels.
     private static let seriesSize = 256
 
     let reader: BlockReader
@@ -76,8 +76,8 @@ struct LabelPages {
     /// Prepares to read the labels of the blocks that may have matching series, oldest block first.
     ///
     /// - Parameters:
-    ///   - size: The approximate size in bytes of the labels that are taken together. The stored size of the pages that
-    ///     are read at a time is about a quarter of `size`, but at least one page of each block is read.
+    ///   - size: The approximate size in bytes of the labels in one batch of series. Each read loads pages with a
+    ///     stored size of about a quarter of `size`, and at least one page of each block.
     ///   - memory: Accounts for the pages in memory.
     init(
         _ request: SelectRequest,
@@ -140,12 +140,13 @@ struct LabelPages {
         }
     }
 
-    /// Each block's share of the label bytes that are taken at a time.
+    /// Each block's share of the label bytes of one batch.
     private var blockShare: Int { size / max(1, sources.count) }
 
     /// The labels of the last series of the next batch; nil if all remaining series fit into that batch.
     ///
-    /// Up to these labels, every block's series are in memory and fit into that block's share of the batch.
+    /// They are chosen so that, in every block, the series up to these labels are already in memory and fit into
+    /// ``blockShare``.
     ///
     /// - Precondition: ``isSorted``.
     var end: Labels? {

@@ -43,8 +43,8 @@ package struct ListReader: Sendable {
 
     /// The label names, sorted.
     package func labelNames(_ list: ListRequest) async throws -> ReadAnswer<[String]> {
-        // A federated request ignores the limit, because only the full list shows whether a series has a stored
-        // `__tenant_id__` label.
+        // A federated request ignores the limit. It needs the full list of names to find out whether any series has a
+        // `__tenant_id__` label of its own.
         let isFederated = list.tenants.isFederated
         return try await collect(.labels, .labels, list) {
             try await (isFederated ? $0.limited(to: nil) : $0).labelNames()

@@ -44,7 +44,8 @@ struct ScrapeInterval {
         }.value
     }
 
-    /// The median gap; from one second up it is rounded to whole seconds, to remove scrape jitter.
+    /// The median of the gaps between samples, rounded to whole seconds if it is at least one second, to remove scrape
+    /// jitter.
     private static func rounded(_ gaps: [Int64]) -> Int64? {
         guard !gaps.isEmpty else { return nil }
         let median = gaps.sorted()[gaps.count / 2]

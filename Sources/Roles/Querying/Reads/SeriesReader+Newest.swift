@@ -42,7 +42,7 @@ extension SeriesReader {
         let deltas = DeltaWarning()
         let warnings = try await reading(.series, tenants, selectors, in: range, newFile: newFile) {
             read in
-            // A series may match several selectors.
+            // A series may match several selectors; the sorter merges such duplicates.
             let sorter = self.sorter(read)
             for matchers in selectors {
                 try await self.run(read, matchers) { labels, samples in

@@ -47,7 +47,7 @@ package struct SeriesReader: Sendable {
         return warnings + deltas.texts(advice: "query them with sum_over_time instead of increase")
     }
 
-    /// Begins a read with the same deadline and cancellation as a query.
+    /// Runs a read under the same deadline and cancellation rules as a query.
     func reading(
         _ kind: QueryingMetrics.Kind,
         _ tenants: TenantSet,
@@ -116,7 +116,8 @@ package struct SeriesReader: Sendable {
         var pass = pass
         var seriesCount = 0
         while true {
-            // A separate account releases the memory of these series afterwards.
+            // Use a separate account for each batch, so that the batch's memory is released at the end of the
+            // iteration.
             let memory = read.running.memory.part()
             guard
                 let series = try await pass.next(
@@ -175,7 +176,9 @@ package struct SeriesReader: Sendable {
         }
     }
 
-    /// The first entries, as many as have about ``QueryingSettings/readPartSize`` bytes of samples in blocks.
+    /// The longest prefix of `entries` whose samples in blocks fit into about ``QueryingSettings/readPartSize`` bytes.
+    ///
+    /// The prefix has at least one entry.
     private func part(
         of entries: ArraySlice<(labels: Labels, index: Int)>,
         _ series: FetchedSeries
@@ -201,9 +204,9 @@ struct SeriesRead: Sendable {
 }
 
 extension SampleColumns {
-    /// Removes all samples outside of a range.
+    /// Removes all samples outside a range.
     ///
-    /// This costs little if there are none.
+    /// The call is cheap if all samples are inside the range.
     fileprivate mutating func keep(_ range: TimeRange) {
         let isWhole = [timestamps, histograms.timestamps].allSatisfy { times in
             times.first.map(range.contains) ?? true && times.last.map(range.contains) ?? true

@@ -92,7 +92,8 @@ extension PackedSeries {
         return found
     }
 
-    /// The file form of a piece: the item count and the end offsets in native byte order, followed by the items.
+    /// The piece as it is written to a file: the item count and the items' end offsets in native byte order, followed
+    /// by the items.
     fileprivate var stored: [UInt8] {
         var stored: [UInt8] = []
         stored.reserveCapacity(4 * (1 + ends.count) + bytes.count)

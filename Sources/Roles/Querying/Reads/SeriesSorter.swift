@@ -66,7 +66,7 @@ final class SeriesSorter: Sendable {
         for page in full { try add(page) }
     }
 
-    /// All series in order; call it once, after the last one was added.
+    /// Returns all series in label order; call it once, after the last series was added.
     func finish() throws -> SortedSeries {
         if let page = state.withLock({ $0.packer.finish() }) { try add(page) }
         let (pages, stored) = state.withLock { (Self.takePages(&$0), $0.runs) }
@@ -120,7 +120,7 @@ final class SeriesSorter: Sendable {
 }
 
 extension SampleColumns {
-    /// The maximum number of floats of a chunk.
+    /// The maximum number of float samples in a chunk.
     private static let chunkSize = 4096
 
     fileprivate var encodedChunks: [EncodedChunk] {

@@ -8,7 +8,7 @@ struct SortedSeries {
     private var runs: [SeriesRun.Reader] = []
     /// The indices of the runs that have series left, sorted by the labels of each run's next series.
     private var order: [Int] = []
-    /// Accounts for the runs.
+    /// The memory account that is charged for the runs.
     private let memory: MemoryAccount
 
     init(_ runs: [SeriesRun], _ memory: MemoryAccount) throws {

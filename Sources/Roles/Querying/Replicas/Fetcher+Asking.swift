@@ -28,7 +28,8 @@ extension Fetcher {
     struct Asked<Answer> {
         var answer: Answer
         var isWhole: Bool
-        /// The names of the ingesters, for ``CatalogCache``; nil if any of them did not answer or has flushed recently.
+        /// The names of the ingesters that were asked, which ``CatalogCache`` needs; nil if any of them did not answer
+        /// or has flushed recently.
         var unflushed: [String]?
 
         func map<Other>(_ change: (Answer) throws -> Other) rethrows -> Asked<Other> {
@@ -36,7 +37,9 @@ extension Fetcher {
         }
     }
 
-    /// The maximum number of rounds of requests; a round is repeated if an ingester is missing and others have joined.
+    /// The maximum number of rounds of requests.
+    ///
+    /// A round is repeated if an ingester did not answer and new ingesters have joined the ring meanwhile.
     private static let maximumRounds = 4
 
     /// Asks the ingesters of a tenant, and asks again if some did not answer and others have joined the ring meanwhile.
@@ -75,7 +78,8 @@ extension Fetcher {
                 let revision = storeRevision()
                 let readers = directory.readers(of: tenant)
                 try await awaitStoreCheck()
-                // The revision changes at most once per check of the database, so this loop ends.
+                // Try again if the revision changed meanwhile. The loop ends, because the revision changes at most once
+                // per check of the database.
                 if storeRevision() == revision { return readers }
             }
         }
@@ -148,8 +152,8 @@ extension Fetcher {
     /// Asks all members concurrently, and returns the answers by member index and the errors of the members that
     /// failed.
     ///
-    /// - Parameter longerWait: Called with the members that are not needed and have not answered in time; returns how
-    ///   much longer to wait for them.
+    /// - Parameter longerWait: Called when the quorum has answered and the wait for the remaining members is over. It
+    ///   receives the indexes of the remaining members, and returns how much longer to wait for them.
     func askAll<Answer: Sendable>(
         _ readers: ReadSet,
         longerWait: (Set<Int>) -> Duration = { _ in .zero },
@@ -217,10 +221,10 @@ extension Fetcher {
         return { start.duration(to: clock.now) }
     }
 
-    /// How long to wait for ingesters whose answers are not needed: twice as long as the others took, within limits.
+    /// How long to wait for the remaining ingesters once a quorum has answered.
     ///
-    /// If two replicas are equally fast, the later one nearly always answers within this time, and users hardly notice
-    /// the wait.
+    /// The wait is twice as long as the quorum took, but at least 20 ms and at most 500 ms. A replica that is as fast
+    /// as the others nearly always answers within this time, and users hardly notice the wait.
     static func lastWait(after duration: Duration) -> Duration {
         min(max(duration * 2, .milliseconds(20)), .milliseconds(500))
     }

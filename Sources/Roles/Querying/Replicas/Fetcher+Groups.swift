@@ -34,7 +34,8 @@ extension Fetcher {
                 groups = found
             }
         } catch QueryError.unavailable, QueryError.storeAway, is StoreError {
-            // Only the path that reads samples can answer without the store, or with a partial result.
+            // Fall back to reading samples, because only that path can answer without the store or return a partial
+            // result.
             return nil
         }
         try memory.charge(groups.reduce(0) { $0 + $1.labels.key.count + Self.groupSize })

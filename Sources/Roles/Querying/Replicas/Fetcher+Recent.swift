@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// The samples that ingesters have.
+/// Fetches recent series and labels from the ingesters.
 extension Fetcher {
     /// The merged series of all ingesters.
     func recent(
@@ -19,16 +19,16 @@ extension Fetcher {
         }
     }
 
-    /// The label sets of all ingesters, sorted; they are charged for the rest of the read.
+    /// The sorted label sets from all ingesters, whose memory stays charged until the read ends.
     func recentSeries(_ request: SelectRequest) async throws -> Asked<[Labels]> {
         let asked = try await seriesLists(request).map(SortedUnion.labels)
         try lists.charge(asked.answer.reduce(0) { $0 + $1.sizeInList })
         return asked
     }
 
-    /// The values of a label in all ingesters, sorted; they are charged for the rest of the read.
+    /// The sorted values of a label from all ingesters, whose memory stays charged until the read ends.
     ///
-    /// - Parameter name: nil for the names of all labels.
+    /// - Parameter name: The label whose values are listed; nil to list the names of all labels.
     func recentLabels(_ name: String?, _ request: SelectRequest) async throws -> Asked<[String]> {
         let asked = try await labelLists(name, request).map(SortedUnion.strings)
         try lists.charge(asked.answer.sizeInList)
@@ -76,9 +76,9 @@ extension Fetcher {
         }
     }
 
-    /// The merged series of all ingesters, sorted by labels, with a part of them in memory at a time.
+    /// The merged series of all ingesters, sorted by labels; only a part of the series is in memory at a time.
     ///
-    /// - Parameter newSorter: Called again if the ingesters have to be asked again.
+    /// - Parameter newSorter: Creates the sorter. It is called again if the ingesters have to be asked again.
     func sortedRecent(
         _ request: SelectRequest,
         _ memory: MemoryAccount,

@@ -9,10 +9,11 @@ extension Fetcher {
     /// The maximum number of series that are requested by fingerprint in one call to an ingester.
     private static let maximumNamed = 1 << 16
 
-    /// Fetches series from some ingesters and digests from the others, then fetches the series whose digests differ.
+    /// Fetches series from some ingesters and only digests (per-series checksums) from the others, then fetches the
+    /// series whose digests differ.
     ///
     /// - Parameter memory: Accounts for the result.
-    /// - Returns: nil if the comparison is not possible, so that the caller must fetch all series from all ingesters.
+    /// - Returns: nil if the comparison is not possible. The caller must then fetch all series from all ingesters.
     func compare(
         _ content: @escaping @Sendable (ReplicaRead.Detail) -> ReplicaRead.Content,
         _ request: SelectRequest,

@@ -5,7 +5,9 @@ internal import MetricsModel
 extension PackedSeries {
     typealias Item = (piece: PackedSeries, index: Int)
 
-    /// Appends the chunks of several checked items of one series, without duplicates.
+    /// Appends one series with the chunks of all its copies in `items`, leaving out duplicate chunks.
+    ///
+    /// The items must already have been validated.
     mutating func append(merging items: [Item]) {
         append(labels: (items[0].piece, items[0].index), chunks: Self.distinctChunks(items))
     }
@@ -60,7 +62,7 @@ extension PackedSeries {
         var kept: [(series: PackedSeries, chunk: PackedSeries.Chunk)] = []
         for (piece, index) in items {
             let before = kept.count
-            // The piece was checked, so this does not throw.
+            // This does not throw, because the piece has already been validated.
             guard var cursor = try? piece.chunks(at: index) else { continue }
             while let chunk = (try? piece.next(&cursor)) ?? nil {
                 let bytes = piece.bytes[chunk.range]

@@ -3,28 +3,31 @@ internal import MetricsModel
 
 /// Decides which series still have to be fetched, and from which ingester.
 ///
-/// At the start, some ingesters have sent their series, and the others have sent only digests. In the end, the querier
-/// has every ingester's copy of every series: either from that ingester, or as identical bytes from another one.
+/// At the start, some ingesters have sent their series, and the others have sent only digests, which are a fingerprint
+/// and a checksum for each series. In the end, the querier has every ingester's copy of every series. It has received
+/// each copy either from that ingester, or from another ingester whose copy has identical bytes.
 struct ReplicaComparison {
     private typealias Digest = (fingerprint: Fingerprint, checksum: UInt64)
 
     /// The checksums of the series that the querier has.
     private var held: Set<UInt64> = []
-    /// For each member, the series whose bytes differ from the querier's.
+    /// For each member, the digests of its series whose bytes differ from every copy that the querier has.
     private var open: [(member: Int, digests: [Digest])] = []
     private var round = 0
 
-    /// If at most this many copies of series differ from the querier's, all of them are fetched in the first round.
+    /// If at most this many copies of series differ from the querier's, the first round fetches them from every member
+    /// that has them.
     ///
-    /// This saves a second round while new samples are arriving.
+    /// This avoids a second round, which would otherwise be needed if a series receives a new sample during the first
+    /// round.
     private static let fewSeries = 64
 
     /// - Parameters:
     ///   - sent: The digests of the series that were received.
     ///   - told: The digests from the members that sent no series, with the failure domain of each member.
     init(sent: [SeriesDigests], told: [(member: Int, domain: UInt32, digests: [SeriesDigests])]) {
-        // Compare sums first: usually each failure domain has exactly the received series, so no lookup table is
-        // needed.
+        // First compare the sum of each failure domain's checksums with the sum for the received series. The sums are
+        // usually equal, and then no lookup table has to be built.
         let total = Self.sum(sent)
         var sums: [UInt32: UInt64] = [:]
         for one in told { sums[one.domain, default: 0] &+= Self.sum(one.digests) }

@@ -9,9 +9,9 @@ enum ReplicaCounts {
         let group: Int?
     }
 
-    /// - Parameter answers: The response of each ingester, in which each of its series occurs once.
-    /// - Returns: The groups, sorted by their first fingerprints as in an aggregation of the series. The result is nil
-    ///   if a series has both a value and a staleness marker at its newest timestamp.
+    /// - Parameter answers: The response of each ingester; a series occurs at most once in a response.
+    /// - Returns: The groups, sorted as in an aggregation by the smallest fingerprint among their series. The result is
+    ///   nil if a series has both a value and a staleness marker at its newest timestamp.
     static func groups(of answers: [[NewestSamples]]) -> [GroupCount]? {
         var groups: [(first: Fingerprint?, counted: GroupCount)] = []
         var numbers: [Labels: Int] = [:]
@@ -31,8 +31,8 @@ enum ReplicaCounts {
             groups.compactMap { group in group.first.map { ($0, group.counted) } }
                 .sorted { $0.0 < $1.0 }.map(\.1)
         }
-        // If the number of ingesters equals the replication factor, their responses are usually equal. Equal responses
-        // need no table to merge their series.
+        // If the number of ingesters equals the replication factor, their responses are usually equal. In that case,
+        // count only the first response, which needs no table to find duplicate series.
         guard Set(answers.map(checksum)).count > 1 else {
             for piece in answers.first ?? [] {
                 let numbers = groupNumbers(piece)

@@ -3,11 +3,11 @@ internal import MetricsModel
 internal import PromQL
 internal import Synchronization
 
-/// Why a read is aborted on all ingesters, although none has failed.
+/// The reason for aborting a read on all ingesters although no ingester has failed.
 enum ReadAbort: Error {
-    /// An ingester supports only the older calls.
+    /// An ingester does not support ``ReplicaRead``, so the series have to be fetched with the older calls.
     case unsupported
-    /// The query is so large that other queriers get parts of it.
+    /// The query is so large that it has to be divided among several queriers.
     case tooLarge
 }
 
@@ -34,15 +34,15 @@ final class ReplicaReads: Sendable {
     private struct State {
         /// The error that has aborted the whole read; nil if there is none.
         var failure: (any Error)?
-        /// When a sender last sent series or progress, as time since the start.
+        /// When a sender last sent series or reported progress, as time since the start of the read.
         var heardAt = Duration.zero
         /// The time after which the read stops waiting for senders that the quorum does not need.
         var deadline: Duration?
     }
 
-    /// How long an ingester that sends series may be silent, if the quorum does not need it.
+    /// How long a sender may be silent before the read stops waiting for it, if the quorum does not need that sender.
     ///
-    /// It gets this extra time because sending series is far more work than sending digests.
+    /// Senders get this extra time because sending series is far more work than sending digests.
     private static let longestSilence = Duration.milliseconds(250)
 
     private let seed: TenantSeed
@@ -87,10 +87,10 @@ final class ReplicaReads: Sendable {
     /// Restarts the silence timer; call it before requesting more series.
     func beginRound() { state.withLock { $0.heardAt = elapsed() } }
 
-    /// How much longer to wait for the ingesters that send series, after the other ingesters have answered.
+    /// How much longer to wait for the senders after the other ingesters have answered.
     ///
-    /// The wait continues as long as series keep arriving, but not beyond a deadline. Measured from the start of the
-    /// read, the deadline is ten times as long as the other responses took, plus one second.
+    /// The wait continues as long as series keep arriving, but not beyond a deadline. If the other ingesters answered a
+    /// time `t` after the start of the read, the deadline is `10 * t` plus one second after that start.
     func patience() -> Duration {
         let now = elapsed()
         return state.withLock { state in

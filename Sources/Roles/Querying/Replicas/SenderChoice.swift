@@ -30,7 +30,8 @@ final class SenderChoice: Sendable {
     /// zone. Ties are broken round-robin.
     func senders(among readers: ReadSet) -> Set<Int> {
         let members = readers.members
-        // If no failure is tolerated, no series has two copies, so all members have to send.
+        // A read tolerates no missing ingester only if series are not replicated. Then all members have to send their
+        // series.
         guard readers.tolerated > 0 else { return Set(members.indices) }
         let (turn, avoided) = state.withLock { state in
             state.turn += 1

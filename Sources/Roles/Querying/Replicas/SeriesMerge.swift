@@ -47,7 +47,7 @@ struct SeriesMerge {
     /// The number of float samples in the merged series.
     private(set) var floatCount = 0
     private(set) var histogramCount = 0
-    /// The errors found in damaged items that the merge needed, by the index of their ingester.
+    /// For each ingester that sent a damaged item which the merge needed, the error, keyed by the ingester's index.
     private(set) var damage: [Int: PackedSeriesError] = [:]
     private var same: [Int] = []
 
@@ -179,8 +179,9 @@ struct SeriesMerge {
         }
     }
 
-    /// Starts a new page if the current one is full, or if a slow ingester sends a series that the others sent
-    /// earlier.
+    /// Starts a new page if the current one is full, or if `fingerprint` sorts before the page's last series.
+    ///
+    /// The second case occurs when a slow ingester sends a series after the merge has moved past it.
     private mutating func makeRoom(for fingerprint: Fingerprint, _ size: Int) {
         guard let last = page.fingerprints.last else { return }
         guard page.bytes.count + size > Self.pageSize || fingerprint < last else { return }

@@ -5,8 +5,8 @@ internal import Synchronization
 
 /// Reads the streams of several ingesters at the same time and merges them while they arrive.
 ///
-/// An ingester that is ahead waits for the others, so only a few pieces of each stream are in memory. If the wait
-/// takes too long, the merge goes on without the slow ones.
+/// An ingester that is ahead waits for the others, so only a few pieces of each stream are in memory. If the wait takes
+/// too long, the merge continues without the slow ingesters.
 final class SeriesStreams: Sendable {
     private struct State {
         var merge: SeriesMerge
@@ -16,7 +16,7 @@ final class SeriesStreams: Sendable {
         var isForwarding = false
         /// The continuations of the ingesters that wait because they are ahead, by the index of the ingester.
         var waiting: [Int: CheckedContinuation<Void, Never>] = [:]
-        /// When the current wait without merge progress began, as time since the start.
+        /// The time since the start at which the current wait began; the wait lasts until the merge makes progress.
         var waitingSince: Duration?
         /// The total of earlier waits.
         var waited = Duration.zero
@@ -219,7 +219,7 @@ final class SeriesStreams: Sendable {
         }
     }
 
-    /// Goes on without slow ingesters whenever the waits for them have taken too long.
+    /// Lets the merge continue without the slow ingesters whenever the other ingesters have waited too long for them.
     private func passLaggardsInTime() async {
         while !Task.isCancelled {
             let left = state.withLock { waitLeft($0) }
@@ -239,7 +239,9 @@ final class SeriesStreams: Sendable {
         return Self.allowance(after: now - waited) - waited
     }
 
-    /// The maximum total wait: the larger of `Fetcher.lastWait(after:)` and half of the time spent without waiting.
+    /// The maximum total wait for slow ingesters, given the time that the read has spent without waiting.
+    ///
+    /// It is `Fetcher.lastWait(after:)` or half of `duration`, whichever is longer.
     static func allowance(after duration: Duration) -> Duration {
         max(Fetcher.lastWait(after: duration), duration / 2)
     }

@@ -8,16 +8,18 @@ struct JoinedResult {
     private var indexByLabels: [Labels: Int]?
     private var warnings: [ByteString] = []
     private var infos: [ByteString] = []
-    /// The info annotations that contain numbers, keyed by subject; only the latest one for each subject is stored.
+    /// The latest info annotation of each kind whose text contains step-dependent numbers, keyed by the text without
+    /// these numbers.
     private var infosWithNumbers: [ByteString: String] = [:]
     /// Whether two parts have different info annotations.
     ///
-    /// Only annotations without numbers are compared. A part that has no such annotations is skipped.
+    /// Only the annotations without step-dependent numbers are compared. A part that has no such annotations is
+    /// skipped.
     private var infosDiffer = false
     /// Whether some part has info annotations that are known to come from steps of this query.
     private var hasOwnInfos = false
     private var statistics = QueryStatistics()
-    /// Floats and histograms of all series.
+    /// The number of float and histogram points in all series.
     private(set) var pointCount = 0
     /// The approximate number of bytes of all series.
     private var size = 0
@@ -83,7 +85,7 @@ struct JoinedResult {
         var next = 0
         for one in part {
             pointCount += one.pointCount
-            // Mostly all parts have the same series, in the same order.
+            // Try the next position first, because usually all parts have the same series in the same order.
             let place =
                 next < series.count && series[next].labels == one.labels
                 ? next : place(of: one.labels)
@@ -94,7 +96,7 @@ struct JoinedResult {
             }
             series[place].timestamps += one.timestamps
             series[place].values += one.values
-            // Results have no start timestamps.
+            // Start timestamps are not copied, because query results have none.
             series[place].histograms.timestamps += one.histograms.timestamps
             series[place].histograms.values += one.histograms.values
         }

@@ -6,8 +6,8 @@ internal import Telemetry
 
 /// Caches the results of range queries, in pieces that each cover a span of steps.
 ///
-/// The version of the samples is part of the key. So a late sample, a merge of blocks or a processed deletion takes
-/// effect at once.
+/// The key of a piece includes the ``SampleVersion`` of the samples that the piece has read. So a late sample, a merge
+/// of blocks or a processed deletion invalidates the piece at once.
 struct ResultsCache: Sendable {
     /// Everything that the result of a piece depends on, apart from settings that are fixed while the process runs.
     struct Key: Hashable, Sendable {
@@ -26,7 +26,8 @@ struct ResultsCache: Sendable {
         ///
         /// It is part of the key because, after a revert, an earlier `version` may recur with fewer samples.
         var storeRevision = 0
-        /// For each selector, the digest of the series that retention rules hide; empty if they hide none.
+        /// For each selector, a digest that identifies which series the retention rules hide; empty if the rules hide
+        /// none.
         var expired: [Int64] = []
         /// Whether the result may lack steps, because its query covered only part of the piece.
         var isPart = false
@@ -113,7 +114,7 @@ extension QueryResult.ResultSeries {
         var part = self
         part.timestamps = Array(timestamps[floats])
         part.values = Array(values[floats])
-        // Results have no start timestamps.
+        // Start timestamps are not copied, because query results have none.
         part.histograms = HistogramColumns(
             timestamps: Array(histograms.timestamps[others]),
             values: Array(histograms.values[others])

@@ -2,10 +2,11 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Synchronization
 
-/// The samples of a query's selectors that retention hides at one moment.
+/// Describes which samples of a query's selectors are hidden by retention at one moment.
 ///
-/// A result can be cached if no retention cutoff lies within the time range of its samples, because the result then
-/// stays the same while the cutoffs advance. So only the pieces that contain a cutoff are recomputed for each query.
+/// Retention cutoffs advance with the clock. If no cutoff lies within the time range of a result's samples, the result
+/// does not change as they advance, and so it can be cached. Only the pieces that contain a cutoff are recomputed for
+/// each query.
 struct RetentionView {
     /// How much the clocks of queriers that share a query may differ, in milliseconds.
     private static let margin: Int64 = 60_000
@@ -31,7 +32,9 @@ struct RetentionView {
     }
 }
 
-/// Counts the changes of limits, to notice a retention that was changed and changed back while a query ran.
+/// Counts how often the tenants' limits have changed.
+///
+/// The count reveals a retention setting that was changed and then changed back while a query ran.
 final class LimitChanges: Sendable {
     private let changes = Atomic(0)
 

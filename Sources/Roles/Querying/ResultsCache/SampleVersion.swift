@@ -1,7 +1,9 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// Identifies the current state of a tenant's samples by the tenant's blocks, deletions and changes in ingesters.
+/// Identifies the current state of a tenant's samples.
+///
+/// The state consists of the tenant's blocks, its deletions, and the changes to its samples in each ingester.
 struct SampleVersion {
     /// The version of the samples in one time range.
     ///

@@ -23,19 +23,20 @@ struct StepPieces: Sendable, Equatable {
     ///
     /// For a shorter range, a lookup takes about as long as the evaluation.
     private static let shortestKept = 60 * minute
-    /// The maximum number of pieces per query, for pieces that are shorter than a day.
+    /// The maximum number of pieces per query if the pieces are shorter than a day.
     ///
-    /// More pieces would leave fewer steps to compute, but more results to join. With this limit, a query over 6, 12 or
-    /// 24 hours has 24 pieces.
+    /// With more pieces, a repeated query would have fewer steps to compute, but more cached results to join. With this
+    /// limit, a query over 6, 12 or 24 hours has 24 pieces.
     private static let mostShort: Int64 = 25
 
-    /// The pieces whose results are cached; nil if caching is not worthwhile.
+    /// Splits a query into the pieces whose results are cached; nil if caching is not worthwhile.
     ///
-    /// Their duration depends only on the length of the range, so a query whose range has moved has the same pieces.
+    /// The duration of the pieces depends on the step and the length of the range, but not on the range's position. So
+    /// a query whose range has moved keeps the same piece boundaries.
     static func cached(start: Int64, end: Int64, step: Int64) -> StepPieces? {
-        // Do not cache unaligned steps: they differ in each request, so their results would never be reused. Allow an
-        // offset of a multiple of 15 minutes, because Grafana aligns steps to the local day, and time zones differ by
-        // such multiples.
+        // Do not cache a query whose start is not aligned to its step: its evaluation times differ in each request, so
+        // the results would never be reused. Allow an offset that is a multiple of 15 minutes, because Grafana aligns
+        // steps to the local day, and time zones differ by such multiples.
         guard start % step % (15 * minute) == 0 else { return nil }
         let durations = [5, 15, 30, 60, 120, 240, 480, 720].map { $0 * minute }
         // The subtraction overflows only for times that the initializer rejects.
@@ -62,8 +63,8 @@ struct StepPieces: Sendable, Equatable {
 
     /// The minimum length of a piece in days; nil if the times are too large.
     ///
-    /// A piece has at least two steps. If `reach` exceeds the usual two hours, a piece is at least four times as long
-    /// as `reach`, so that few samples are read twice.
+    /// A piece has at least two steps. If `reach` exceeds ``usualReach`` (two hours), a piece is also at least four
+    /// times as long as `reach`, so that neighbouring pieces read few of the same samples.
     ///
     /// - Parameter reach: The time span of the samples that one step needs, in milliseconds.
     static func shortestLength(start: Int64, end: Int64, step: Int64, reach: Int64) -> Int64? {
@@ -78,8 +79,8 @@ struct StepPieces: Sendable, Equatable {
 
     /// Splits the steps into pieces of `duration`, or returns nil if that is not worthwhile.
     ///
-    /// That is the case if no piece would be whole, if a piece would have a single step, if there would be too many
-    /// pieces, or if the range is shorter than `shortest`.
+    /// Splitting is not worthwhile if the query would cover no piece completely, if a piece would have a single step,
+    /// if there would be too many pieces, or if the range is shorter than `shortest`.
     ///
     /// - Precondition: `step` is positive.
     private init?(start: Int64, end: Int64, step: Int64, duration: Int64, shortest: Int64) {

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// Finds what retention rules hide.
+/// Finds the samples that retention rules hide.
 extension Fetcher {
     /// The cutoffs of the retention rules that affect a request; nil if the rules hide nothing.
     func cutoffs(_ request: SelectRequest) -> RetentionCutoffs? {

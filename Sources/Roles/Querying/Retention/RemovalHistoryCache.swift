@@ -2,10 +2,11 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import Scheduling
 
-/// Caches the store's record of which series a tenant has lost to earlier retention policies and recovered deletions.
+/// Caches what the store records about past removals of a tenant's series: earlier retention policies, and recovered
+/// deletions.
 ///
-/// A recovered deletion is one that a recovery has found in the bucket. The tenant's ordinary deletion requests are not
-/// included.
+/// A recovered deletion is a deletion request that was found in the bucket when the catalog was recovered from there.
+/// The tenant's ordinary deletion requests are not included.
 final class RemovalHistoryCache: Sendable {
     struct History: Equatable {
         /// The policies that have removed series, and that are no longer in force.
@@ -43,8 +44,9 @@ final class RemovalHistoryCache: Sendable {
 
     func history(of tenant: TenantID, under policy: RetentionPolicy?) async throws -> History {
         let (now, current) = (elapsed(), policy?.digest)
-        // Bypass the cache while a recovery from the bucket is outstanding. The recovery adds to the history, and its
-        // loss warning may end before a cached entry would expire.
+        // Bypass the cache while the catalog still has to be recovered from the bucket. The recovery adds to the
+        // history and ends the warning about lost data. After that, a cached entry would be outdated, and no warning
+        // would say so.
         let awaitsRecovery = losses?.losses.contains { $0.cause == .objectsUnknown } ?? false
         if let entry = entries[tenant], entry.current == current, now < entry.expiry,
             !awaitsRecovery

@@ -14,7 +14,8 @@ package struct RetentionPreview: Sendable {
         package var size = 0
     }
 
-    /// What each retention rule would remove, followed by what would be removed from the series that match no rule.
+    /// One entry for each retention rule with what that rule would remove, and a last entry for the series that match
+    /// no rule.
     package var losses: [Loss]
     /// Whether there were too many series to count them all.
     package var hasMoreSeries = false

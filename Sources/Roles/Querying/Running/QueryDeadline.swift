@@ -38,7 +38,8 @@ final class QueryDeadline: Sendable {
 
     /// Whether the time limit is reached.
     ///
-    /// It also records the expiry, so that work that stops because of it ends as a timeout and not as a cancellation.
+    /// Reading this property also records the expiry. Work that stops for this reason is then reported as a timeout and
+    /// not as a cancellation.
     var isOver: Bool {
         if now() >= end { expire() }
         return hasExpired
@@ -58,7 +59,7 @@ final class QueryDeadline: Sendable {
 
     var hasExpired: Bool { isExpired.load(ordering: .relaxed) }
 
-    /// Records that the end of the query has interrupted a read from the bucket.
+    /// Records that the query was waiting for a read from the bucket when it was ended.
     func noteBucketWait() { waitedForBucket.store(true, ordering: .relaxed) }
 
     var timeout: QueryError {

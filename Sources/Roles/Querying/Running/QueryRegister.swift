@@ -9,13 +9,13 @@ public struct ActiveQuery: Sendable {
     public let id: Int
     public let subject: QuerySubject
     public let age: Duration
-    /// How long it waited for other queries; nil while it waits.
+    /// How long the request waited for other queries; nil while it is still waiting.
     public let queued: Duration?
-    /// The compute time of its evaluation so far, summed over all cores.
+    /// The compute time of the request's evaluation so far, summed over all cores.
     public let computed: Duration
-    /// The approximate number of samples that it reads.
+    /// The approximate number of samples that the request reads.
     public let samples: Int
-    /// The memory that it holds, in bytes.
+    /// The memory that the request holds, in bytes.
     public let memory: Int
 }
 

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 internal import PromQL
 
-/// What a request to the querier asks for, as lists and logs show it.
+/// A description of a request to the querier, as it appears in the lists of queries and in logs.
 public struct QuerySubject: Sendable {
     /// The kind of request, such as `instant` or `series`; also the `kind` label of the querier's metrics.
     public var kind: String { measured.rawValue }
@@ -81,8 +81,9 @@ public struct QueryOrigin: Sendable {
     /// The dashboard and its panel, which Grafana sends.
     public var dashboard = ""
     public var panel = ""
-    /// Whether the request only gives an overview of the stored data, so that it does not count as a use of the
-    /// metrics.
+    /// Whether the request only gives an overview of the stored data.
+    ///
+    /// The metric usage statistics do not count such a request as a use of the metrics that it reads.
     public var isOverview = false
 
     public init() {}

@@ -34,16 +34,16 @@ final class ReadGate: Sendable {
     private let ruleLimiter: ConcurrencyLimiter
     /// A separate limiter for the query parts that other queriers send.
     ///
-    /// They must not wait behind this querier's own queries, which may in turn be waiting for those queriers.
+    /// If these parts waited behind this querier's own queries, two queriers could end up waiting for each other.
     private let partLimiter: ConcurrencyLimiter
     private let scheduler: Scheduler
     private let deadlines: DeadlineWatch
 
     /// How long work on a response may continue even if memory is short.
     private static let shortWork = Duration.milliseconds(10)
-    /// The maximum number of attempts per request.
+    /// The maximum number of attempts for a request that is aborted because memory is short.
     ///
-    /// Two are not enough, because earlier responses may still hold memory during the second attempt.
+    /// Two attempts are not enough, because earlier responses may still hold memory during the second attempt.
     private static let maximumAttempts = 4
     /// Whether the request is being retried because its response did not fit in memory.
     @TaskLocal private static var isRepeated = false
@@ -152,7 +152,8 @@ final class ReadGate: Sendable {
         in ranges: [TimeRange],
         isWithoutStore: Bool = false
     ) async -> [String] {
-        // This warning applies to any time range, because the bucket also holds the deletion requests for recent days.
+        // Warn if the catalog has not been compared with the bucket yet. This applies to any time range: the bucket
+        // holds only old samples, but it also holds the deletion requests for recent days.
         let doubt = settings.bucketAge == nil ? nil : await settings.bucketDoubt()
         let losses = await settings.losses?
             .warnings(for: tenants.tenants, in: ranges, isWithoutStore: isWithoutStore)

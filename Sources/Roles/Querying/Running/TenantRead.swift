@@ -94,7 +94,8 @@ final class TenantRead: Sendable {
         _ fetcher: Fetcher
     ) -> [TenantSelection] {
         let (names, own) = tenants.pruned(matchers)
-        // Matchers may be interrupted safely, because the gate discards the result of a cancelled or expired request.
+        // A matcher that is interrupted gives a wrong answer. That is safe, because `ReadGate` discards the result of a
+        // cancelled or expired request.
         let matchers = own.map { [deadline] in $0.interruptible { deadline.wasToldToEnd } }
         return names.map { tenant in
             TenantSelection(
@@ -121,8 +122,8 @@ final class TenantRead: Sendable {
     /// - Parameter earlier: The warnings that the result already has.
     func takeWarnings(after earlier: [String] = []) async -> [String] {
         let ranges = ranges.withLock { exchange(&$0, with: []) }
-        // A part of another querier's query gets no warnings, because that querier adds the warnings for the whole
-        // query.
+        // If this request is a part of another querier's query, return no warnings: that querier adds them for the
+        // whole query.
         guard !ranges.isEmpty, subject.measured != .part else { return [] }
         return lookbackWarnings(for: ranges) + (await warnings(in: ranges, after: earlier))
     }
@@ -222,7 +223,7 @@ final class TenantRead: Sendable {
     /// The current time, in milliseconds since the Unix epoch.
     var now: Int64 { gate.settings.now() }
 
-    /// How long it waited for the concurrency limit; nil while it waits.
+    /// How long the request waited for the concurrency limit; nil while it is still waiting.
     var queued: Duration? { begin.withLock { $0 } }
 
     func start() { begin.withLock { $0 = age } }

@@ -122,7 +122,8 @@ struct TenantSelection: Sendable {
 
     // MARK: Sizes and versions
 
-    /// The times before which the retention removes some of the series, and the time before which it removes all.
+    /// The times before which retention removes the samples of some series (`times`), and the time before which it
+    /// removes the samples of all series (`ofAll`).
     var cutoffs: (times: [Int64], ofAll: Int64) {
         let ofRules =
             fetcher.retention.cutoffs(
@@ -147,8 +148,8 @@ struct TenantSelection: Sendable {
     /// selectors.
     func forEachPageOfDeletions(_ body: ([SeriesDeletion]) async throws -> Void) async throws {
         try await fetcher.forEachPageOfRecoveredDeletions(request, body)
-        // Check `deletions(_:)` first, because its result is cached, and is complete if the tenant has no processed
-        // deletions.
+        // Call `deletions(_:)` first, because its result is cached. If that result has no processed deletion, it is the
+        // complete list.
         let latest = try await fetcher.deletions(request)
         guard latest.contains(where: { $0.phase == .done }) else { return try await body(latest) }
         // Include deletion requests from before the last recovery, even if their count of removed samples is 0. A

@@ -9,7 +9,7 @@ struct QueryPart: Sendable {
     var shards: SeriesShards?
     /// Whether a `query_rejection` rule of the tenant slows the query down.
     var isSlow: Bool
-    /// The digest of the retention that the asking querier has for the tenants.
+    /// The digest of the tenants' retention policies, as the calling querier has them.
     var retention: Int64
 }
 

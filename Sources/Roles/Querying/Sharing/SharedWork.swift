@@ -65,7 +65,8 @@ final class SharedWork: Sendable {
                     query.read.trace.withLock { $0?.execution.remotePartCount += 1 }
                     return Result<PartResult, any Error>.success(result)
                 case .computed(let result):
-                    // Avoid the peer only if the part succeeds here; otherwise the query itself is at fault.
+                    // Avoid the peer only if the part has succeeded on this querier. If it failed here too, the fault
+                    // lies with the query and not with the peer.
                     if case .success = result, let cause {
                         stage.metrics.count(part: .takenBack)
                         peers.avoid(peer, for: tenant, because: cause)
@@ -110,7 +111,7 @@ final class SharedWork: Sendable {
         }
     }
 
-    /// Waits until a part that begins now would be late.
+    /// Waits until a part that was started at the time of this call counts as late.
     ///
     /// A part is late once it has run for three times as long as the slowest finished part, plus one second.
     private func waitUntilLate() async -> Outcome {

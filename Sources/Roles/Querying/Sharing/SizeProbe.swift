@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// Ends the fetch of a query as soon as it is known to be large.
+/// Aborts the fetch of a query as soon as the query is known to be large.
 final class SizeProbe: Sendable {
     /// The fixed cost of a series, counted in samples.
     private static let seriesWeight = 100
@@ -14,7 +14,7 @@ final class SizeProbe: Sendable {
     /// The size of some series, in the unit of the limit.
     static func size(series: Int, samples: Int) -> Int { series * seriesWeight + samples }
 
-    /// Runs a fetch that reports to this probe; nil if the probe has ended it.
+    /// Runs a fetch that reports its size to this probe; returns nil if the probe has aborted the fetch.
     func whileSmall<Value>(_ fetch: () async throws -> Value) async throws -> Value? {
         do { return try await fetch() } catch ReadAbort.tooLarge { return nil }
     }

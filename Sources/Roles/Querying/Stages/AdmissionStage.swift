@@ -16,7 +16,8 @@ struct AdmissionStage: Sendable {
         let range = plan.selectors.reduce(TimeRange(start: 0, end: 0)) { $0.union($1.range) }
         try read.applyRejections(reading: range.isEmpty ? nil : range)
         recordUse(of: plan.selectors.map(\.matchers), by: read)
-        // Record the whole range for loss warnings, because steps from the results cache may lack samples too.
+        // Record the query's whole range, so that data losses anywhere in it cause warnings. Steps that come from the
+        // results cache are not fetched, but they may lack the lost samples too.
         read.note(plan.selectors.map(\.range))
         return PlannedQuery(request: request, plan: plan, read: read, start: start)
     }

@@ -40,7 +40,7 @@ struct EvaluationStage: Sendable {
         return result
     }
 
-    /// Computes the aggregations of a query over the shards that the sources have.
+    /// Computes the partial aggregates of a query over the series shards that were fetched into `sources`.
     func aggregate(
         _ query: PlannedQuery,
         _ sources: [any SizedSource],

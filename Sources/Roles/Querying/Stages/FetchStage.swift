@@ -25,7 +25,7 @@ struct FetchStage: Sendable {
     }
 
     let settings: QueryingSettings
-    /// Limits how many queries fetch series at the same time; more would only make each other wait.
+    /// Limits how many queries fetch series at the same time; additional fetches would only slow each other down.
     let limiter: ConcurrencyLimiter
     /// A separate limiter for fetches that may wait for a bucket, so that they do not hold up the others.
     private let bucketLimiter: ConcurrencyLimiter
@@ -55,8 +55,8 @@ struct FetchStage: Sendable {
 
     /// Computes some steps of a query, or its aggregations over some shards.
     ///
-    /// It is left to the caller to add the fetched data to the query's totals. Another querier may compute the same
-    /// part at the same time, and the part must count only once.
+    /// The caller must add the fetched series and samples to the query's totals. This method does not add them, because
+    /// another querier may compute the same part at the same time, and the part must count only once.
     func compute(_ query: PlannedQuery, _ shards: SeriesShards?) async throws -> PartResult {
         var query = query
         // A large query gains nothing from the catalog cache, and needs a current catalog because its result may be
@@ -119,8 +119,8 @@ struct FetchStage: Sendable {
         }
         let limiter = mayBeMoved == true ? bucketLimiter : limiter
         let fetch = { try await self.fetchAll(query, scope, options, memory) }
-        // Rule queries skip the limiter, because only a few run at a time. Traffic queries skip it too, because they
-        // compute between their fetches and would hold the limiter for all that time.
+        // Rule queries skip the limiter, because only a few run at a time. Queries for a `TrafficMetric` skip it too,
+        // because they compute between their fetches and would hold the limiter for all that time.
         let found =
             request.isForRule || query.plan.countsTraffic
             ? try await fetch() : try await limiter.run(for: query.read.scheduled.tenant, fetch)
@@ -225,8 +225,8 @@ struct FetchStage: Sendable {
                         options,
                         memory: memory
                     ),
-                // Series that differ only in their sender must count as one, so these counts are unusable if any has
-                // that label.
+                // Series that differ only in their `__sender__` label must count as one series. The groups count them
+                // separately, so the counts are usable only if no group has that label.
                 groups.allSatisfy({ $0.labels.value(of: Labels.sender) == nil })
             {
                 source = CountedGroups(groups.map { ($0.labels, $0.count) }, of: selector)

@@ -11,7 +11,7 @@ struct PlannedQuery: Sendable {
     private(set) var start: ContinuousClock.Instant
     var usesCatalogCache = true
 
-    /// Whether parts may be evaluated on their own and joined.
+    /// Whether the query's steps may be split into parts that are evaluated separately and then joined.
     var isDivisible: Bool {
         plan.isDivisible && isPlain
     }
@@ -40,6 +40,8 @@ struct PlannedQuery: Sendable {
 }
 
 extension QueryPlan {
-    /// Whether the plan selects a ``TrafficMetric``, which reads other series and times than its selector specifies.
+    /// Whether the plan selects a ``TrafficMetric``.
+    ///
+    /// Such a metric is computed from other series and other time ranges than its selector specifies.
     var countsTraffic: Bool { selectors.contains { TrafficMetric($0.matchers) != nil } }
 }

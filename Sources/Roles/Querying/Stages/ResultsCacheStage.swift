@@ -84,7 +84,7 @@ struct ResultsCacheStage: Sendable {
     ) throws {
         // Interrupted matchers select nothing, so the result of a cancelled read must not be cached.
         try query.read.check()
-        // A result with warnings is not cached, because it may have been computed without the store.
+        // A result with warnings is not cached, because it may have been computed while the store was unavailable.
         guard result.warnings.isEmpty, !query.read.lacksIngester,
             case .matrix(let series) = result.value, let first = pieces.first,
             let last = pieces.last
@@ -105,16 +105,17 @@ struct ResultsCacheStage: Sendable {
         resultsCache.insert(part, pieces, keys)
     }
 
-    /// The cache key of each piece, with nil for a piece that cannot be cached; the whole result is nil if no piece can
-    /// be.
+    /// The cache key of each piece, or nil in place of the key if that piece cannot be cached.
+    ///
+    /// - Returns: nil if no piece can be cached.
     private func keys(
         of pieces: [StepPieces.Piece],
         _ query: PlannedQuery
     ) async throws -> [ResultsCache.Key?]? {
         let request = query.request
-        // Each selector must name one metric. Otherwise `rate`, which drops the name, can give two series the same
-        // labels. That is an error even if the two series have no step in common, and the error would go unnoticed if
-        // they were in separately cached pieces.
+        // Each selector must name exactly one metric. Otherwise a function that drops the metric name, such as `rate`,
+        // can give two series the same labels. PromQL treats that as an error even if the two series have no step in
+        // common. The error would go unnoticed if the series were in separately cached pieces.
         guard !request.tenants.isFederated, request.tenants.visible.isEmpty,
             query.plan.selectors.allSatisfy({ $0.matchers.contains(where: \.isName) })
         else { return nil }

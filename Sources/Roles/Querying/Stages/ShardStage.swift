@@ -3,7 +3,9 @@ internal import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// Divides a large query among queriers by its series, before it is fetched; see `docs/design/large-queries.md`.
+/// The fourth stage: a large query is divided among queriers by series before it is fetched.
+///
+/// See `docs/design/large-queries.md`.
 struct ShardStage: Sendable {
     let fetch: FetchStage
     let metrics: QueryingMetrics
@@ -19,7 +21,7 @@ struct ShardStage: Sendable {
         return try await fetch.run(query)
     }
 
-    /// The selectors by which a query may be divided, if it turns out to be large.
+    /// The indexes of the selectors whose series may be divided into shards if the query turns out to be large.
     func shardedSelectors(of query: PlannedQuery) -> Set<Int> {
         // Federated queries are not sharded, because the series of several tenants are not in fingerprint order.
         guard settings.peers?.isEmpty == false, query.isPlain, !query.request.tenants.isFederated
@@ -59,7 +61,7 @@ struct ShardStage: Sendable {
         return result
     }
 
-    /// The parts of all shards, in their order.
+    /// Computes the query's part for each range of shards, and returns the results in shard order.
     private func shards(
         of query: PlannedQuery,
         _ work: SharedWork,

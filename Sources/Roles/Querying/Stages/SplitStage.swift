@@ -3,9 +3,10 @@ internal import MetricsModel
 internal import PromQL
 internal import Scheduling
 
-/// The third stage: a long range query is evaluated piece by piece, so that only the blocks of a few days are in memory.
+/// The third stage: a long range query is evaluated piece by piece, so that only the blocks of a few days are in
+/// memory.
 ///
-/// A piece is a day, or several if steps or windows are long.
+/// A piece covers one day, or several days if the query's step or its range selectors are long.
 struct SplitStage: Sendable {
     let shards: ShardStage
     let cores: Int
@@ -37,7 +38,9 @@ struct SplitStage: Sendable {
             }
         } else {
             let fitting = try await fittingCount(of: pieces, length: length)
-            // These limits apply to each evaluation, so pieces are not combined if either is set.
+            // Do not combine pieces if either of these limits is set. Both are checked after each evaluation's fetch,
+            // and the series limit counts only the series of that fetch, so combined pieces could exceed it although
+            // each piece stays below it.
             let limits = [\TenantLimits.maxFetchedSeriesPerQuery, \.maxSamplesPerQuery]
             let isLimited = limits.contains {
                 query.request.tenants.smallest($0, in: settings.limits) != nil
@@ -67,12 +70,14 @@ struct SplitStage: Sendable {
             let steps = StepPieces.days(start: start, end: end, step: step, length: length)
         else { return nil }
         let pieces = try steps.pieces.map { try query.part($0.steps) }
-        // With the `@` modifier, each piece may have to read all the way to a fixed time. Such a query is not split.
+        // With the `@` modifier, a piece may have to read samples from its own steps all the way to the modifier's
+        // fixed time. Do not split a query if a piece would read that much.
         let longest = max(StepPieces.usualReach, 2 * reach)
         return pieces.allSatisfy { $0.reach <= longest } ? (pieces, length) : nil
     }
 
-    /// The work to share with other queriers; nil if the pieces are small, or so few that sharding by series is better.
+    /// Prepares to share the pieces with other queriers; nil if the pieces are small, or so few that sharding by series
+    /// is better.
     private func sharedWork(for pieces: [PlannedQuery]) async throws -> SharedWork? {
         // If a tenant pattern matches only one tenant, the query is not shared, because another querier would not know
         // that it must add the tenant label.
@@ -195,7 +200,7 @@ struct SplitStage: Sendable {
 }
 
 extension PlannedQuery {
-    /// The maximum time by which a selector's range is longer than the range of the steps, in milliseconds.
+    /// The largest amount by which the time range that a selector reads exceeds the query's own range, in milliseconds.
     fileprivate var reach: Int64 {
         let longest = plan.selectors.map { $0.range.end &- $0.range.start }
             .map { $0 < 0 ? .max : $0 }.max()
@@ -204,7 +209,7 @@ extension PlannedQuery {
 }
 
 extension QueryTimings {
-    /// Scales down the summed durations of concurrent pieces to the elapsed time.
+    /// Scales down the durations, which were summed over concurrent pieces, so that they fit into the elapsed time.
     fileprivate mutating func shorten(to elapsed: Duration) {
         guard evalTotal > elapsed else { return }
         let factor = elapsed / evalTotal

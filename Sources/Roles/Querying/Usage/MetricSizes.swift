@@ -5,8 +5,9 @@ internal import MetricsModel
 /// Divides the bytes of one block among its metrics.
 ///
 /// A block stores labels, values, histograms and start timestamps sorted by metric. So only a metric's first and last
-/// page can be shared with neighbouring metrics, and the pages in between belong to it alone. The label pages at the
-/// borders between metrics show which pages are first and last, so no page with samples has to be read.
+/// page can be shared with neighbouring metrics, and the pages in between belong to that metric alone. To find these
+/// first and last pages, it is enough to read the label pages in which a metric begins or ends. No page with samples
+/// has to be read.
 struct MetricSizes {
     /// The label pages in which a metric begins or ends, in the order of the block.
     let neededPages: [NeededPage]
@@ -83,7 +84,8 @@ struct MetricSizes {
             guard let first = own.first, let last = own.last else { continue }
             let inner = Double(max(0, last.lowerBound - first.upperBound))
             sizes[metric] += inner
-            // On average, a metric fills half of its first page and half of its last one.
+            // Estimate how many half pages the metric fills: one half each of its first and last page on average, and
+            // two halves for each page in between. The first and the last page each get the weight of one half.
             let halves = 2 + 4 * inner / Double(max(1, first.count + last.count))
             claims += [first, last].map { (metric, $0, weights[metric] / halves) }
         }

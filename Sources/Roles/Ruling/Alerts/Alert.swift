@@ -25,9 +25,9 @@ package struct Alert: Sendable, Equatable, Codable {
     package var resolvedAt: Int64?
     /// When the alert was last queued for delivery.
     package var sentAt: Int64?
-    /// The receipts of the webhooks that were configured while the alert fired; nil until it fires.
+    /// The delivery receipt of each webhook that was configured while the alert was firing; nil until the alert fires.
     var receipts: [WebhookReceipt]?
-    /// Whether the alert gets the tenant label.
+    /// Whether the alert gets a label with the name of its tenant.
     ///
     /// This is true if several tenants had rules when the alert began to fire. The value stays fixed until the alert
     /// ends.
