@@ -4,7 +4,7 @@ internal import PromQL
 
 /// Expands the labels and annotations of a rule for all elements of its result, with limits on the total work and size.
 ///
-/// It pauses whenever a template needs the result of a query.
+/// The expansion pauses whenever a template needs the result of a query.
 struct AlertDrafting: Sendable {
     /// The maximum number of steps and bytes of all expansions, as ``TemplateBudget`` counts them.
     static let maximumSteps = 20_000_000

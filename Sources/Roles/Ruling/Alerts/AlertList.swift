@@ -6,7 +6,7 @@ package struct AlertList: Sendable, Equatable, Codable {
     /// How long resolved alerts are remembered, in milliseconds.
     static let resolvedRetention: Int64 = 15 * 60_000
 
-    /// The maximum number of alerts of ``undelivered``.
+    /// The maximum number of alerts in ``undelivered``.
     static let maximumUndelivered = 1000
 
     /// Sorted by labels.
@@ -20,7 +20,7 @@ package struct AlertList: Sendable, Equatable, Codable {
     /// Pending and firing alerts.
     package var active: [Alert] { alerts.filter { $0.state != .inactive } }
 
-    /// The excess size of the alerts' texts; see ``LargeTexts``.
+    /// The bytes by which the alerts' labels and annotations exceed the free allowance per alert; see ``LargeTexts``.
     var excess: Int { Self.excess(of: alerts) }
 
     /// Updates the alerts with the result of an evaluation.
@@ -111,14 +111,16 @@ package struct AlertList: Sendable, Equatable, Codable {
         return alerts.contains { $0.state == .firing && !found.contains($0.labels) }
     }
 
-    /// Sets the webhook receipts and the tenant label of firing alerts before they are sent.
+    /// Prepares firing alerts for sending: gives each a receipt for every webhook, and decides whether it gets the
+    /// tenant label.
     mutating func prepareSending(to webhooks: [String], hasSeveralTenants: Bool) {
         for index in alerts.indices where alerts[index].state == .firing {
             let known = alerts[index].receipts ?? []
             alerts[index].receipts = webhooks.map { webhook in
                 known.first { $0.webhook == webhook } ?? WebhookReceipt(webhook: webhook)
             }
-            // An alert that an earlier release has already sent gets no tenant label, so that its labels do not change.
+            // If an alert was already sent but `hasTenantLabel` is nil, an earlier version of Engram has sent it. Such
+            // an alert gets no tenant label, so that its labels do not change.
             alerts[index].hasTenantLabel =
                 alerts[index].hasTenantLabel ?? (hasSeveralTenants && alerts[index].sentAt == nil)
         }

@@ -1,15 +1,17 @@
 internal import MetricsModel
 
 extension RulingSettings {
-    /// The longest expression in the link of an alert, in bytes; a request repeats the link for each alert.
+    /// The maximum size in bytes of a rule's expression that is included in an alert's link.
+    ///
+    /// The size is limited because a request repeats the link for each alert.
     static let maximumLinkedSize = 16 << 10
-    /// The name of the label with the tenant if ``tenantLabel`` is empty.
+    /// The name of the label that holds an alert's tenant; used if ``tenantLabel`` is empty.
     package static let standardTenantLabel = "engram_tenant"
 
     /// Converts the alerts of a rule to the notifications that are sent.
     ///
-    /// - Parameter time: The time from which the expiry of firing alerts is computed. Unless they are sent again, they
-    ///   expire after four times the group's interval or four times `resendDelay`, whichever is longer.
+    /// - Parameter time: The time from which the expiry of firing alerts is computed. A firing alert that is not sent
+    ///   again expires after four times the group's interval or four times `resendDelay`, whichever is longer.
     func notifications(
         _ alerts: [Alert],
         of rule: Rule,

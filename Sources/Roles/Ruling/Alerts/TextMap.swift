@@ -65,10 +65,10 @@ extension TextMap: ExpressibleByDictionaryLiteral {
     package init(dictionaryLiteral elements: (String, String)...) { self.init(elements) }
 }
 
-/// A map is stored as an object.
+/// A map is encoded as a JSON object, or as a list of pairs if an object would lose entries.
 ///
-/// Coders merge keys that are equal as Swift strings but differ in their bytes, so a map with such names is stored as a
-/// list of pairs.
+/// Swift's coders merge keys that are equal as strings but differ in their bytes, so a map with such names needs the
+/// list form.
 extension TextMap: Codable {
     package init(from decoder: any Decoder) throws {
         let container = try decoder.singleValueContainer()

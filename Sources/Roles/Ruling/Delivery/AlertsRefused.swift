@@ -6,7 +6,7 @@ package struct AlertsRefused: Error, CustomStringConvertible {
     let status: UInt
     package let description: String
 
-    /// - Parameter detail: The beginning of the response, or where it redirects to.
+    /// - Parameter detail: The beginning of the response body, or the target of a redirect.
     package init(status: UInt, detail: String = "") {
         self.status = status
         description = "status \(status)" + (detail.isEmpty ? "" : ": \(detail)")

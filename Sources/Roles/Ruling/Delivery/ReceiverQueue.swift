@@ -61,7 +61,7 @@ enum BatchOutcome {
     case failed
 }
 
-/// Why an alert does not reach anybody; raw values are the `reason` label of the metric.
+/// Why an alert was dropped instead of delivered; raw values are the `reason` label of the metric.
 enum DropReason: String, Sendable, CaseIterable {
     case queueFull = "queue_full"
     case refused

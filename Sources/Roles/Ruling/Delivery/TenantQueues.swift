@@ -28,11 +28,12 @@ struct TenantQueues: Sendable {
         var retryAt: Int64
     }
 
-    /// The maximum number of requests at the same time; the HTTP client keeps as many connections to a server.
+    /// The maximum number of concurrent requests; it equals the number of connections that the HTTP client keeps to a
+    /// server.
     static let maximumRequests = 8
     /// The delays between retries for a tenant whose requests fail.
     private static let backoff = Backoff(first: .milliseconds(500), longest: .seconds(15))
-    /// How long a tenant sees the error about dropped alerts, in milliseconds.
+    /// How long the error about dropped alerts is shown to a tenant after a drop, in milliseconds.
     private static let dropMemory: Int64 = 900_000
 
     /// An empty queue, which is copied for each new tenant.
@@ -77,8 +78,8 @@ struct TenantQueues: Sendable {
                 memory: ledger.claim(of: group.tenant, for: .notifications),
                 turn: turn
             )
-        // Halve the memory reservation until the ledger grants it. Most alerts replace queued ones, so reserving a part
-        // of their size is often enough.
+        // Try to reserve memory for all the new alerts, and halve the amount until the ledger grants it. A smaller
+        // amount is often enough, because most new alerts replace queued ones.
         var wanted = alerts.reduce(0) { $0 + $1.size }
         while wanted > 0, (try? lane.memory.take(wanted)) == nil { wanted /= 2 }
         lane.queue.capacity = min(empty.capacity, max(lane.memory.size, QueueLimits.leastCapacity))
@@ -125,8 +126,8 @@ struct TenantQueues: Sendable {
 
     /// Records that the receiver has rejected a batch permanently.
     ///
-    /// The batch may be too large, or have one bad alert. So the batch size is halved, and only a batch of one alert is
-    /// dropped.
+    /// The cause may be that the batch is too large, or that one of its alerts is invalid. So the alerts are retried
+    /// with half the batch size. An alert is dropped only when it is rejected in a batch of its own.
     ///
     /// - Returns: Whether an alert was dropped.
     mutating func refused(_ batch: AlertBatch, of tenant: TenantID, at now: Int64) -> Bool {

@@ -4,8 +4,8 @@ internal import MetricsModel
 /// The alerts of a tenant that a webhook has yet to receive; they are sent as one message per rule name.
 ///
 /// A webhook is notified once when an alert fires and once when it is resolved. While the alert fires, the notification
-/// is repeated every ``repeatInterval``. Rules pass the same alerts to this queue much more often, together with their
-/// stored delivery receipts.
+/// is repeated every ``repeatInterval``. Rules pass their alerts to this queue much more often than that. The delivery
+/// receipts that are stored with each alert tell the queue what the webhook has already received.
 struct WebhookQueue: ReceiverQueue {
     /// Identifies one firing of an alert.
     private struct Key: Hashable {
@@ -76,7 +76,7 @@ struct WebhookQueue: ReceiverQueue {
 
     mutating func add(_ alerts: [AlertNotification], of group: RuleGroupKey) {
         for alert in alerts {
-            // If there is no receipt, the alert ended before this webhook was configured.
+            // Skip a resolved alert that has no receipt for this webhook: it ended before the webhook was configured.
             let stored = alert.receipts.first { $0.webhook == webhook }
             guard stored != nil || !alert.isResolved else { continue }
             add(
@@ -158,7 +158,7 @@ struct WebhookQueue: ReceiverQueue {
             let key = Key(alert)
             guard var entry = rule.entries[key], entry.isWaiting else { continue }
             guard outcome == .taken else {
-                // The alert is queued again the next time that its rule passes it to the queue.
+                // Drop the refused alert. It is queued again the next time that its rule passes it to the queue.
                 remove(key, from: &rule)
                 report.drop(.refused)
                 continue
@@ -170,7 +170,8 @@ struct WebhookQueue: ReceiverQueue {
             if !entry.isWaiting { count -= 1 }
             rule.entries[key] = entry
         }
-        // Entries that still wait keep their position; only the front is rewritten, to avoid copying the whole list.
+        // Remove the finished entries from the list, and keep the waiting entries in order. Rewrite only the front of
+        // the list, to avoid copying all of it.
         let front = Array(rule.news.prefix(QueueLimits.maximumBatchSize))
         let kept = front.filter { rule.entries[$0]?.isWaiting == true }
         rule.news.removeFirst(front.count - kept.count)
@@ -185,8 +186,9 @@ struct WebhookQueue: ReceiverQueue {
         let gone = removeAll { entry in
             let age = now - entry.alert.endsAt
             guard entry.isWaiting else { return age > Self.retention }
-            // A firing alert expires at its end time. Its rule moves that time forward whenever it passes the alert to
-            // the queue, so after the end time it is not known whether the alert still fires.
+            // Drop a firing alert as soon as its end time has passed. Its rule moves that time forward whenever it
+            // passes the alert to the queue. So if the time has passed, the rule has stopped reporting, and the alert
+            // may no longer be firing.
             return age > (entry.alert.isResolved ? QueueLimits.maximumAge : 0)
         }
         for entry in gone where entry.hasNews { report.drop(.expired) }

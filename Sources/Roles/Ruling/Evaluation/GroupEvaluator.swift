@@ -120,8 +120,8 @@ package struct GroupEvaluator: Sendable {
         if notifications.contains(where: \.isResolved) { keepFiring(&state, &notifications) }
         await endAbandoned(&state, of: tenant, at: slot - offset)
         let past = objective?.past(at: slot - offset)
-        // If the objective's past counts do not fit in memory, they are dropped, and each evaluation computes them
-        // again.
+        // If the past event counts of the group's service level objective do not fit in memory, drop them. Each
+        // evaluation then computes them again.
         let room = RuleMemory(options.memory, besides: size - (state.past?.size ?? 0))
         state.past = past.flatMap { (try? room.cover($0.size)) == nil ? nil : $0 }
         state.lastSlot = slot
@@ -172,7 +172,7 @@ package struct GroupEvaluator: Sendable {
             if !markers.isEmpty { _ = try await writer.write(markers, of: tenant) }
             state.abandoned = []
         } catch {
-            // The next evaluation tries again.
+            // Ignore the error: the series stay in `abandoned`, so the next evaluation tries again.
         }
     }
 }

@@ -15,7 +15,7 @@ enum LargeTexts {
     /// its group.
     struct Room: Sendable {
         private var size: Int
-        /// Limits all bytes of the rule, and not only their excess.
+        /// The rule's memory budget, which limits all of its bytes and not only the excess.
         let memory: RuleMemory
 
         init(besides excess: Int, memory: RuleMemory = RuleMemory()) {

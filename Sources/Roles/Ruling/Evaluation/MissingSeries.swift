@@ -1,4 +1,6 @@
-/// A period in which the query of a rule has found no series at all: perhaps a name is misspelled, or a source is gone.
+/// A period in which the query of a rule has found no series at all.
+///
+/// Likely causes are a misspelled name, or a source of metrics that no longer exists.
 struct MissingSeries: Sendable, Equatable, Codable {
     /// How long series must be missing before this is reported, in milliseconds.
     static let patience: Int64 = 86_400_000

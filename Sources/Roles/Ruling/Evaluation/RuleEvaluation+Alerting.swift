@@ -18,7 +18,8 @@ extension RuleEvaluation {
             options.mayLackRecording != nil && drafts.contains { !active.contains($0.labels) }
         let isChanging = mayBegin || state.alerts.hasFiringAlert(besides: drafts)
         let hold = isChanging ? try await hold(&state) : nil
-        // Evaluate again, because a recording rule may have caught up just after this rule read its series.
+        // Evaluate the rule again before its alerts change. It may have read a recorded series just before the
+        // recording rule caught up after an outage.
         if isChanging, hold == nil, let mayLack = options.mayLackRecording,
             rule.selectors.compactMap(\.metric).contains(where: mayLack)
         {

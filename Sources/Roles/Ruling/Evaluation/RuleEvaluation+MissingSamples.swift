@@ -19,11 +19,12 @@ extension RuleEvaluation {
     /// The maximum time for which rules wait for a sender that is down, in milliseconds.
     static let maximumSilence: Int64 = 3_600_000
 
-    /// The next value of ``RuleState/gapSearchStart``, for the case that this evaluation finds no missing samples.
+    /// The value that ``RuleState/gapSearchStart`` gets if this evaluation finds no missing samples.
     ///
-    /// During an outage the search start does not advance, because a recording rule may have stopped without affecting
-    /// this rule's result yet. However, the search start is never more than ``maximumSilence`` in the past. This limit
-    /// is needed because a tenant that rarely sends samples always appears to be in an outage.
+    /// Normally this is the query time of this evaluation. During an outage the value does not advance, because a
+    /// recording rule may have stopped without affecting this rule's result yet. Even then, the value is never more
+    /// than ``maximumSilence`` in the past, because a tenant that rarely sends samples always appears to be in an
+    /// outage.
     var nextGapSearchStart: Int64 {
         guard options.mayLackRecording != nil else { return sampleTime }
         return max(gapSearchStart, sampleTime - Self.maximumSilence)
@@ -37,8 +38,8 @@ extension RuleEvaluation {
     /// - Returns: nil if no samples are missing.
     func missingSamples(_ state: inout RuleState) async throws -> MissingSamples? {
         if let missing = try await missingOfSender() {
-            // Remember the gap: once the sender is back, this rule may be evaluated before the recording rules that it
-            // reads have caught up.
+            // Keep the search start before the gap. Once the sender is back, this rule may be evaluated before the
+            // recording rules that it reads have caught up, and it must still find the gap then.
             state.gapSearchStart = gapSearchStart
             return missing
         }
@@ -78,8 +79,8 @@ extension RuleEvaluation {
     private func missingOfSender() async throws -> MissingSamples? {
         guard let newest = options.newestSent,
             (1..<Self.maximumSilence).contains(sampleTime - newest),
-            // Count the group's catch-up delay as silence too. Otherwise a selector with a short range would already be
-            // empty before the sender counts as down.
+            // Add the time by which the group is behind its schedule. Otherwise, during a catch-up, a selector with a
+            // short range would already be empty before the sender counts as down.
             sampleTime + options.delay - newest >= Self.silence,
             try await hadSeries(at: newest)
         else { return nil }

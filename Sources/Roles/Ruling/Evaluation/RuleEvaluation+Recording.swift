@@ -24,7 +24,8 @@ extension RuleEvaluation {
         guard state.waitingSince != nil else {
             return try await write(try recorded(elements), &state)
         }
-        // Alerts may need the newest result, so it is written even if catching up fails.
+        // Catch up on the skipped times first. The newest result is written even if that fails, because alerts may
+        // depend on it.
         let error = try await catchUp(since: since, &state)
         // Evaluate again, because the rule may read the samples that it has just written.
         let elements = try await result(of: rule.expression, at: sampleTime).elements

@@ -23,7 +23,10 @@ struct RuleMemory: Sendable {
         }
     }
 
-    /// The bytes of an alert, with its two series and its copies in the stored state and in notifications.
+    /// The memory size in bytes of an alert.
+    ///
+    /// It includes the alert's `ALERTS` and `ALERTS_FOR_STATE` series, and its copies in the stored state and in
+    /// notifications.
     static func size(ofAlert labels: Labels, _ annotations: TextMap) -> Int {
         1024 + 6 * labels.key.count + 4 * annotations.size
     }

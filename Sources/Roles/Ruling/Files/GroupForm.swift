@@ -14,10 +14,11 @@ enum GroupForm {
         "interval", "query_offset", "evaluation_delay", "for", "keep_firing_for",
     ]
 
-    /// Renames a group's `evaluation_delay` field, which is Mimir's older name, to `query_offset`.
+    /// Converts older spellings in a group's YAML to the current form.
     ///
-    /// Groups stored by earlier releases can have the text "null" or "~" in a field that was null. Such a field is
-    /// dropped if that text cannot be the intended value.
+    /// The field `evaluation_delay`, which is Mimir's older name, is renamed to `query_offset`. In addition, earlier
+    /// versions of Engram stored a null field as the text "null" or "~". Such a field is dropped if that text cannot be
+    /// the intended value.
     static func adapted(_ group: YAMLNode) -> YAMLNode {
         guard var entries = group.mapping?.filter({ !isNullDuration($0) }) else { return group }
         let hasOffset = entries.contains { $0.key == "query_offset" }

@@ -17,14 +17,15 @@ extension Rule {
     /// Whether a range query could give other results than the evaluations of the rule, as it does with `@ end()`.
     package var needsInstantQueries: Bool { parsed?.differsFromInstantQuery ?? true }
 
-    /// Whether the expression gives an instant vector or a scalar; every evaluation of any other rule fails.
+    /// Whether the expression gives an instant vector or a scalar; a rule with another result type fails at every
+    /// evaluation.
     package var hasRecordableResult: Bool { [.vector, .scalar].contains(parsed?.valueType) }
 
     private var parsed: Expression? { try? Parser.parse(expression, features: .all) }
 }
 
 extension [LabelMatcher] {
-    /// The only metric that a selector can match; nil if it names none.
+    /// The metric name that a selector requires; nil if the selector does not name exactly one metric.
     var metric: ByteString? {
         first { $0.name == Labels.metricName && $0.operation == .equal }.map {
             ByteString($0.value)

@@ -58,8 +58,8 @@ package struct Rule: Sendable {
     package func recordedLabels(of element: Labels) -> Labels {
         var labels = LabelsBuilder(element)
         labels.set(Labels.metricName, name)
-        // Drop the temporality label: a result is not a delta, because the next evaluation may include the same
-        // increase again.
+        // Drop the label that marks a series of deltas. Recorded results must not be added up like deltas, because
+        // consecutive evaluations may include the same increase.
         if element.areOfDeltas { labels.set(Labels.temporality, "") }
         for field in self.labels { labels.set(field.name, field.text) }
         return labels.build()

@@ -11,7 +11,7 @@ struct RuleFileReader {
     /// The bytes that a copy of a label takes in addition to its name and value.
     private static let labelOverhead = 64
 
-    /// Fields of groups in Mimir, Thanos and `cortextool`, and why they have no effect.
+    /// The group fields of Mimir, Thanos and `cortextool` that Engram ignores, each with the reason.
     private static let unusedFields: [ByteString: String] = [
         "align_evaluation_time_on_interval": "groups are spread over their interval",
         "partial_response_strategy": "rules never use partial results",
@@ -107,7 +107,8 @@ struct RuleFileReader {
         warn("\(name) has no effect: \(reason)", at: value)
     }
 
-    /// - Returns: Whether the rules of a group may inherit its labels.
+    /// - Returns: Whether the group's labels can be copied into each of its rules without exceeding
+    ///   ``maximumInheritedSize``.
     private mutating func countInherited(
         _ labels: [Rule.Field],
         ruleCount: Int,

@@ -11,9 +11,10 @@ struct BacklogWait: Sendable {
 
         mutating func renewPatience(at now: Int64) { last = (last?.position ?? .min, now) }
 
-        /// - Parameter patience: The maximum wait in milliseconds while the source makes no progress.
-        /// - Returns: `position`, the time up to which the source has caught up; nil if the group no longer waits for
-        ///   the source.
+        /// - Parameters:
+        ///   - position: The time up to which the source has caught up.
+        ///   - patience: The maximum wait in milliseconds while the source makes no progress.
+        /// - Returns: `position`, or nil if the group no longer waits for the source.
         mutating func limit(
             _ position: Int64,
             patience: Int64,
@@ -42,7 +43,8 @@ struct BacklogWait: Sendable {
 
     init(start: Int64? = nil) { self.start = start }
 
-    /// Notes that the cluster accepts no writes now, so that this time does not count as silence of the senders.
+    /// Records that the cluster currently accepts no writes, so that this period does not count as silence of the
+    /// senders.
     mutating func noteWritesFail(at now: Int64) {
         senders.renewPatience(at: now)
         recordings.renewPatience(at: now)

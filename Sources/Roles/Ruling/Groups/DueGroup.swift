@@ -11,11 +11,11 @@ package struct DueGroup: Sendable {
     package let times: [Int64]
     /// The number of earlier evaluation times that are too old to catch up on.
     package let missedCount: Int
-    /// Whether an "evaluation in progress" mark is saved in the stored state first, so that a crash is attributed to
-    /// the group.
+    /// Whether the stored state is marked as "evaluation in progress" before the evaluation, so that a crash can be
+    /// attributed to the group.
     ///
-    /// That costs a second write. So it is done only for the first evaluation in a process or after a change, and for
-    /// groups that take long.
+    /// The mark costs a second write. So it is set only for a group's first evaluation in a process, for its first
+    /// evaluation after a change, and for groups whose evaluations take long.
     package let isWatched: Bool
     /// Evaluations up to this time may have written their results already.
     let interruptedAt: Int64
@@ -26,7 +26,7 @@ package struct DueGroup: Sendable {
 
     /// Whether the group is failing to catch up.
     ///
-    /// That is the case if its previous turn ran out of time, and the number of due evaluations has not gone down
-    /// since.
+    /// That is the case if the group's previous turn ended before all due evaluations had run, and the number of due
+    /// evaluations has not gone down since.
     var isFallingBehind: Bool { unfinishedCount.map { times.count >= $0 } ?? false }
 }

@@ -27,7 +27,7 @@ extension GroupQueue {
 
     /// Resolves the alerts of rules that were removed from their groups more than four resend delays ago.
     ///
-    /// By then, Alertmanager lets these alerts expire.
+    /// That is also the time after which Alertmanager lets an alert expire if it is not sent again.
     mutating func takeEndsOfDeparted(
         at now: Int64,
         if isHeld: (HeldPartition) -> Bool

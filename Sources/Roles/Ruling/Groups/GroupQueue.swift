@@ -13,19 +13,20 @@ package struct GroupQueue: Sendable {
     /// due by this worker's clock.
     static let clockTolerance: Int64 = 60_000
 
-    /// The duration from which an evaluation counts as long.
+    /// The duration in seconds from which an evaluation counts as long, which sets ``DueGroup/isWatched`` for the next
+    /// one.
     ///
-    /// For a long evaluation, storing the group's state twice adds relatively little time.
+    /// A watched evaluation stores the group's state twice, which adds relatively little time to a long evaluation.
     private static let longEvaluationSeconds = 1.0
 
     let settings: RulingSettings
-    /// All groups in force, whoever evaluates them.
+    /// All groups in force, including those that other workers evaluate.
     private(set) var groups: [RuleGroupKey: RuleGroup] = [:]
     /// The time at which each stored group was written.
     private var storedAt: [RuleGroupKey: Int64] = [:]
     /// For each tenant and metric name, the groups that record that metric.
     private(set) var recorders: [TenantID: [ByteString: Set<RuleGroupKey>]] = [:]
-    /// The partitions of this worker, by number.
+    /// The partitions of the rule groups that this worker evaluates, by number.
     private var partitions: [Int: HeldPartition] = [:]
     var entries: [RuleGroupKey: ScheduledGroup] = [:]
     private var removed: [RuleGroupKey: RemovedGroup] = [:]
@@ -60,9 +61,10 @@ package struct GroupQueue: Sendable {
     ///
     /// - Parameters:
     ///   - storedAt: When groups were written to the store; groups from files have no entry.
-    ///   - loading: The tenants whose groups are still being parsed. Their stored states that match no group yet are
-    ///     kept for a later call.
-    /// - Returns: The quarantined groups that this call has resumed from such kept states.
+    ///   - loading: The tenants whose groups are still being parsed. If a stored state of such a tenant matches no
+    ///     group yet, it is kept for a later call.
+    /// - Returns: The groups that this call has matched with a kept state, and that are quarantined according to that
+    ///   state.
     @discardableResult
     package mutating func replaceGroups(
         _ groups: [RuleGroupKey: RuleGroup],
@@ -329,7 +331,8 @@ package struct GroupQueue: Sendable {
     /// Records the state after an evaluation.
     package mutating func evaluated(_ due: DueGroup, _ state: GroupState, at now: Int64) {
         guard var entry = entries[due.key], entry.partition == due.partition else { return }
-        // Compare the versions, because the group's definition may have changed during the evaluation.
+        // The evaluation proves only the version of the group that it ran with, and the definition may have changed in
+        // the meantime.
         entry.isProven = state.standing?.version == entry.version && !state.isStopped
         entry.state = state
         entry.isUnsaved = true
@@ -342,8 +345,8 @@ package struct GroupQueue: Sendable {
 
     /// Postpones a group because the cluster did not answer.
     ///
-    /// - Parameter hasIngesters: Whether the ingesters have answered, in which case individual rules may have caused
-    ///   the failure.
+    /// - Parameter hasIngesters: Whether the ingesters have answered. If they have, the failure may affect only some of
+    ///   the group's rules.
     /// - Returns: The state to show until the retry; nil if this worker does not evaluate the group any more.
     package mutating func postpone(
         _ due: DueGroup,

@@ -7,7 +7,8 @@ struct GroupStanding: Sendable, Equatable, Codable {
     var since: Int64
     /// The ID of the process that is in the middle of evaluating the group; nil between evaluations.
     ///
-    /// If another process finds this ID in the stored state, the process with that ID has died.
+    /// If a process takes over the group and finds the ID of another process here, that other process died during an
+    /// evaluation.
     var evaluator: String?
     /// How many processes in a row have died during an evaluation.
     var deathCount = 0
@@ -30,8 +31,9 @@ extension GroupState {
     /// Whether the group is not evaluated until it changes.
     var isStopped: Bool { isQuarantined || standing?.isTenantDeleted == true }
 
-    /// Whether this state may replace a stored one: its last evaluation is later, and the stored state is not
-    /// suspended.
+    /// Whether this state may replace a stored state.
+    ///
+    /// It may if its last evaluation is later than that of the stored state, and the stored state is not suspended.
     func continues(_ stored: GroupState) -> Bool {
         !stored.isStopped && lastSlot ?? .min > stored.lastSlot ?? .min
     }
@@ -80,8 +82,8 @@ extension GroupState {
     ///   catching up on the evaluations that it has missed.
     mutating func take(_ version: GroupVersion, at now: Int64, latestSlot: Int64) {
         guard let old = standing else {
-            // Start no earlier than now. If the tenant was deleted before the group was first seen, that deletion must
-            // not suspend the group.
+            // Let the version count from now at the earliest. A group is suspended if its tenant was deleted after
+            // `since`, and a deletion from before the group was first seen must not suspend it.
             standing = GroupStanding(version: version, since: max(now, version.storedAt ?? now))
             return
         }

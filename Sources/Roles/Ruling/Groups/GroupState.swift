@@ -25,7 +25,9 @@ package struct GroupState: Sendable, Equatable, Codable {
     package internal(set) var rules: [RuleState] = []
     /// The series of removed rules; the next evaluation writes staleness markers for them.
     var abandoned: [Labels] = []
-    /// Removed rules with alerts, kept for a few minutes so that a group to which they have moved can take over the
+    /// The removed rules that had alerts.
+    ///
+    /// They are kept for a few minutes, so that if a rule has moved to another group, that group can take over the
     /// alerts.
     var departed: [DepartedRule] = []
     /// Whether the group may be evaluated; nil until it is in a ``GroupQueue``, and in states from earlier releases.
@@ -51,8 +53,8 @@ package struct GroupState: Sendable, Equatable, Codable {
 
     /// Matches the existing rule states to the group's current rules, and creates states for new rules.
     ///
-    /// A rule is recognised by its name and labels, so everything else can change, the order too. Among rules with the
-    /// same name and labels, those with the same expression and `for` are matched first.
+    /// A rule is recognised by its name and labels, so it keeps its state if its other fields or its position change.
+    /// Among rules with the same name and labels, those with the same expression and `for` are matched first.
     package mutating func adapt(to group: RuleGroup) {
         var old = rules
         let fresh = group.rules.map(RuleState.init)
@@ -72,7 +74,7 @@ package struct GroupState: Sendable, Equatable, Codable {
             .map { DepartedRule(state: $0, lastSlot: lastSlot ?? 0) }
     }
 
-    /// The rules with alerts that have left the group.
+    /// The rules that have alerts and are no longer in the group.
     ///
     /// - Parameter group: The current definition; nil if the group was removed.
     package func departures(from group: RuleGroup?) -> [DepartedRule] {

@@ -22,8 +22,8 @@ struct LagHistory: Sendable {
             peaks = peaks.suffix(Self.length - 1) + [ended.peak]
             current = nil
         }
-        // The usual lag is the peak lag that at least three eighths of the gaps (and at least three gaps) reach, so a
-        // few outages in a row do not change it.
+        // The usual lag is the highest lag that was reached in at least three eighths of the gaps, and in at least
+        // three gaps. So a few outages in a row do not change it.
         let repetitions = max(3, peaks.count * 3 / 8)
         if let usual = peaks.sorted(by: >).dropFirst(repetitions - 1).first {
             arrival.usualLag = usual

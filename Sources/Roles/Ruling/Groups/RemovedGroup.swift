@@ -1,6 +1,6 @@
 package import ClusterInterface
 
-/// A removed group whose series are not marked stale yet, because another group may continue them.
+/// A removed group whose series are not marked stale yet, because another group may go on writing them.
 package struct RemovedGroup: Sendable {
     package let key: RuleGroupKey
     package let state: GroupState

@@ -40,8 +40,8 @@ package struct RuleState: Sendable, Equatable, Codable {
     var waitingSince: Int64?
     /// The query time from which the next evaluation searches for recorded series that an outage has interrupted.
     ///
-    /// It is the time of the last result before the outage. It does not advance while the rule fails or waits for
-    /// missing samples.
+    /// Normally this is the time of the rule's last result. It does not advance while the rule fails or waits for
+    /// missing samples, so it stays before the outage.
     var gapSearchStart: Int64?
     /// Whether the last evaluation failed with a transient error.
     var wasUnavailable: Bool?

@@ -12,11 +12,14 @@ package struct RulingSettings: Sendable {
     package var catchUpTime: Int64 = 3_600_000
     /// The URL at which users reach Engram or Grafana; the prefix of links in alerts.
     package var externalURL = ""
-    /// Labels that the alerts of a tenant get unless they have them; templates see them too.
+    /// Returns the labels that are added to a tenant's alerts, unless an alert already has a label of that name.
+    ///
+    /// Templates can read these labels too.
     package var externalLabels: @Sendable (TenantID) -> TextMap = { _ in [:] }
 
-    /// The name of a label that every alert gets, with the tenant as its value; if it is empty, see
-    /// ``Alert/hasTenantLabel``.
+    /// The name of a label that is added to every alert, with the tenant as its value.
+    ///
+    /// If the name is empty, ``Alert/hasTenantLabel`` decides whether an alert gets a tenant label.
     package var tenantLabel = ""
     /// The IDs of the configured webhooks; an alert's state stores its delivery receipts under these IDs.
     package var webhooks: [String] = []

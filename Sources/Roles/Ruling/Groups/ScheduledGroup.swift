@@ -16,11 +16,13 @@ struct ScheduledGroup: Sendable {
     var retryAt: Int64 = 0
     /// When the group was last taken from the queue.
     var takenAt: Int64 = .min
-    /// The number of evaluation times that were due in the last turn; nil unless that turn ran out of time.
+    /// The number of evaluations that were due in the group's last turn, if the turn ended before all of them had run;
+    /// otherwise nil.
     var unfinishedCount: Int?
     /// Whether the cluster did not answer in the last evaluation.
     var isPostponed = false
-    /// Whether the next evaluation waits for a lookup of the alerts that a new rule may have had in another group.
+    /// Whether the next evaluation waits until the ruler has looked up the alerts that a new rule may have had in
+    /// another group.
     var awaitsAlerts = false
     /// Whether this process has completed an evaluation of the group's current definition.
     var isProven = false
@@ -28,7 +30,7 @@ struct ScheduledGroup: Sendable {
     var isUnsaved = false
     /// Evaluations up to this time may have written their results before they were interrupted.
     var interruptedAt: Int64 = .min
-    /// Since when rules have been unable to read or write although the ingesters respond.
+    /// The time since which some rules have been unable to read or write, although the ingesters respond.
     var unavailableSince: Int64?
     /// The wait for delayed samples; nil unless the evaluations were interrupted or samples are late.
     var backlog: BacklogWait?
@@ -75,7 +77,9 @@ struct ScheduledGroup: Sendable {
         return isSetBack ? latest - schedule.interval : lastSlot
     }
 
-    /// The time that orders the queue; a group that is catching up goes to the back after each turn.
+    /// The time by which the queue sorts due groups, earliest first.
+    ///
+    /// A group that is catching up goes to the back of the queue after each turn.
     func lastTurn(at now: Int64) -> Int64 {
         // A time in the future means that the clock was set back.
         takenAt > now ? last(at: now) : max(last(at: now), takenAt)
@@ -89,8 +93,8 @@ struct ScheduledGroup: Sendable {
 
     /// Postpones the evaluation for the retry interval.
     ///
-    /// - Parameter hasIngesters: Whether the ingesters have answered, in which case individual rules may have caused
-    ///   the failure.
+    /// - Parameter hasIngesters: Whether the ingesters have answered. If they have, the failure may affect only some of
+    ///   the group's rules.
     mutating func postpone(because reason: String, hasIngesters: Bool, at now: Int64) {
         retryAt = now + GroupQueue.retryInterval
         isPostponed = true

@@ -15,8 +15,9 @@ final class ObjectiveEvaluation: Sendable {
     private let known: ObjectivePast?
     /// The counts by evaluation time; a rule also asks for an earlier time if samples seem to be missing.
     private let samples = Mutex<[Int64: Result<ObjectiveSample, any Error>]>([:])
-    /// The evaluation time for which the series of both recording rules (burn rates and error budgets) were already
-    /// written.
+    /// The evaluation time for which the objective's burn rates and error budgets have already been written.
+    ///
+    /// These are the results of two recording rules, but they are written in one request.
     private let writtenAt = Mutex<Int64?>(nil)
 
     init(
@@ -95,7 +96,8 @@ final class ObjectiveEvaluation: Sendable {
             result = .failure(error)
         }
         samples.withLock { samples in
-            // Drop older entries: when a recording rule catches up on many times, only the newest time is needed again.
+            // Keep only the newest earlier entry. A recording rule that catches up adds an entry for each missed
+            // evaluation time, and only the newest time is needed again.
             let newest = samples.keys.max()
             samples = samples.filter { $0.key == newest }
             samples[time] = result

@@ -54,10 +54,10 @@ extension YAMLNode {
 
     func list(_ elements: [YAMLNode]) -> YAMLNode { YAMLNode(.sequence(elements), at: position) }
 
-    /// The value of a key, unless it is null or an empty text.
+    /// The value of a key; nil if the value is missing, null or an empty string.
     func value(_ key: ByteString) -> YAMLNode? { self[key].flatMap { $0.text == "" ? nil : $0 } }
 
-    /// The value of a key, or else null.
+    /// The value of a key, or a null node if the key has no value.
     func section(_ key: ByteString) -> YAMLNode {
         value(key) ?? YAMLNode(.scalar("", .plain), at: position)
     }

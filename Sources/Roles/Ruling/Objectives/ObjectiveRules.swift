@@ -12,8 +12,8 @@ final class ObjectiveRules: Sendable {
 
         /// The series of one metric of the objective.
         case series(String)
-        /// The error budgets whose burn rate exceeds the factor in both the short and the long window of any of these
-        /// pairs.
+        /// The error budgets for which, in any of these window pairs, the burn rate exceeds the pair's factor in both
+        /// windows.
         case burning([Windows])
         /// The result of `absent()` on the counters of total events.
         case absent
@@ -43,8 +43,8 @@ final class ObjectiveRules: Sendable {
     /// The shortcuts, by the text of their expression.
     let shortcuts: [ByteString: Shortcut]
 
-    /// - Parameter shortcuts: The shortcut of each rule, or nil if the caller has none for it. A rule with nil still
-    ///   gets the shortcut `absent` if its expression applies `absent()` to the counters of total events.
+    /// - Parameter shortcuts: The shortcut of each rule, or nil if the caller has none for that rule. If it is nil and
+    ///   the rule's expression applies `absent()` to the counters of total events, the rule gets the shortcut `absent`.
     init(_ objective: Objective, rules: [Rule], shortcuts: [Shortcut?]) {
         self.objective = objective
         self.shortcuts = zip(rules, shortcuts).reduce(into: [:]) { all, pair in

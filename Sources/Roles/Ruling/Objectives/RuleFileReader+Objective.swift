@@ -3,7 +3,7 @@ internal import PromQL
 internal import Traffic
 internal import YAMLCoding
 
-/// Reads an objective in Engram's own form, into which those of Sloth and Pyrra are translated.
+/// Reads an objective in Engram's own format; Sloth and Pyrra objectives are first translated into this format.
 extension RuleFileReader {
     /// The group that evaluates an objective.
     mutating func group(ofObjective node: YAMLNode) -> RuleGroup {

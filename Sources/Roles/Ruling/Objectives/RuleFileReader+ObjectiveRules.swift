@@ -9,7 +9,7 @@ struct BurnWindows {
     let short: String
     let factor: Double
 
-    /// The windows that Google's SRE workbook recommends, and Sloth uses for 30 days.
+    /// The windows that Google's SRE workbook recommends; Sloth uses the same windows for a period of 30 days.
     static let page = [
         Self(long: "1h", short: "5m", factor: 14.4), Self(long: "6h", short: "30m", factor: 6),
     ]

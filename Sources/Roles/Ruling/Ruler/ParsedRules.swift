@@ -12,8 +12,9 @@ final class ParsedRules: Sendable {
         var snapshot = RuleSnapshot()
         /// The rows that no task has taken yet.
         var pending: [TenantID: [RuleGroupKey: RuleGroupRow]] = [:]
-        /// For each tenant that has unparsed rows, the task that was started last; at most one other task runs before
-        /// it.
+        /// For each tenant that has unparsed rows, the parsing task that was started last.
+        ///
+        /// A tenant has at most two tasks: this one, and an earlier one that it waits for.
         var tasks: [TenantID: Task<Void, Never>] = [:]
         /// The tenants whose ``pending`` rows include rows from this process's first read of the store.
         var pendingFirstRead: Set<TenantID> = []

@@ -1,12 +1,13 @@
 internal import ClusterInterface
 internal import MetricsModel
 
-/// A copy of the stored rule groups and of all groups' states, which lets a process start evaluating without the store.
+/// A copy of the stored rule groups and their states, which lets a process start evaluating while the store is
+/// unavailable.
 struct RuleCopy: Codable {
     /// The stored groups, sorted by version.
     private(set) var groups: [RuleGroupRow] = []
     let states: [RuleStateRow]
-    /// The number of stored groups for which there was no room.
+    /// The number of stored groups that were left out because of the size limit.
     private(set) var omittedCount = 0
 
     /// The size limit in bytes, which applies separately to all groups together and to all states together.

@@ -65,7 +65,9 @@ package final class RuleSources: Sendable {
         }
     }
 
-    /// Whether all sources have been read once; before that, a missing group would be mistaken for a removed one.
+    /// Whether all sources have been read once.
+    ///
+    /// Until then, a group that has not been read yet would be mistaken for a removed group.
     var areRead: Bool { stored.isRead && !builtIn.withLock(\.isAwaited) }
 
     /// Makes the ruler wait for the first call of ``provide(_:in:to:)``.

@@ -148,7 +148,8 @@ extension Ruler {
         options.isCatchUp = slot != due.times.last
         options.isFallingBehind = due.isFallingBehind
         options.delay = (due.times.last ?? slot) - slot
-        // While the store is unavailable, another process may be evaluating the group too.
+        // Expect that results for this time may already be stored. One cause is a store outage, during which another
+        // process may be evaluating the group too.
         options.mayBeRepeated =
             slot <= due.interruptedAt || conditions.isStoreAway || isBorrowed(due.partition)
         options.skipsUnavailable = due.skipsUnavailable
@@ -211,7 +212,8 @@ extension Ruler {
         where !state.rules[index].lastError.isEmpty {
             metrics.failures.increment()
             let error = state.rules[index].lastError
-            // An outage is logged only once, although its error text contains times and changes between evaluations.
+            // Log an outage only once. Comparing the error texts is not enough, because they contain times and so
+            // change between evaluations.
             let isSameOutage =
                 before.rules[index].wasUnavailable == true
                 && state.rules[index].wasUnavailable == true

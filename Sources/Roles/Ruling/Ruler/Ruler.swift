@@ -102,10 +102,11 @@ package final class Ruler: Sendable {
 
     // MARK: Sharing with other processes
 
-    /// Renews this process's leases, and resumes the groups of departed processes from the groups' stored states.
+    /// Renews this process's leases, and takes over the groups of processes that have left, starting from the groups'
+    /// stored states.
     ///
-    /// Call it after replacing the groups: groups with new alerting rules wait for this call. States without a group
-    /// are removed later.
+    /// Call it after replacing the groups, because a group with new alerting rules is not evaluated until this call has
+    /// looked up their earlier alerts. A stored state whose group no longer exists is removed later.
     func share(at now: Int64) async throws {
         defer { metrics.record(counts) }
         if queue.withLock({ $0.isEmpty }) {
@@ -133,12 +134,13 @@ package final class Ruler: Sendable {
 
     /// Takes over the groups of dead processes during a store outage, using states that were read before the outage.
     ///
-    /// - Parameter isRestart: Whether this run has never reached the store; a process that is the only ruler then
-    ///   starts all groups.
+    /// - Parameter isRestart: Whether this process has not reached the store since it started. If so, and if it is the
+    ///   only ruler, it starts all groups.
     func share(from states: () -> [RuleStateRow], isRestart: Bool, at now: Int64) async {
-        // Until the store is back, start only borrowed partitions, which are evaluated without a lease. Otherwise,
-        // after a short outage, an old copy of a state would overwrite a newer stored state. The exception is a restart
-        // of the only ruler, which starts all partitions.
+        // Until the store is back, start only borrowed partitions: those that this process takes over from dead
+        // processes without a lease. For the other partitions, wait for the stored states. If they started from old
+        // copies, these copies would overwrite newer stored states after a short outage. The exception is a restart of
+        // the only ruler, which starts all partitions.
         let new = newPartitions().filter { isBorrowed($0) || isRestart && leases == nil }
         if !new.isEmpty { await begin(new, with: states(), at: now) }
     }
@@ -269,7 +271,8 @@ package final class Ruler: Sendable {
         _ partition: HeldPartition
     ) async -> SaveOutcome {
         guard !isStoreAway else { return .failed }
-        // Do not save the state of a borrowed partition yet; it is stored once the partition has a lease.
+        // Do not save the state of a borrowed partition, which this process evaluates without a lease. The state is
+        // saved once the process has the lease.
         guard !isBorrowed(partition) else { return .saved }
         do {
             let row = RuleStateRow(
@@ -289,9 +292,10 @@ package final class Ruler: Sendable {
         }
     }
 
-    /// Whether the tenant was deleted since a group last changed.
+    /// Whether the tenant was deleted after the last change to the group's definition.
     ///
-    /// While the store does not answer, this returns false and rules keep running: nobody can delete a tenant then.
+    /// While the store is unavailable, this returns false and the rules keep running, because nobody can delete a
+    /// tenant during that time.
     func isDeleted(_ tenant: TenantID, since state: GroupState) async -> Bool {
         guard let deletions, let since = state.unchangedSince, !isStoreAway else { return false }
         return (try? await deletions.isDeleted(tenant, since: since)) ?? false

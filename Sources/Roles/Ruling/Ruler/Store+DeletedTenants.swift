@@ -7,7 +7,8 @@ extension DeletionStore {
 
     /// Whether the deletion of the whole tenant was requested at or after `time`.
     func isDeleted(_ tenant: TenantID, since time: Int64) async throws -> Bool {
-        // A tenant deletion's range ends at the time of its request, so older deletions need not be read.
+        // The time range of a tenant deletion ends at the time of its request. So reading only this range skips the
+        // deletions that were requested earlier.
         let range = TimeRange(start: time - Self.clockTolerance, end: .max)
         return try await deletions(of: tenant, overlapping: range).contains {
             $0.selectors.isEmpty && $0.requestedAt >= time

@@ -126,7 +126,7 @@ final class StoredRules: Sendable {
                 state.version = row.version
                 state.isChanged = true
             }
-            // The lock keeps the rows of concurrent polls in their order.
+            // Add the rows while holding the lock, so that the rows of concurrent polls stay in order.
             parsed.add(changed, isFirstRead: !state.isRead)
         }
     }

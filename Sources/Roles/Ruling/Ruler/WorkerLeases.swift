@@ -5,11 +5,13 @@ internal import Synchronization
 package final class WorkerLeases: Sendable {
     private let share: Mutex<WorkerShare>
     private let borrowed = Mutex(BorrowedPartitions())
-    /// The mask of the partitions for which other workers have newer states; nil before the first heartbeat.
+    /// The mask of the partitions that this worker must not acquire, because other workers have newer states for them;
+    /// nil before the first heartbeat.
     private let reserved = Mutex<UInt64?>(nil)
     private let startedAt: Int64
     private let worker: String
-    /// Sends a heartbeat to some ingesters, and returns the workers' heartbeats that these ingesters know.
+    /// Sends this worker's heartbeat to some ingesters, and returns the heartbeats that these ingesters have received
+    /// from all workers.
     private let heartbeats: @Sendable (String) async -> [String]
     private let store: any RuleStore
     /// The name that operators see as the holder of the leases.
@@ -56,7 +58,8 @@ package final class WorkerLeases: Sendable {
             )
         }
         let all = await heartbeats(own.text).compactMap(BorrowedPartitions.Heartbeat.init(text:))
-        // A process that starts just as the store recovers gives the other workers time to renew their leases.
+        // A process that has just started also leaves alone the partitions of workers that still report a store outage.
+        // The store may have just recovered, and these workers need time to renew their leases.
         let isNew = clock() - startedAt < WorkerShare.leaseDuration
         let mask = all.filter { $0.worker != worker }.reduce(UInt64(0)) {
             $0 | $1.borrowed | (isNew && $1.isStoreAway ? $1.leased : 0)

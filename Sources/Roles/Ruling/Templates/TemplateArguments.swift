@@ -2,15 +2,15 @@
 struct TemplateArguments {
     /// The maximum nesting depth of results of `args`.
     ///
-    /// Printing and freeing them is recursive, so the depth must be bounded.
+    /// The depth must be bounded, because nested results are printed and freed recursively.
     static let maximumDepth = 100
 
     private let values: [TemplateValue]
     private let depth: Int
     /// The approximate size in bytes of the printed values; see ``TemplateValue/size``.
     ///
-    /// Values can be shared, so the size may double with each level of nesting. It is capped at a value above all
-    /// limits.
+    /// The same value can occur several times, so the size may double with each level of nesting. The size is therefore
+    /// capped at a value that is above all limits.
     let size: Int
 
     init(_ values: [TemplateValue]) throws(TemplateFault) {

@@ -20,8 +20,9 @@ struct TemplateCall {
 
     /// Charges the budget for the bytes that the function reads.
     ///
-    /// Most functions write at most a few times as many bytes as they read. Those that can do more work charge for it
-    /// themselves: `printf`, `sortByLabel`, and the functions that use a ``TemplatePattern``.
+    /// This also covers the output of most functions, which write at most a few times as many bytes as they read. The
+    /// functions that can do more work charge for that work themselves: `printf`, `sortByLabel`, and the functions that
+    /// use a ``TemplatePattern``.
     private func spendOnArguments() throws(TemplateFault) {
         switch function {
         case .args, .len, .not: break

@@ -6,7 +6,7 @@ enum TemplateFields {
     /// The budget cost of looking up a field, in bytes, in addition to the size of its name.
     static let costOfLookup = 16
 
-    /// - Parameter arguments: Given to the field if it is a method.
+    /// - Parameter arguments: The arguments of the call, if the field is a method.
     static func field(
         _ name: String,
         of value: TemplateValue,
@@ -64,7 +64,7 @@ enum TemplateFields {
     }
 }
 
-/// The methods of times that alerts use.
+/// The methods of Go's `time.Time` that alert templates can use.
 enum TimeFields {
     static func field(
         _ name: String,

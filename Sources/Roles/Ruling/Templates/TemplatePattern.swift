@@ -31,11 +31,11 @@ struct TemplatePattern {
         try call.budget.spend(bytes: pattern.utf8.count * Self.costOfByte)
         do throws(RegularExpressionError) {
             _ = try RegularExpression(pattern)
-            // In Go's expressions the dot matches no line break.
+            // As in Go's regular expressions, the dot must not match a line break.
             expression = try RegularExpression("(?-s:\(pattern))")
         } catch {
-            // Use up the remaining budget, because detecting an oversized pattern takes as much time as the budget
-            // allows for a whole template.
+            // If the pattern is too large, use up the remaining budget. Detecting an oversized pattern takes as much
+            // time as the budget allows for a whole template.
             if error.code == .patternTooLarge {
                 try call.budget.spend(bytes: TemplateBudget.maximumBytes - call.budget.bytes)
             }

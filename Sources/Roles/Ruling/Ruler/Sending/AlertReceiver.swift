@@ -29,7 +29,7 @@ package final class AlertReceiver: AlertSink {
     }
 
     private static let interval = Duration.milliseconds(100)
-    /// How often queues drop expired alerts, and drops are logged, in milliseconds.
+    /// The interval in milliseconds at which queues drop expired alerts and the dropped alerts are logged.
     private static let cleaningInterval: Int64 = 10_000
 
     private let metrics: DeliveryMetrics

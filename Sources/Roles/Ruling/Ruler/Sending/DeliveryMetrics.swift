@@ -2,8 +2,9 @@ internal import CoreMetrics
 internal import Synchronization
 internal import Telemetry
 
-/// The metrics of the receivers that share a metric label: the Alertmanagers behind one URL, or the webhooks of one
-/// server.
+/// The delivery metrics of a set of receivers: the Alertmanagers behind one URL, or the webhooks of one server.
+///
+/// All receivers of the set share one label value in these metrics.
 package final class DeliveryMetrics: Sendable {
     let sent: Counter
     let failures: Counter

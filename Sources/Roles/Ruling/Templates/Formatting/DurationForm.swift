@@ -10,7 +10,7 @@ enum DurationForm {
         let magnitude = seconds.magnitude
         guard magnitude >= 1 else { return HumanNumber.small(seconds) + "s" }
         let sign = seconds < 0 ? "-" : ""
-        // Values beyond the range of `Int64` are clamped, because they cannot be split sensibly.
+        // Clamp values beyond the range of `Int64`, because they cannot be split into days, hours and minutes.
         let whole = Int64(exactly: magnitude.rounded(.towardZero)) ?? .max
         let (days, hours) = (whole / 86_400, whole / 3600 % 24)
         let (minutes, rest) = (whole / 60 % 60, whole % 60)

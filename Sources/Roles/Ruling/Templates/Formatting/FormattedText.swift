@@ -97,9 +97,10 @@ struct FormattedText {
         }
     }
 
-    /// The approximate number of bytes that formatting a value takes.
+    /// The approximate size in bytes of a value after formatting.
     ///
-    /// Width and precision apply to each of its parts.
+    /// The directive's width and precision apply to each part of a compound value, such as each name and value of a
+    /// label set.
     private static func size(of value: TemplateValue, _ directive: Directive) -> Int {
         let partCount =
             switch value {

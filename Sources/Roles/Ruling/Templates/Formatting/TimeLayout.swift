@@ -1,7 +1,7 @@
 internal import MetricsModel
 internal import PromQL
 
-/// Formats times by example, as Go does: `2006-01-02 15:04:05`.
+/// Formats times with Go's layouts, which show the wanted format on the reference time `2006-01-02 15:04:05`.
 enum TimeLayout {
     static let months = [
         "January", "February", "March", "April", "May", "June", "July", "August", "September",
@@ -11,9 +11,9 @@ enum TimeLayout {
         "Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday",
     ]
 
-    /// The number of bytes that each byte of a layout costs in the template's budget.
+    /// The cost in the template's budget of each byte of a layout, in bytes.
     ///
-    /// It is more than 1 because each position is compared with all entries of `parts`.
+    /// The cost is more than 1 because the text at each position is compared with all entries of `parts`.
     static let costOfByte = 8
 
     /// Formats a time like `2015-06-23 13:19:44.128 +0000 UTC`, without trailing zeros in the fraction.
@@ -43,7 +43,8 @@ enum TimeLayout {
         return String(decoding: result, as: UTF8.self)
     }
 
-    /// The placeholders of a layout; each comes before any placeholder that is its prefix.
+    /// The placeholders of a layout, ordered so that a longer placeholder such as `January` is tried before its prefix
+    /// `Jan`.
     private static let parts: [(String, @Sendable (CalendarDate) -> String)] = [
         ("2006", { padded($0.year, 4) }), ("January", { months[Int($0.month) - 1] }),
         ("Jan", { String(months[Int($0.month) - 1].prefix(3)) }),

@@ -77,7 +77,8 @@ struct TemplateLexer {
         if trimsBefore { position += 2 }
         if starts(with: "/*") { return try readComment() }
         append(.open)
-        // A trim marker and its white space were skipped above without a token, because that space is not a separator.
+        // An opening trim marker (`- `) was skipped above together with its space. That space does not separate words,
+        // so it gets no token.
         while true {
             guard tokens.count < Self.maximumTokenCount else {
                 throw fault("the template has more than \(Self.maximumTokenCount) words and signs")

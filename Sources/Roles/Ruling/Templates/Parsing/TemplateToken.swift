@@ -23,7 +23,7 @@ enum TemplateToken: Equatable {
     case comma
     case leftParenthesis
     case rightParenthesis
-    /// A character without a meaning.
+    /// A character that has no meaning in the template syntax.
     case other(String)
     /// The lexer found an error, which is reported when the parser reaches this token.
     case invalid(String)
