@@ -3,8 +3,8 @@ internal import YAMLCoding
 
 /// Why a configuration is refused.
 ///
-/// The description names the key, flag, variable or file, in one line for each mistake; passwords are masked before a
-/// value is stored in the error.
+/// The description has one line for each mistake, which names the key, flag, variable or file. Passwords are masked
+/// before a value is stored in the error.
 package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
     /// An unknown flag; `suggestion` is the closest known one.
     case unknownFlag(flag: String, suggestion: String?)

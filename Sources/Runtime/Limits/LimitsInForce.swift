@@ -4,20 +4,20 @@ package import MetricsModel
 internal import Synchronization
 internal import Telemetry
 
-/// The limits that are in force: the table that the roles read, and the overrides behind it.
+/// The limits that are in force: the table that the roles read, and the overrides from which that table is built.
 ///
 /// Overrides come from the file and from the store. A change in one source preserves the overrides from the other.
 package final class LimitsInForce: Sendable {
-    /// Stored limits that this version does not fully understand.
+    /// A tenant's stored limits that this version of Engram does not fully understand.
     struct Refused {
         var tenant: TenantID
         var version: Int64
         var reasons: [String]
     }
 
-    /// The mutable state; updates hold its lock, so they run one at a time.
+    /// The mutable state, which updates lock so that they run one at a time.
     ///
-    /// Readers use a copy and do not wait.
+    /// Readers use a copy of the state and do not wait for this lock.
     private struct Work {
         var overrides: TenantOverrides
         var limits: [TenantID: TenantLimits]
@@ -57,13 +57,14 @@ package final class LimitsInForce: Sendable {
 
     package var overrides: TenantOverrides { current.withLock { $0 } }
 
-    /// The number of tenants with stored limits that this version does not fully understand.
+    /// The number of tenants with stored limits that this version of Engram does not fully understand.
     var refusedTenants: Int { work.withLock { $0.refused.count } }
 
     /// How long a tenant's samples are kept; nil while that is not certain.
     ///
-    /// It is not certain before the limits in the store have been read, or while the tenant's stored limits are not
-    /// fully understood. Those limits may ask for a longer retention, so nothing may be deleted yet.
+    /// The retention is uncertain until the limits in the store have been read. It is also uncertain while this version
+    /// of Engram does not fully understand the tenant's stored limits. In both cases the stored limits may ask for a
+    /// longer retention, so nothing may be deleted yet.
     package func retention(of tenant: TenantID) -> RetentionPolicy? {
         let isCertain = certainty.withLock { $0.isStoreRead && !$0.refused.contains(tenant) }
         return isCertain ? table.limits(for: tenant).retentionPolicy : nil
@@ -90,10 +91,10 @@ package final class LimitsInForce: Sendable {
 
     /// Applies override rows from the store, unless newer versions are already in force.
     ///
-    /// - Parameter version: nil if `rows` is only a subset of the store's rows. Otherwise `rows` is complete, and
-    ///   overrules any limits up to this version that were loaded from the store earlier. A tenant's row then replaces
-    ///   such limits even if the row is older. If the tenant has no row, such limits are removed.
-    /// - Returns: Rows that are not fully understood.
+    /// - Parameter version: nil if `rows` is only a subset of the store's rows. Otherwise `rows` is complete, and it
+    ///   replaces all stored limits in memory whose version is at most `version`. Such limits are replaced even by an
+    ///   older row, and they are removed if their tenant has no row.
+    /// - Returns: The rows that this version of Engram does not fully understand.
     func apply(
         stored rows: [TenantOverridesRow],
         replacingThrough version: Int64?
@@ -152,7 +153,7 @@ package final class LimitsInForce: Sendable {
         hash.record(Self.hash(of: work.overrides))
     }
 
-    /// A hash of the overrides, small enough that the value of a metric can represent it exactly.
+    /// A hash of the overrides, shortened to 52 bits so that a metric's floating-point value can represent it exactly.
     private static func hash(of overrides: TenantOverrides) -> Int64 {
         var text = overrides.yaml()
         let fingerprint = text.withUTF8 {

@@ -42,7 +42,7 @@ package struct TenantOverrides: Sendable, Equatable {
         var sources: [String: Source] = [:]
     }
 
-    /// One tenant's overrides from the store, as far as this version understands them.
+    /// One tenant's overrides from the store, as far as this version of Engram understands them.
     struct Stored: Sendable, Equatable {
         var version: Int64
         /// Valid values as text, by name of the limit.

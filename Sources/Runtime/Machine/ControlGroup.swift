@@ -14,7 +14,7 @@ package struct ControlGroup: Equatable {
     package init(read: (String) -> String? = Self.text) {
         func numbers(_ path: String) -> [Int] {
             let words = (read(path) ?? "").split(whereSeparator: \.isWhitespace)
-            // "max" and -1 mean that there is no limit.
+            // Drop "max" and -1, which mean that there is no limit.
             return words.map { Int($0) ?? 0 }.prefix { $0 > 0 }
         }
         let mounts = (read("/proc/self/mountinfo") ?? "").split(separator: "\n").compactMap(

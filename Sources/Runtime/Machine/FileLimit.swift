@@ -2,8 +2,8 @@ internal import Glibc
 
 /// The limit on open file descriptors, and the shares of it that HTTP and RPC connections may use.
 ///
-/// The remaining descriptors are for the log, the store, calls to other servers and the runtime. The runtime ends the
-/// process if it cannot open a file.
+/// The remaining descriptors are kept for the log, the store, calls to other servers and the runtime. This reserve
+/// matters, because the runtime ends the process if it cannot open a file.
 package struct FileLimit: Sendable {
     package let count: Int
 

@@ -22,8 +22,8 @@ package struct HostFacts: Sendable {
     /// It is `::` if the host has IPv6 and its sockets are dual-stack, or if the host has only IPv6. Otherwise it is
     /// `0.0.0.0`.
     package static var wildcard: String {
-        // The HTTP server resolves its address with the default hints, and these refuse every IPv6 address on a host
-        // that has only IPv4 besides its loopback addresses.
+        // Check that `::` resolves with the default hints of `getaddrinfo`, which the HTTP server uses. These hints
+        // refuse every IPv6 address if the host has no IPv6 address other than loopback.
         var resolved: UnsafeMutablePointer<addrinfo>?
         guard getaddrinfo("::", nil, nil, &resolved) == 0 else { return "0.0.0.0" }
         freeaddrinfo(resolved)

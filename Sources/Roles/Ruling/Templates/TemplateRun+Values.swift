@@ -2,7 +2,7 @@ internal import MetricsModel
 
 /// Pipelines, commands and operands.
 extension TemplateRun {
-    /// - Parameter binds: Whether to set the variables of the pipeline.
+    /// - Parameter binds: Whether to store the result in the variables that the pipeline declares or assigns.
     mutating func evaluate(
         _ pipeline: TemplatePipeline,
         _ dot: TemplateValue,

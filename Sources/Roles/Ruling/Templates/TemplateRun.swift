@@ -3,7 +3,7 @@ internal import PromQL
 
 /// Runs a parsed template once.
 struct TemplateRun {
-    /// What comes next after a node.
+    /// How execution continues after a node.
     private enum Flow {
         case next
         case leaveLoop
@@ -92,7 +92,7 @@ struct TemplateRun {
         return flow
     }
 
-    /// - Returns: What comes after the loop.
+    /// - Returns: How execution continues after the loop.
     private mutating func loop(
         _ branch: TemplateBranch,
         _ dot: TemplateValue

@@ -81,7 +81,7 @@ enum TemplateValue {
 
 /// The result of a query.
 ///
-/// A class, because `sortByLabel` sorts its argument in place.
+/// It is a class because `sortByLabel` sorts its argument in place.
 final class TemplateSampleList {
     var elements: [TemplateContext.Element]
     /// The approximate size in bytes of the printed list; see ``TemplateValue/size``.

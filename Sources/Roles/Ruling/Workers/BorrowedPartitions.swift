@@ -17,13 +17,13 @@ struct BorrowedPartitions: Sendable {
     private(set) var mask: UInt64 = 0
     /// For each of the last heartbeat rounds, the mask of the partitions that no worker had leased or borrowed.
     ///
-    /// A partition is borrowed only if it is in all of these masks. One round is not enough, because an ingester that
-    /// has just started has no heartbeats to pass on yet.
+    /// A partition is borrowed only if it is in all of these masks. One round is not enough: an ingester that has just
+    /// started has no heartbeats to pass on yet, so live workers may appear to be dead.
     private var orphans: [UInt64] = []
 
     private static let roundsBeforeBorrowing = 3
 
-    /// Processes the heartbeats of one round, of which there may be several for one worker.
+    /// Processes the heartbeats of one round; `all` may contain several heartbeats from the same worker.
     mutating func update(own: Heartbeat, among all: [Heartbeat]) {
         let others = all.filter { $0.worker != own.worker }
         // If two workers have borrowed the same partition, the worker whose name sorts first keeps it.
@@ -32,7 +32,8 @@ struct BorrowedPartitions: Sendable {
         }
         let held = (others + [own]).reduce(0) { $0 | $1.leased | $1.borrowed }
         orphans = (orphans + [~held]).suffix(Self.roundsBeforeBorrowing)
-        // Borrow only if no worker reaches the store; a worker that does will acquire the leases.
+        // Borrow only if no worker can reach the store. If some worker can, it will acquire the leases of these
+        // partitions.
         guard orphans.count == Self.roundsBeforeBorrowing, own.isStoreAway,
             others.allSatisfy(\.isStoreAway)
         else { return }

@@ -7,8 +7,8 @@ package import ClusterInterface
 /// Partitions are free at the start, after a worker has died, and after they were released for a new worker.
 ///
 /// While the store is unavailable, no partition can be acquired, so a worker continues with the partitions that it has.
-/// A worker cannot tell whether the store is down or only its own connection is lost. If only its connection is lost,
-/// two workers evaluate the same groups, which is better than none evaluating them.
+/// A worker cannot tell whether the store is down or only its own connection is lost. In the second case another worker
+/// acquires its partitions, and both evaluate the same groups. That is better than no worker evaluating them.
 ///
 /// Times are milliseconds of a monotonic clock.
 package struct WorkerShare: Sendable {
@@ -23,7 +23,8 @@ package struct WorkerShare: Sendable {
         var lease: Lease
         /// The time at which this worker stops using the lease, because another worker may soon acquire it.
         var end: Int64
-        /// Whether no further evaluation begins, because the worker has more than its share.
+        /// Whether the worker is giving up the partition because it has more than its share; no further evaluation
+        /// begins then.
         var isLeaving = false
     }
 
@@ -43,13 +44,14 @@ package struct WorkerShare: Sendable {
     private static let workers = RuleLeases.prefix + "workers/"
     private static let partitions = RuleLeases.prefix + "partitions/"
 
-    /// The name of the lease that shows that the worker is there.
+    /// The name of the lease that announces this worker's presence.
     private let presence: String
     /// The held leases, by name.
     private var holdings: [String: Holding] = [:]
     /// The number of consecutive failed renewals.
     private var failureCount = 0
-    /// The request time of the last renewal that succeeded or was not needed.
+    /// The time at which the last successful renewal was requested, or at which a renewal was last found to be
+    /// unnecessary.
     private var renewedAt: Int64?
     /// The earliest time at which a partition is acquired.
     private var acquiresFrom = Int64.min
@@ -82,8 +84,8 @@ package struct WorkerShare: Sendable {
     /// - Parameters:
     ///   - all: The leases of all workers.
     ///   - asked: The time at which the renewal was requested.
-    ///   - borrowed: The partitions that this worker has evaluated without a lease; it acquires them at once, to store
-    ///     their states.
+    ///   - borrowed: The partitions that this worker has evaluated without a lease. The worker acquires them at once,
+    ///     so that it can store the states of their groups.
     package mutating func renewed(_ all: [Lease], asked: Int64, borrowed: [Int] = []) -> [Effect] {
         // After an outage of the store, all leases have expired. Their former holders have newer rule states than the
         // store, so give those workers time to renew their leases before this worker acquires any free partition.
@@ -117,8 +119,8 @@ package struct WorkerShare: Sendable {
     /// Records that a renewal has failed.
     package mutating func failed(at now: Int64) {
         failureCount += 1
-        // Do not extend the leases after a single failure. It may come from a pause of this process, during which other
-        // workers have taken over its partitions.
+        // Do not extend the leases after a single failure. The failure may be caused by a pause of this process, during
+        // which other workers have taken over its partitions.
         guard failureCount > 1 else { return }
         for name in holdings.keys {
             holdings[name]?.end = now + Self.outageStep

@@ -26,7 +26,9 @@ private enum RetentionRulesText {
     private static let maximumCount = 32
     /// The maximum size in bytes of a selector.
     private static let maximumSize = 4096
-    /// The allowed retention periods in milliseconds; the minimum of 24h catches a `6m` meant as six months.
+    /// The allowed retention periods in milliseconds.
+    ///
+    /// The minimum of 24h rejects a period such as `6m`, which means six minutes but was probably meant as six months.
     private static let periods: ClosedRange<Int64> = 86_400_000...36_500 * 86_400_000
 
     static func read(_ text: String) throws(ValueRefusal) -> [RetentionRule] {

@@ -23,7 +23,7 @@ extension SettingType where Value == Bool {
         )
     }
 
-    /// Two words, one of which stands for false and one for true.
+    /// A Boolean that is written as one of two words.
     package static func choice(whenFalse: String, whenTrue: String) -> Self {
         Self(
             "\(whenFalse)|\(whenTrue)",
@@ -129,7 +129,7 @@ extension SettingType where Value == String {
         Self("PATH", "a path", read: { $0.isEmpty ? nil : $0 }, format: { $0 })
     }
 
-    /// A file system path, or nothing.
+    /// A file system path, or an empty value.
     package static var optionalPath: Self {
         Self("PATH", "a path, or nothing", read: { $0 }, format: { $0 })
     }
@@ -159,7 +159,7 @@ extension SettingType where Value == String {
     /// Names that no tenant may have.
     private static let reservedTenants: Set = [".", "..", "__markers__", "user-index.json.gz"]
 
-    /// A tenant as the `X-Scope-OrgID` header may name it.
+    /// A tenant name that is valid in the `X-Scope-OrgID` header.
     package static var tenant: Self {
         Self("TENANT", "1 to 150 letters, digits and characters of !-_.*'()") { text in
             guard (1...150).contains(text.utf8.count), !reservedTenants.contains(text) else {
@@ -190,7 +190,7 @@ extension SettingType where Value == [String] {
         }
     }
 
-    /// One of `allowed` in any letter case, or nothing.
+    /// One of `allowed` in any letter case, or an empty value.
     package static func word(of allowed: [String]) -> Self {
         Self("NAME", "one of " + allowed.joined(separator: ", ")) { text in
             text.isEmpty ? [] : allowed.first { $0.lowercased() == text.lowercased() }.map { [$0] }
@@ -259,7 +259,7 @@ extension SettingType where Value == [String] {
 }
 
 extension SettingType where Value == String {
-    /// A URL with `http` or `https`, or nothing.
+    /// A URL with the scheme `http` or `https`, or an empty value.
     package static var optionalURL: Self {
         Self("URL", "a URL such as https://grafana.example, or nothing") { text in
             text.isEmpty || text.isWebURL ? text : nil

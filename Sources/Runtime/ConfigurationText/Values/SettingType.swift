@@ -57,7 +57,7 @@ package enum ValueForm: Sendable {
     /// A number of bytes, or a text with a unit.
     case size
     case boolean
-    /// A string such as `1h30m`; unlike other strings, durations can be compared by size.
+    /// A string such as `1h30m`; unlike other strings, two durations can be compared numerically.
     case duration
     /// A list of words, or one text with commas between them.
     case list

@@ -33,8 +33,8 @@ package enum StoreURL: Sendable, Hashable, CustomStringConvertible {
 
     /// Replaces passwords by `***` in a text that may be a URL, even a malformed one.
     ///
-    /// It masks the part between user and host, and parameters with names such as `password`. If the text is ambiguous,
-    /// it masks too much rather than too little.
+    /// It masks the password in `user:password@host`, and the values of query parameters with names such as `password`.
+    /// If the text is ambiguous, it masks too much rather than too little.
     package static func masked(_ text: String) -> String {
         guard let scheme = firstRange(of: "://", in: text) else { return text }
         let afterScheme = text[scheme.upperBound...]

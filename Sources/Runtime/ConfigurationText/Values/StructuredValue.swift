@@ -12,7 +12,7 @@ package enum StructuredValue {
     private static let maximumSize = 1 << 20
     /// The limits for parsing one value as YAML.
     ///
-    /// A value is parsed once for each tenant that has it, so YAML aliases must not be allowed to expand it much.
+    /// They allow little expansion through YAML aliases, because a value is parsed again for each tenant that has it.
     private static let limits = YAMLLimits(
         maximumNodeCount: 50_000,
         maximumRepeatedSize: maximumSize

@@ -11,7 +11,9 @@ package struct OverridesPolicy: Sendable, Equatable {
     /// The hard limits of individual tenants, which take precedence over `hardLimits`.
     var hardOverrides: [String: [String: String]] = [:]
 
-    /// Returns the hard limit if a tenant's value exceeds it.
+    /// Returns the hard limit if a tenant's value exceeds it, and nil otherwise.
+    ///
+    /// For retention rules, the result is the rules with their periods capped at the hard limit.
     ///
     /// - Parameter text: A valid value of the limit.
     func exceeded(by text: String, _ key: LimitKey, of tenant: String) -> String? {

@@ -24,8 +24,8 @@ package struct OverridesReader {
             }
         }
 
-        /// Sections of Cortex and Mimir that have no effect in Engram, each with a text that says what Engram has
-        /// instead.
+        /// The sections of Cortex and Mimir that have no effect in Engram, each with a text that names Engram's
+        /// alternative.
         static let unused = [
             "ingester_limits": "`ingester.maxMemory` is the limit of an ingester",
             "distributor_limits": "`distributor.maxInflightRequests` is the limit of a distributor",
@@ -152,8 +152,8 @@ package struct OverridesReader {
         return tenants
     }
 
-    /// - Parameter isGreatest: Whether the values are hard limits, for which the ingestion rate strategy does not
-    ///   matter.
+    /// - Parameter isGreatest: Whether the values are hard limits, that is, upper bounds for the overrides API. The
+    ///   ingestion rate strategy does not matter for hard limits.
     private mutating func entry(
         _ node: YAMLNode,
         _ place: String,

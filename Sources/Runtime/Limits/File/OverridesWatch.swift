@@ -24,8 +24,8 @@ package final class OverridesWatch<WaitClock: Clock>: Service where WaitClock.Du
     ///   - first: The overrides that are already in force.
     ///   - isStrategySet: Whether the configuration sets the ingestion rate strategy.
     ///   - clock: Measures the interval.
-    ///   - now: Wall clock, in milliseconds since the Unix epoch.
-    ///   - onChecked: Told whether the file is free of mistakes, at the start and after each change.
+    ///   - now: Returns the wall-clock time in milliseconds since the Unix epoch.
+    ///   - onChecked: Called at the start and after each change, with whether the file is free of mistakes.
     ///   - apply: Puts limits in force.
     package init(
         _ settings: OverridesSettings,

@@ -45,9 +45,9 @@ extension TenantOverrides {
     ///   - isStrategySet: Whether the configuration sets the ingestion rate strategy.
     ///   - earlier: The overrides from the previous read of the file. A tenant whose entry is invalid keeps its limits
     ///     from `earlier`. If `earlier` is nil, any invalid entry causes the whole file to be refused.
-    /// - Throws: All errors in the file, if the file is refused as a whole. Even with `earlier`, it is refused in two
-    ///   cases: if an error is outside the tenants' entries, or if some entries are invalid and the valid ones change
-    ///   nothing.
+    /// - Throws: All errors in the file, if the file is refused as a whole. Even if `earlier` is given, the file is
+    ///   refused in two cases. The first is an error outside the tenants' entries. The second is that some entries are
+    ///   invalid and the rest of the file changes nothing.
     init(
         path: String,
         bytes: [UInt8],

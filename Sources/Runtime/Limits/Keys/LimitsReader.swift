@@ -66,7 +66,7 @@ package struct LimitsReader {
         self.unknown = unknown
     }
 
-    /// The limit that a key in a file sets, alone or together with another key; nil if it sets none.
+    /// The limit that the file key `name` sets, alone or together with another key; nil if it sets none.
     package static func key(setBy name: String) -> LimitKey? {
         OldSamples.names.contains(name) ? ageKey : LimitKey.named(name)
     }
@@ -77,7 +77,8 @@ package struct LimitsReader {
         let place = section + "." + TenantOverrides.short(name.text)
         if let key = LimitKey.named(name.text) {
             guard !values.contains(where: { $0.key.name == key.name }) else {
-                // An explicit value overrides a merged one without an error, even if they spell the limit differently.
+                // A value that is written explicitly overrides a value from a YAML merge key without an error, even if
+                // the two spell the limit differently.
                 if !name.isMerged { findings.add(.repeatedKey(key: place, source: name.source)) }
                 return
             }

@@ -4,7 +4,7 @@
 /// configuration references of Cortex and Mimir, including those of earlier versions.
 struct UnusedLimit: Sendable {
     let name: String
-    /// Why it has no effect, and what there is instead: a clause without a full stop.
+    /// Why the limit has no effect and what Engram offers instead, as a clause without a full stop.
     let reason: String
 
     static let all: [UnusedLimit] = reasons.flatMap { reason, names in

@@ -39,8 +39,8 @@ package final class StoredOverrides: Service {
 
     /// The number of polls between two reads of all rows.
     ///
-    /// Other polls read only rows with a new version. That is not enough after a restore from a backup, which may lower
-    /// the versions.
+    /// The polls in between read only rows with a higher version than any seen so far. They would miss a restore from a
+    /// backup, which may lower the versions.
     private static let pollsForAll = 60
     /// The maximum number of rows that one database query fetches.
     private static let pageSize = 1000
@@ -124,8 +124,8 @@ package final class StoredOverrides: Service {
         let (known, polls, isNewTerm) = state.withLock { ($0.version, $0.polls, $0.term != term) }
         let isWhole = isNewTerm || polls % Self.pollsForAll == 0
         let rows = try await read(after: isWhole ? 0 : known)
-        // After a database restart, failover or restore, let the rows replace even newer versions in memory: the store
-        // may have lost rows that this process wrote since the last poll.
+        // After a database restart, failover or restore, let the rows replace all limits in memory, even those with a
+        // newer version. The store may have lost rows that this process has written since the last poll.
         let replaced = isNewTerm ? .max : known
         let refused = limits.apply(stored: rows, replacingThrough: isWhole ? replaced : nil)
         let newest = rows.last?.version ?? (isWhole ? 0 : known)

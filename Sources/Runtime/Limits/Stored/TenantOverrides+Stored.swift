@@ -29,7 +29,7 @@ extension TenantOverrides {
         do throws(OverridesRefusal) {
             document = try OverridesDocument(json: json)
         } catch {
-            // Record the version anyway, because the next change starts from it.
+            // Record the version even though the document is malformed, because the next edit is based on this version.
             setStored(Stored(version: version, texts: stored[tenant]?.texts ?? [:]), of: tenant)
             return [error.description]
         }

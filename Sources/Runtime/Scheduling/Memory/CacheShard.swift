@@ -3,7 +3,9 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     private struct Entry {
         var value: Value
         var size: Int
-        /// The number of cache hits, capped at 3; an entry with hits is requeued with a lower count instead of evicted.
+        /// The number of cache hits, capped at 3.
+        ///
+        /// An entry with hits is not evicted; it is queued again with a lower count.
         var useCount: UInt8 = 0
         /// Whether the key is in `probation`, the small queue of S3-FIFO.
         var isOnProbation: Bool
@@ -42,7 +44,7 @@ struct CacheShard<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     ) -> Int {
         guard size <= limit else { return 0 }
         var evicted = 0
-        // This may also evict the value that would be replaced.
+        // Evict entries until the new value fits. The old value of the same key may be among them.
         while self.size - (entries[key]?.size ?? 0) + size > limit {
             guard let entry = removeOne() else { continue }
             evicted += 1

@@ -9,8 +9,8 @@ struct MemoryBook {
         case short
         /// At 90 % memory use or more, tenants that hold a lot of memory are refused.
         ///
-        /// A tenant is refused if two conditions hold. Relative to its weight, it holds at least the average amount.
-        /// And it holds at least 1/32 of the process's memory.
+        /// A tenant is refused if it holds both at least 1/32 of the process's memory and, relative to its weight, at
+        /// least the average amount.
         case critical
         /// At 95 % memory use or more, no tenant gets more.
         case exhausted
@@ -112,18 +112,18 @@ struct MemoryBook {
         if !requester.use.isWriting, let found = shortage(of: bytes, for: requester, in: nil) {
             return found
         }
-        // Exempt tenants that hold little memory, because just after a large request has ended even they can be above
-        // the average.
+        // Exempt tenants that hold little memory. Just after a large request has ended, the average is so low that even
+        // they can be above it.
         guard
             pressure == .exhausted || whole.shares.amount(of: requester.tenant) >= processSize / 32
         else { return nil }
         return shortage(for: requester.tenant, from: .critical)
     }
 
-    /// Why a tenant is refused because of memory pressure in the whole process; nil if it is not.
+    /// Why a tenant is refused because of memory pressure in the whole process; nil if it is not refused.
     ///
-    /// - Parameter level: The pressure at which tenants that hold at least the average are refused. At any higher
-    ///   pressure, all tenants are refused.
+    /// - Parameter level: The lowest pressure at which tenants are refused. At exactly this pressure, only tenants that
+    ///   hold at least the average are refused. At any higher pressure, all tenants are refused.
     func shortage(for tenant: TenantID, from level: Pressure) -> MemoryShortage? {
         guard pressure >= level else { return nil }
         let isLarge = whole.shares.isAboveAverage(tenant)
@@ -140,7 +140,8 @@ struct MemoryBook {
             let (page, inside) = (
                 page(use), holders.filter { use == nil || $0.value.requester.use == use }
             )
-            // Count the memory of cancelled requests as free, because they need some time to release it.
+            // Count the memory of cancelled requests as free already. They need some time to release it, and no further
+            // request should be cancelled for the same shortage meanwhile.
             let returning = inside.values.reduce(0) { $0 + ($1.isEnding ? $1.size : 0) }
             guard bytes - returning > page.limit - page.shares.total,
                 let (id, holder) = Self.largest(of: inside, by: page.shares),
@@ -178,8 +179,8 @@ struct MemoryBook {
 
     /// Whether a refused claim might succeed once the tenant's other claims are released.
     ///
-    /// Two conditions must hold. The claim, at `held + bytes`, must fit within the limit of its use on its own. And the
-    /// tenant's other claims for that use must hold more than an eighth of `held`.
+    /// Two conditions must hold. First, the claim's wanted size, `held + bytes`, must not exceed the limit of its
+    /// ``MemoryUse``. Second, the tenant's other claims for that use must hold more than an eighth of `held`.
     func mayFitAlone(_ requester: Requester, held: Int, wanting bytes: Int) -> Bool {
         let others = uses[requester.use.rawValue].shares.amount(of: requester.tenant) - held
         return bytes <= limit(of: requester.use) - held && others > held / 8

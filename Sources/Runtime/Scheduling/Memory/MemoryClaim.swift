@@ -96,8 +96,8 @@ private final class BufferedClaim: MemorySource {
         do {
             try claim.take(bytes + step)
         } catch {
-            // If a retry might succeed once other requests have finished, cancel the request and give the shortage as
-            // the cause.
+            // If the request might fit once other requests have finished, cancel it with the shortage as the cause, so
+            // that it can be retried.
             if error.refusal != .limit || error.mayFitAlone { claim.end?(error) }
             throw MemoryLimitExceeded(
                 name: error.key,

@@ -21,18 +21,19 @@ package final class MemoryLedger: Sendable {
         self.limits = limits
     }
 
-    /// Sets the limit of a use, which is unlimited by default.
+    /// Sets the limit of a ``MemoryUse``; without this call, the use is unlimited.
     ///
     /// - Parameter key: The configuration key to mention in error messages.
     package func setLimit(_ bytes: Int, key: String = "process.memory", for use: MemoryUse) {
         book.withLock { $0.setLimit(bytes, key: key, for: use) }
     }
 
-    /// The limit in bytes of a use; if `use` is nil, the limit on the sum of all uses.
+    /// The limit in bytes of a ``MemoryUse``; if `use` is nil, the limit on the sum of all uses.
     package func limit(of use: MemoryUse?) -> Int { book.withLock { $0.limit(of: use) } }
 
-    /// The bytes that all tenants hold for a use; if `use` is nil, the sum over all uses except `spool`, which is on
-    /// disk.
+    /// The bytes that all tenants hold for a ``MemoryUse``.
+    ///
+    /// If `use` is nil, the result is the sum over all uses except `spool`, which is on disk.
     package func size(of use: MemoryUse?) -> Int { book.withLock { $0.size(of: use) } }
 
     /// The greatest ``size(of:)`` so far.
@@ -65,7 +66,7 @@ package final class MemoryLedger: Sendable {
         book.withLock { $0.add(bytes, for: .init(tenant: tenant, weight: weight, use: use)) }
     }
 
-    /// Returns the reason why a tenant may not allocate more memory for a use; nil if it may.
+    /// Returns the reason why a tenant may not allocate more memory for a ``MemoryUse``; nil if it may.
     ///
     /// It is meant for uses whose growth can be measured only after the allocation.
     ///

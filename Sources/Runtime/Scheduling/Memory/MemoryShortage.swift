@@ -2,7 +2,7 @@
 ///
 /// It names the limit that was reached and the tenant's current usage.
 package struct MemoryShortage: Error, Equatable, Sendable, CustomStringConvertible {
-    /// The use whose limit was reached; nil for the limit of the whole process.
+    /// The ``MemoryUse`` whose limit was reached; nil for the limit of the whole process.
     package let use: MemoryUse?
     /// The configuration key that sets the limit.
     package let key: String

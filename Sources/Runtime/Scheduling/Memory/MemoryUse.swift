@@ -64,7 +64,9 @@ package enum MemoryUse: Int, CaseIterable, Sendable {
     /// The process cancels queries to free memory rather than refuse memory to the write path.
     var isWriting: Bool { self == .samples || self == .incomingWrites || self == .writes }
 
-    /// Whether a claim may exceed the limit if it is the only claim of this use; request sizes are limited separately.
+    /// Whether a claim may exceed the limit of this use if it is the only claim.
+    ///
+    /// Such a claim is still bounded, because the size of a request has a separate limit.
     var allowsOneLargeClaim: Bool {
         switch self {
         case .samples, .queries, .rules, .definitions, .notifications: false

@@ -1,11 +1,11 @@
 package import MetricsModel
 
-/// Decides which tenant may have more of a limited amount that tenants share, such as memory.
+/// Decides whether a tenant may have more of a limited resource that all tenants share, such as memory.
 ///
-/// Below the limit, each tenant may have as much as it likes. At the limit, the amount is divided by the weights of the
-/// tenants, and a tenant's unused share goes to the others (max-min fairness). Tenants that would exceed their share
-/// are refused. Tenants within their share may push the total up to 25 % above the limit, until some of the amount is
-/// released.
+/// While the total is below the limit, each tenant may have as much as it likes. At the limit, the resource is divided
+/// by the weights of the tenants, and a tenant's unused share goes to the others (max-min fairness). Tenants that would
+/// exceed their share are refused. Tenants within their share may push the total up to 25 % above the limit, until
+/// other tenants release some of what they hold.
 package struct TenantShares {
     /// Why a tenant may not have more.
     package enum Refusal: Equatable, Sendable {
@@ -61,7 +61,7 @@ package struct TenantShares {
     /// The tenant's fair share of the limit, assuming that other tenants need no more than they hold now.
     package func share(of tenant: TenantID, weight: Int, limit: Int) -> Int {
         var (level, satisfiedCount) = (0, -1)
-        // Each round redistributes, by weight, what the tenants below their share leave unused.
+        // In each round, divide what the tenants below their share leave unused among the remaining tenants, by weight.
         while true {
             var (left, weights, count) = (limit, weight, 0)
             for (other, holding) in holdings where other != tenant {

@@ -112,8 +112,8 @@ package final class ScheduledQuery: EvaluationWorkers {
         let more = scheduler.takeIdle(max(0, min(self.count, count) - 1), self)
         guard more > 0 else { return SerialWorkers().forEach(count, body) }
         let next = NextIndex()
-        // Each thread releases its core when it runs out of indices, so that it does not hold a core while it waits for
-        // the other threads.
+        // Each thread releases its core as soon as no indices are left, so that it does not occupy a core while it
+        // waits for the other threads.
         helpers.forEach(1 + more) { [scheduler] _ in
             while let index = next.take(below: count) { body(index) }
             scheduler.leave(self)

@@ -7,9 +7,9 @@ internal import Synchronization
 /// Limits the number of running query threads to the number of cores.
 ///
 /// The other threads wait. The next time slice goes to the tenant that has recently used the least compute time. Within
-/// a tenant it goes to rules or to client queries, whichever have used less time, and small queries come first. Queries
-/// that have been slowed down (``ScheduledQuery/slowDown()``) come after all others. A long query yields its core at
-/// the points where it checks whether it must abort.
+/// a tenant, the slice goes to its rules or to its client queries, whichever have used less time, and among these to
+/// small queries first. Queries that have been slowed down (``ScheduledQuery/slowDown()``) come after all others. A
+/// long query yields its core at the points where it checks whether it must abort.
 package final class Scheduler: Sendable {
     private struct Waiting {
         let query: ScheduledQuery

@@ -20,7 +20,7 @@ package final class TenantThreads: Sendable {
     private let freeCount: Atomic<Int>
     private let use: TenantUse
     private let queue: Mutex<TenantQueue<Part>>
-    /// The tenant of each thread whose running executor job has not yet enqueued another job of the same tenant.
+    /// For each thread, the tenant of its running executor job, until that job enqueues another job of the same tenant.
     private let withoutSuccessor = Mutex<[pthread_t: TenantID]>([:])
     private let active = Mutex(ActiveTenants())
 
@@ -30,8 +30,8 @@ package final class TenantThreads: Sendable {
     /// - Parameters:
     ///   - threads: A pool with one thread for each core.
     ///   - spareThreads: A pool of ``spareCount`` extra threads. It is separate from `threads` because a pool wakes its
-    ///     threads round-robin: in one large pool, each thread's stack and allocator state would drop out of the CPU
-    ///     caches.
+    ///     threads round-robin. In one large pool, each thread would run so rarely that its stack and allocator state
+    ///     would drop out of the CPU caches.
     package init(cores: Int, threads: any WorkerPool, spareThreads: any WorkerPool, use: TenantUse)
     {
         self.threads = threads
@@ -59,11 +59,11 @@ package final class TenantThreads: Sendable {
     fileprivate func enqueue(_ job: UnownedJob, on executor: TenantExecutor) {
         use.begin(executor.tenant)
         queue.withLock { $0.add(Part(job: job, executor: executor), of: executor.tenant) }
-        // A running part usually ends right after it enqueues another part of its tenant. In that case leave the new
-        // part in the queue for the current thread, which is faster than waking another thread.
+        // A running job usually ends right after it enqueues another job of its tenant. So in that case, leave the new
+        // job in the queue for the current thread to pick up, which is faster than waking another thread.
         guard !takeSuccessor(of: executor.tenant), let first = next() else { return }
         // If the pool has stopped, `submit` still calls the closure, but with `mayRun` false. The closures ignore that
-        // argument and run the part anyway, because every task has to finish.
+        // argument and run the job anyway, because every task has to finish.
         guard freeCount.subtract(1, ordering: .relaxed).oldValue > 0 else {
             freeCount.add(1, ordering: .relaxed)
             return spareThreads.submit { _ in self.run(first) }
@@ -90,9 +90,9 @@ package final class TenantThreads: Sendable {
         }
     }
 
-    /// Claims the current thread for a new part of the tenant, to be run after the thread's current part.
+    /// Reserves the current thread for a new executor job of the tenant, to be run after the thread's current job.
     ///
-    /// - Returns: Whether the thread is running a part of this tenant; true at most once for each running part.
+    /// - Returns: Whether the thread is running a job of this tenant; true at most once for each running job.
     private func takeSuccessor(of tenant: TenantID) -> Bool {
         withoutSuccessor.withLock { threads in
             threads[pthread_self()] == tenant && threads.removeValue(forKey: pthread_self()) != nil

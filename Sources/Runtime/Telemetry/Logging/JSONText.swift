@@ -31,7 +31,8 @@ enum JSONText {
             return size > maxSize
         }
         let shown = end.map { text[..<$0] + "…" } ?? text
-        // Escape DEL and the C1 characters too; like C0, C1 could control a terminal that shows the log.
+        // Escape DEL and the C1 control characters too, because they could control a terminal that shows the log, just
+        // as the C0 characters that JSON escapes could.
         return shown.jsonQuoted { (0x7F...0x9F).contains($0.value) }
     }
 }

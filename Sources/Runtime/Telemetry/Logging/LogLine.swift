@@ -35,7 +35,7 @@ struct LogLine {
         case .text:
             let padding = String(repeating: " ", count: max(0, 8 - level.rawValue.count))
             text = "\(time) \(level.rawValue)\(padding) "
-            // Escaped as in JSON, without the quotes.
+            // Escape the message as in JSON, and drop the surrounding quotes.
             text += JSONText.string(message, maxSize: Self.maxValueSize / 2).dropFirst().dropLast()
         }
     }

@@ -34,7 +34,7 @@ package enum ReadableLog {
         if field.key == "seconds", let duration = duration(seconds: text[...]) {
             return ("duration", .string(duration))
         }
-        // This is how Swift describes a `Duration`.
+        // Swift describes a `Duration` as a number followed by " seconds".
         if text.hasSuffix(" seconds"), let duration = duration(seconds: text.dropLast(8)) {
             return (field.key, .string(duration))
         }

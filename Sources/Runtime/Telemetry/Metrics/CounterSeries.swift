@@ -1,7 +1,7 @@
 import CoreMetrics
 import Synchronization
 
-/// A counter that adds whole increments exactly, and fractions separately.
+/// A counter that keeps integer increments in an exact sum, and floating-point increments in a separate sum.
 final class CounterSeries: MetricSeriesStorage, CounterHandler, FloatingPointCounterHandler {
     private let whole = Atomic<Int64>(0)
     /// The bit pattern of a Double; zero until a fraction is added.
