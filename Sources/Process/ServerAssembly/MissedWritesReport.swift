@@ -6,7 +6,9 @@ internal import Distribution
 internal import HashRing
 internal import ServiceLifecycle
 
-/// Tells the other ingesters which ingesters this distributor cannot reach, as input for their `CopyRepair`.
+/// Reports the ingesters that this distributor cannot reach to all other ingesters.
+///
+/// The other ingesters may then flush early, because some of their samples lack a replica; see `CopyRepair`.
 struct MissedWritesReport: Service {
     let distributor: Distributor
     let watch: RingWatch

@@ -29,8 +29,9 @@ package final class RecordingService: Service {
     private static let concurrency = 4
     /// The length of a tenant's time slice in milliseconds; no further step begins after it has passed.
     private static let timeSlice: Int64 = 1000
-    /// How long a tenant is paused, in milliseconds, if the store fails or if a deletion or another process's lease
-    /// blocks the tenant.
+    /// The pause in milliseconds after a tenant's recording could not proceed.
+    ///
+    /// That happens if the store fails, if a deletion is pending, or if another process holds the tenant's lease.
     private static let pause: Int64 = 30_000
 
     /// - Parameters:

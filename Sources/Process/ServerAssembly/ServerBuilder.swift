@@ -72,8 +72,9 @@ package struct ServerBuilder: Sendable {
 
     /// The services that keep the limits and the view of the store up to date; they have to stop after the roles.
     ///
-    /// - Parameter hasChecked: Whether the ingester of a single `engram` has checked its flushed blocks in the given
-    ///   term of the database, which is one run of the database server.
+    /// - Parameter hasChecked: Whether the ingester of a single `engram` has checked that the database still has the
+    ///   blocks that the ingester flushed. Its argument is the term of the database, which is one run of the database
+    ///   server.
     package func storeServices(
         hasChecked: @escaping @Sendable (_ term: String) -> Bool = { _ in true }
     ) -> [any Service] {

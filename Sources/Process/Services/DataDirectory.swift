@@ -53,7 +53,9 @@ package enum DataDirectory {
         }
     }
 
-    /// The directory of one role, which ``storeCopies(_:of:logger:)`` creates if it can.
+    /// The directory in which one role keeps its copies of the store's state.
+    ///
+    /// ``storeCopies(_:of:logger:)`` creates the directory if it can.
     private static func lastKnown(_ settings: ServiceSettings, of executable: Executable) -> String
     {
         "\(settings.roles.directory)/last-known/\(executable.rawValue)"

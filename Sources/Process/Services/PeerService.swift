@@ -91,7 +91,7 @@ struct PeerService: Service {
         )
     }
 
-    /// Logs each unreachable querier, unless it is in `told`.
+    /// Logs a warning for each unreachable querier, except for the queriers in `told`, which were logged before.
     ///
     /// - Returns: The names of all unreachable queriers.
     private func report(_ peers: [QuerierPeers.Peer], except told: Set<String>) -> Set<String> {

@@ -73,7 +73,8 @@ package struct ProcessTelemetry: Sendable {
                 }
             }
         )
-        // Without exemplars, scrapers gain nothing from another format.
+        // Offer the OpenMetrics format only if tracing is on. Its only benefit for scrapers is exemplars, which come
+        // from traces.
         if tracer != nil { sources.openMetrics = { OpenMetricsText.render(registry.families()) } }
         return sources
     }

@@ -134,7 +134,7 @@ struct ServiceProcess {
     /// The services that reload files and credentials, and prepare the store.
     private func sharedServices() async throws -> [any Service] {
         let hangups = HangupService(logger: logger) { [reloadSignal, keySet, feed] in
-            // A demo has nothing to reload, and must not outlive its terminal.
+            // A demo has nothing to reload. It stops on SIGHUP instead, so that it ends when its terminal is closed.
             if feed != nil { kill(getpid(), SIGTERM) }
             reloadSignal.send()
             keySet?.reload()

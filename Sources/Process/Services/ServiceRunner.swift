@@ -27,7 +27,8 @@ enum ServiceRunner {
         signal(SIGPIPE, SIG_IGN)
         let watch = ShutdownWatch()
         var configuration = ServiceGroupConfiguration(
-            // The watch is last, so it notices the shutdown before the other services stop.
+            // Services stop in reverse order. The watch is listed last, so that it notices the shutdown before the
+            // other services stop.
             services: services + [watch],
             gracefulShutdownSignals: [.sigterm, .sigint],
             logger: logger

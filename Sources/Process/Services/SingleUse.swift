@@ -7,8 +7,9 @@ internal import Machine
 internal import ServiceLifecycle
 internal import StorageSchema
 
-/// Prevents a single `engram` from sharing its database with other servers, which would not see each other's recent
-/// samples.
+/// Prevents a single `engram` from sharing its database with other servers.
+///
+/// If they shared a database, the `engram` and the other servers would not see each other's recent samples.
 struct SingleUse {
     private struct Conflict: Error, CustomStringConvertible { let description: String }
 

@@ -19,7 +19,8 @@ extension BlockMaintenance where Self: LeaseStore {
         let done: Void? = try await keeper.hold("drop", of: block.tenant, as: settings.holder) {
             lease in
             try await announceLoss()
-            // The grace period is negative because a block can be removed only after that period has ended.
+            // A retired block can be removed only after its grace period has ended. A negative period allows the
+            // removal at once.
             try await replace([block], with: [], under: lease, grace: .seconds(-1))
             while try await removeRetiredBlocks(of: block.tenant, limit: 100).count > 0 {}
         }

@@ -138,7 +138,8 @@ public struct BlockMerge: ~Copyable, Sendable {
         guard let first = lowestSource(), let series = sources[first].scan.current,
             let labels = sources[first].labels
         else { return }
-        // The buffer is moved out and back, so that its memory is reused.
+        // The buffer `columns` is lent to the merge and taken back afterwards, so that its memory is reused for each
+        // series.
         var memory = SampleColumns()
         swap(&memory, &columns)
         var merge = SampleMerge(emptying: &memory)

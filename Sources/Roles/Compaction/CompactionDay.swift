@@ -29,7 +29,7 @@ public struct CompactionDay: Sendable, Hashable {
 
     /// Interleaves the days of tenants, so that a large tenant does not hold up the others.
     ///
-    /// The days are ordered by the total bytes that their tenant will have merged once that day is done.
+    /// The sort key of a day is the total size of that day and of the same tenant's days that are processed before it.
     ///
     /// - Parameter days: The days in reverse processing order, which is also the order of the result.
     static func interleaved(_ days: [Self], sizes: [Self: Int]) -> [Self] {

@@ -24,7 +24,9 @@ public struct CompactionSettings: Sendable {
     /// A larger merge produces several blocks. A block is held in memory until it is complete, and needs twice its size
     /// while it is being finalized.
     public var maximumBlockSize = 128 << 20
-    /// The approximate limit in bytes on a series' decoded samples per block; a larger series spans several blocks.
+    /// The approximate limit in bytes on the decoded samples of one series in one block.
+    ///
+    /// A series with more samples is split over several blocks.
     package var maximumSeriesSize = Int.max
     /// The limit in bytes on the directories of all input blocks together.
     ///

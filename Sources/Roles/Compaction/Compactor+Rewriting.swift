@@ -16,9 +16,10 @@ extension Compactor {
         package var failures: [String] = []
     }
 
-    /// Rewrites the blocks of merged days that have no summaries, starting with each tenant's newest block.
+    /// Rewrites the day-level blocks that have no summaries, starting with each tenant's newest block.
     ///
-    /// It can be cancelled and repeated. The report lists blocks that failed; the others are not affected.
+    /// The rewrite can be cancelled and repeated. The report lists the blocks that failed; their failure does not
+    /// affect other blocks.
     ///
     /// - Throws: ``StoreError`` if the catalog cannot be read, `CancellationError`.
     package func rewriteBlocks() async throws -> RewriteReport {

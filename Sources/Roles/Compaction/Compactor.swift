@@ -104,9 +104,9 @@ public final class Compactor: Sendable {
 
     public var status: CompactionStatus { board.status }
 
-    /// Goes over all tenants once and does all that is due.
+    /// Runs one pass, which does all the work that is due for all tenants.
     ///
-    /// The report lists days and tenants that failed; the others are not affected.
+    /// The report lists the days and tenants that failed; their failure does not affect other days and tenants.
     ///
     /// - Throws: ``StoreError`` if the catalog cannot be read, `CancellationError`.
     public func runPass() async throws -> CompactionPassReport {
@@ -133,7 +133,7 @@ public final class Compactor: Sendable {
         return report
     }
 
-    /// Runs only the merges that are due, which does not count as a successful pass.
+    /// Runs only the merges that are due; unlike ``runPass()``, this is not recorded as a successful pass.
     ///
     /// - Throws: As ``runPass()``.
     package func mergeDueDays() async throws -> CompactionPassReport {
@@ -252,7 +252,8 @@ public final class Compactor: Sendable {
                     do {
                         try await merge(blocks, level: level, of: day, under: lease)
                     } catch let error as MergeTooLarge {
-                        // A retry would fail too, so promote the blocks unmerged and report the failure only once.
+                        // A retry would fail too. So raise the blocks to the day level without merging them, which
+                        // keeps later passes from retrying and reporting the failure again.
                         for block in blocks where block.level < CompactionPlan.dayLevel {
                             try await promote(block, under: lease)
                         }
@@ -270,9 +271,9 @@ public final class Compactor: Sendable {
         // these blocks.
         let found = try await store.blocks(of: day.tenant, overlapping: day.range)
         let inForce = try await store.deletionsInForce(of: day.tenant, overlapping: .all)
-        // Hold back the blocks that still wait for a deletion. If such a block were merged with one that the deletion
-        // no longer applies to, the result would either keep deleted samples or lose samples written after the
-        // deletion.
+        // Hold back the blocks that a deletion still has to be applied to. Suppose that such a block were merged with a
+        // block that the deletion no longer applies to. The result would either keep deleted samples, or lose samples
+        // that were written after the deletion.
         let isMeant = { (block: BlockRecord) in
             inForce.contains { $0.number > block.deletionsSeen && $0.range.overlaps(block.range) }
         }

@@ -22,7 +22,10 @@ package final class KeySetWatch: Service {
         var pause: Duration
 
         static let file = Pace(interval: .seconds(3), pause: .seconds(1))
-        /// The slower pace for a URL: a token with an unknown key triggers a read, and anyone can send such tokens.
+        /// The pace for a key set at a URL.
+        ///
+        /// It is slower than for a file, because a token with an unknown key triggers a read, and anyone can send such
+        /// tokens.
         static let url = Pace(interval: .seconds(300), pause: .seconds(5))
     }
 
@@ -33,7 +36,7 @@ package final class KeySetWatch: Service {
     /// The requests to read the key set again; several pending requests are coalesced.
     private let wishes: AsyncStream<Void>
     private let wish: AsyncStream<Void>.Continuation
-    /// The key set in force, and the last error since it was read.
+    /// The bytes of the key set in force, and the error of the last read if that read failed.
     private let state = Mutex<(bytes: [UInt8]?, failure: String?)>((nil, nil))
     private let failures = Counter(
         label: "engram_access_key_set_failures_total",
@@ -80,7 +83,7 @@ package final class KeySetWatch: Service {
         }
     }
 
-    /// Reads the key set once, and logs what is new.
+    /// Reads the key set once, and logs the result if it differs from that of the previous read.
     private func load() async {
         do {
             try take(try await source.read())

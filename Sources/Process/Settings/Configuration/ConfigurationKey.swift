@@ -129,7 +129,9 @@ package struct ConfigurationKey: Sendable {
     /// The name split at its dots, which is the form in which the configuration sources look up a key.
     var components: [String] { name.split(separator: ".").map(String.init) }
 
-    /// Returns a provider's spelling of a key, so that its naming rule is not duplicated here.
+    /// Asks a configuration provider how it spells a key, for example as a flag or as an environment variable.
+    ///
+    /// This avoids duplicating the provider's naming rule here.
     private static func spelling(
         of components: [String],
         by provider: some ConfigProvider

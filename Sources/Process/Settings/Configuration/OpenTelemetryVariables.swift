@@ -62,8 +62,8 @@ struct OpenTelemetryVariables {
             // The general endpoint serves all signals, each at its own path below it.
             url = base.dropLast(base.hasSuffix("/") ? 1 : 0) + format.path + url[base.endIndex...]
         } else if origin.name == "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", !hasPath {
-            // Add "/" as the path, because OpenTelemetry uses this URL unchanged, whereas `tracing.endpoint` appends
-            // the default path to a URL that has none.
+            // OpenTelemetry uses this variable's URL unchanged, but `tracing.endpoint` appends the default path to a
+            // URL without a path. Add "/" as the path to prevent that.
             url = "\(base)/\(url[base.endIndex...])"
         }
         set("tracing.endpoint", from: origin, to: url)

@@ -41,7 +41,8 @@ extension CortexConversion {
         private var guards: [String: String] {
             switch self {
             case .cortex:
-                // These two are skipped: in Engram, a tenant's out-of-order samples and exemplars harm no other tenant.
+                // Skip the out-of-order window and the exemplar limit. In Engram, a tenant's out-of-order samples and
+                // exemplars harm no other tenant.
                 LimitKey.all.filter { !["lateWindow", "maxExemplars"].contains($0.name) }
                     .reduce(into: [:]) { $0[$1.name] = $1.definition.cortexDefault }
             case .mimir:

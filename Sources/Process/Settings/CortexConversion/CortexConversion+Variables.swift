@@ -37,7 +37,7 @@ extension CortexConversion {
         in file: String,
         isForAllTenants: Bool
     ) -> YAMLNode.Entry? {
-        // Entries that set no Engram limit are reported anyway, so their values need no expansion.
+        // An entry that sets no Engram limit is dropped and reported in any case, so its value needs no expansion.
         guard let limit = LimitsReader.key(setBy: entry.name) else { return entry }
         let key = isForAllTenants ? "limits." + limit.name : nil
         guard let value = expand(entry, at: section + "." + entry.name, in: file, key: key) else {
@@ -48,8 +48,9 @@ extension CortexConversion {
         return entry
     }
 
-    /// Replaces the variables in a part of a runtime configuration by their defaults, and drops limits with a variable
-    /// that has no default.
+    /// Replaces the variables in a part of a runtime configuration by their defaults.
+    ///
+    /// A limit is dropped if its value contains a variable without a default.
     mutating func expandLimits(
         in node: YAMLNode,
         below section: String?,

@@ -212,7 +212,8 @@ package struct CortexConversion: Sendable {
         while let error = contradiction, case .contradiction(let key, _, _, _) = error,
             texts.removeValue(forKey: key) != nil
         { leftOut.append(error.description) }
-        // A remaining contradiction concerns a default, which the operator has to change.
+        // If a contradiction remains, it is caused by a default value, which cannot be removed. The operator has to set
+        // that key.
         if let contradiction { leftOut.append(contradiction.description) }
     }
 

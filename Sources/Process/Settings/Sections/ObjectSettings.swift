@@ -213,8 +213,9 @@ package struct ObjectSettings: Sendable, Equatable {
         }
     }
 
-    /// Masks the user part of a URL; users may put an access key there, as other programs allow, and an error must not
-    /// show that key.
+    /// Masks the user part and the query of a URL, so that an error message cannot show an access key.
+    ///
+    /// Other programs accept an access key in the URL, so users may put one there.
     @Sendable private static func maskingUser(_ url: String) -> String {
         let scheme = url.prefixMatch(of: /[a-zA-Z0-9]+:\/\//)?.0 ?? ""
         let masked = url.lastIndex(of: "@").map { "\(scheme)***\(url[$0...])" } ?? url

@@ -52,8 +52,8 @@ package struct ServiceSettings: Sendable {
     /// Sets the defaults that depend on the resources of the process, and on where it runs.
     mutating func fitDefaults(to executable: Executable, isInPod: Bool) {
         self.isInPod = isInPod
-        // Kubernetes stops ingesters without checking the ring. Its grace period gives a stopping ingester time to wait
-        // until writes can reach a quorum without it.
+        // Kubernetes stops an ingester without checking the ring. So let a stopping ingester use the pod's grace period
+        // to wait until writes can reach a quorum without this ingester.
         if isInPod { roles.membership.leaveTimeout = .seconds(300) }
         switch executable {
         case .engram: roles.fitBudgets(to: .all)

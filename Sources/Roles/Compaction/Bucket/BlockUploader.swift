@@ -28,9 +28,9 @@ package final class BlockUploader: Sendable {
     /// How long optional uploads are skipped after a failure, in milliseconds.
     private static let pause: Int64 = 60_000
 
-    /// - Parameter isRecovery: Whether the uploader works for a recovery. While the database waits to become the owner
-    ///   of the bucket, a recovery stores its results in the database, whereas other work on blocks in the bucket
-    ///   fails.
+    /// - Parameter isRecovery: Whether the uploader works for a recovery. This matters only while the database waits to
+    ///   become the owner of the bucket. A recovery then stores its new blocks in the database. Any other work that
+    ///   rewrites blocks from the bucket fails instead.
     package init(_ bucket: ManagedBucket, isRecovery: Bool = false) {
         self.bucket = bucket
         self.isRecovery = isRecovery

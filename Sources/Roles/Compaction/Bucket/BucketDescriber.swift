@@ -71,7 +71,8 @@ package struct BucketDescriber: Sendable {
     func describe(_ applied: AppliedRetention, in keys: ObjectKeys) async throws {
         let key = keys.retention(named: applied.name)
         do {
-            // Keep the bucket's record unless this one is newer, because a restored database may have an outdated time.
+            // Keep the record in the bucket unless `applied` is newer. A database that was restored from a backup may
+            // have an outdated time for the policy.
             let stored = try await bucket.objects.document(AppliedRetention.self, at: key)
             if let stored, stored.time >= applied.time { return }
         } catch is DamagedDocument {}

@@ -4,7 +4,10 @@ package import ClusterInterface
 package struct MovingSettings: Sendable, Equatable {
     /// A merged block moves when its last sample is this old.
     package var age = Duration.seconds(3 * 86_400)
-    /// How long an object is kept after the catalog releases it, and thus the maximum age of a restorable backup.
+    /// How long an object is kept after the catalog releases it.
+    ///
+    /// This is also the maximum age of a database backup that can be restored, because an older backup may refer to
+    /// removed objects.
     package var keepingTime = Duration.seconds(35 * 86_400)
     /// Each object is read and compared with its hash about this often; never if it is zero.
     package var checkingTime = Duration.seconds(30 * 86_400)
@@ -36,7 +39,7 @@ package struct MovingSettings: Sendable, Equatable {
     package func isSweepDue(_ state: BucketState) -> Bool {
         guard let began = state.sweepBeganAge, state.isSweptInTerm else { return true }
         let hasFinished = state.sweepFinishedAge.map { $0 <= began } ?? false
-        // An age is negative if the clock was set back.
+        // Use the absolute value, because the age of the sweep is negative if the clock was set back.
         return .milliseconds(abs(began)) >= (hasFinished ? sweepInterval : sweepInterval / 24)
     }
 }

@@ -78,7 +78,7 @@ package struct BucketOwner: Sendable {
         }
     }
 
-    /// Adopts another set of object keys, and makes the database the successor of their owner.
+    /// Switches the database to the given object keys, and makes it the successor of the database that owns these keys.
     func succeed(to keys: ObjectKeys) async throws {
         var state = try await bucket.catalog.state()
         var ownership = Ownership(keys.store == state.keys.store ? state.ownership : "")
@@ -146,7 +146,7 @@ package struct BucketOwner: Sendable {
         }
     }
 
-    /// Throws unless the bucket has the objects of all blocks.
+    /// Throws unless the configured bucket has the objects of all blocks that were moved to the bucket at `location`.
     private func requireCopy(of location: String) async throws {
         var last = ""
         while true {

@@ -95,12 +95,12 @@ struct Ownership: Equatable, Sendable {
         return mark
     }
 
-    /// Makes this database the owner's successor at an operator's request, unless the owner proves to be alive.
+    /// Makes this database the next owner at an operator's request, unless the current owner turns out to be alive.
     mutating func succeed(_ found: OwnerMark?, as fresh: OwnerMark) {
         _ = takeOver(from: found, as: fresh)
         guard let found, fresh.time - found.time < found.silence else { return }
         own?.database.term = ""
-        // The time since the last renewal counts towards the wait.
+        // The time that has already passed since the mark's last renewal counts towards the wait for ownership.
         let since = min(found.time, fresh.time)
         watch = Watch(term: fresh.database.term, began: fresh.time, mark: found, since: since)
     }

@@ -32,8 +32,8 @@ package struct CatalogRecovery: Sendable {
         self.store = store
         self.workers = workers
         var settings = settings
-        // Do not wait for ownership: an operator needs the samples, and a restored database is seldom the owner at
-        // once.
+        // Do not wait until the database owns the bucket. The operator needs the samples now, and a restored database
+        // rarely becomes the owner at once.
         settings.uploader = BlockUploader(bucket, isRecovery: true)
         self.settings = settings
         parse = deletions.parse
@@ -169,11 +169,11 @@ package struct CatalogRecovery: Sendable {
         }
     }
 
-    /// Revokes the retirement marks of the objects that are live or were just added to the catalog, because their
-    /// successors may lack samples.
+    /// Revokes the retirement marks of the objects that are live or were just added to the catalog.
     ///
-    /// Otherwise the next recovery would skip these objects. The new mark names the object as its own successor, since
-    /// the bucket may not allow deleting the old mark.
+    /// The successors that these marks name may lack samples, and the next recovery would skip an object that is still
+    /// marked. The bucket may not allow deleting a mark. So each mark is overwritten with a mark that names the object
+    /// as its own successor.
     private func revokeMarks(of keys: [String], entered: Set<ByteString>) async throws {
         for key in keys where try await entered.contains(ByteString(key)) ? true : isLive(key) {
             let mark = RetirementMark(successors: [key])
@@ -250,8 +250,7 @@ package struct CatalogRecovery: Sendable {
         return ObjectKeys(store: chosen.name, formerStores: former.map(\.description).sorted())
     }
 
-    /// Makes a restored database the successor of the bucket's owner, which is this same database as it was before the
-    /// restore.
+    /// Lets a restored database take back the bucket that it owned before the restore.
     private func reclaim(_ state: BucketState) async throws {
         let owner = BucketOwner(bucket)
         guard !bucket.settings.isReadOnly else { return }

@@ -10,7 +10,7 @@ struct DroppedBlockSearch {
     private let recovery: CatalogRecovery
     private let losses: [DataLoss]
 
-    /// Returns nil if all losses of dropped blocks are acknowledged.
+    /// Returns nil if there is nothing to search for, because no dropped block has an unacknowledged loss.
     init?(_ recovery: CatalogRecovery) async throws {
         self.recovery = recovery
         losses = try await recovery.store.unacknowledgedLosses().filter {
@@ -24,7 +24,8 @@ struct DroppedBlockSearch {
         do {
             return try await verifiedBlock(in: object)
         } catch let error where error.concernsOneBlock {
-            // The damaged object is obsolete or is the dropped block itself, and the loss is already recorded.
+            // Ignore a damaged object. It is either obsolete or the dropped block itself, whose loss is already
+            // recorded.
             return nil
         }
     }

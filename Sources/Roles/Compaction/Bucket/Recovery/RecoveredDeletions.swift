@@ -9,8 +9,9 @@ struct RecoveredDeletions: Sendable {
         let name: String
         /// Whether the database has the request, because it made the request or an earlier recovery added it.
         let isKnown: Bool
-        /// Whether this database made the request, before or after a restore, so that it applies to the catalog's
-        /// blocks.
+        /// Whether this database made the request, before or after a restore.
+        ///
+        /// Only such a request applies to the blocks that are already in the catalog.
         let isOwn: Bool
         /// Whether this recovery undoes the deletion, and so restores the deleted series.
         let isUndone: Bool

@@ -29,7 +29,9 @@ package struct RecoveryOptions: Sendable {
     package var undoesDeletions = false
     /// The operator's choice for unconfirmed requests; without one, a recovery that finds any is refused.
     package var unconfirmed: Unconfirmed?
-    /// The names of the requests that get the opposite of the ``unconfirmed`` choice, as a refused recovery lists them.
+    /// The names of the unconfirmed requests that are treated in the opposite way to ``unconfirmed``.
+    ///
+    /// A recovery that is refused because of unconfirmed requests lists their names.
     package var exceptions: [String] = []
     package var undescribed = Undescribed.leave
     /// Tenants to try for undescribed objects whose keys do not contain the tenant's name.

@@ -41,8 +41,8 @@ struct RecoveryRun {
     /// Reapplies the deletion requests that a restored database has lost, and records all requests that the database
     /// lacks.
     ///
-    /// The lost requests are applied to the blocks that are already in the catalog. No block may be left for a later
-    /// step, because servers assume that a recorded request has been applied to all live blocks.
+    /// The lost requests are applied to the blocks that are already in the catalog. This step has to process all of
+    /// these blocks, because servers assume that a recorded request has been applied to all live blocks.
     mutating func repeatDeletions(_ onProgress: CatalogRecovery.Progress) async throws {
         let lacking = deletions.all.filter { !$0.isKnown }
         report.deletionCount = lacking.count
@@ -86,9 +86,10 @@ struct RecoveryRun {
         }
     }
 
-    /// Retires a block instead of rewriting it, if the bucket has intact successors that are yet to be added.
+    /// Retires a block instead of rewriting it, if the bucket has intact successors of the block that the recovery will
+    /// add later.
     ///
-    /// Until they are added, queries warn of unknown objects.
+    /// Until the successors are added, queries warn that the bucket has objects that the catalog does not know.
     private mutating func retireBeforeSuccessors(_ block: BlockRecord) async throws -> Bool {
         var check = successors
         defer { successors = check }
@@ -145,8 +146,8 @@ struct RecoveryRun {
         let isNew = marks.successors(of: key).contains {
             ObjectKeys.block(in: $0).map { entered.contains($0.id) } ?? false
         }
-        // Do not retire a block that this run has added. Its successor may be the same block, if it was moved back to
-        // the database and then into a new object.
+        // Do not retire a block that this run has added, because the block may be its own successor. That happens if it
+        // was moved back to the database, and later into a new object.
         guard isNew, !entered.contains(block.id), try await isReplaced(key),
             try await !unseen(by: block).contains(where: \.isUndone)
         else { return }
@@ -174,7 +175,8 @@ struct RecoveryRun {
                 }
                 let sorted = try await BucketSurvey.sort(own, by: bucket.catalog)
                 if isRetired { marked += sorted.named.map(\.record) }
-                // An upload that was running at the time of a backup may be the only copy of its samples.
+                // Also add the objects whose upload the catalog lists as unfinished. An upload that was running when
+                // the backup was made may be the only copy of its samples.
                 let lacking = sorted.unknown + sorted.uploaded
                 for first in stride(from: 0, to: lacking.count, by: 16) {
                     try await enter(lacking[first...].prefix(16))
@@ -335,7 +337,8 @@ struct RecoveryRun {
     private func isDispensable(_ object: BucketListing.Block) async throws -> Bool {
         if options.undescribed == .discard { return true }
         guard object.isRetired else { return false }
-        // A sweep removes the bytes of an object first, and its mark last.
+        // A sweep removes the bytes of an object first, and its retirement mark last. So a mark without bytes is the
+        // remainder of an interrupted removal.
         if object.size == nil { return true }
         let times = ObjectKeys.block(in: object.key)?.times ?? .all
         if deletions.all.contains(where: { $0.isUndone && $0.deletion.range.overlaps(times) }) {

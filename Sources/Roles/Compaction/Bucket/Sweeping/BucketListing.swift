@@ -34,9 +34,10 @@ struct BucketListing {
     private var token: String?
     /// The prefixes that are left to list, beginning with the current one.
     private var prefixes: ArraySlice<String> = [""]
-    /// The keys of pointer objects whose folders need no separate listing, because their blocks were listed already.
+    /// The keys of the pointer objects that can be skipped, because the blocks in their folders were listed already.
     ///
-    /// See ``ObjectKeys/pointer(to:)``.
+    /// A pointer object names a folder that some services omit from a listing of the whole bucket; see
+    /// ``ObjectKeys/pointer(to:)``.
     private var needlessPointers: Set<ByteString> = []
     /// The last block of the previous page, held back because the next page may have more of its keys.
     private var unfinished: Block?

@@ -70,7 +70,8 @@ package struct BucketSurvey {
             if let record = named[key] {
                 page.named.append((block, record))
             } else if isComplete, earlierImports.contains(key) {
-                // The object may have the only copy of its samples, so only a recovery may release it.
+                // The database may have lost the commit that finished this import. The object may then have the only
+                // copy of its samples, so only a recovery may release it.
                 page.unknown.append(block)
             } else if released.contains(key) {
                 page.released.append(block)

@@ -89,8 +89,8 @@ package struct BucketSweep: Sendable {
         report.isRestarted =
             try await catalog.beginSweep(name, found: lastSweep(state.keys), isOwner: isOwner)
             && isOwner
-        // Ignore the error if a full bucket refuses the new sweep name, because the next sweep also accepts the old
-        // name that this sweep found.
+        // Ignore the error if a full bucket refuses the new sweep name. The old name then stays in the bucket, and the
+        // next sweep accepts that name too.
         if isOwner { try? await bucket.objects.put(Array(name.utf8), as: state.keys.sweepMark) }
         var (listing, survey) = (BucketListing(bucket.objects), BucketSurvey(bucket, state))
         var repairs = Repairs()
@@ -185,8 +185,9 @@ package struct BucketSweep: Sendable {
             try await catalog.deletions(of: nil, overlapping: .all).map { ByteString($0.name) }
         )
         settled.formIntersection(survey.deletions.map { ByteString($0.name) })
-        // Keep the requests while descriptions are missing or objects are unknown. The bucket has no document for an
-        // undone deletion, and shows it only through the descriptions and the absence of retirement marks.
+        // Keep the requests while descriptions are missing or objects are unknown. The bucket has no document that
+        // records the undoing of a deletion. A recovery can infer it only from the descriptions of the blocks and from
+        // the absence of retirement marks.
         if try await !catalog.undescribedBlocks(limit: 1).isEmpty || survey.own.count > 0 {
             settled = []
         }
