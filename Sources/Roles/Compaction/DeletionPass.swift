@@ -20,7 +20,7 @@ struct DeletionPass {
     /// If so, blocks in the bucket are left for the next pass, unless they can be removed without being read.
     var isBucketAway = false
 
-    /// The number of requests that the bucket may refuse before the pass stops reading blocks from the bucket.
+    /// The number of refused bucket requests after which the pass stops reading blocks from the bucket.
     private static let maximumRefusals = 8
 
     /// The result of a pass.
@@ -30,7 +30,9 @@ struct DeletionPass {
         /// Blocks that were written again, or removed because nothing was left of them.
         var blocks = 0
         var samples = 0
-        /// Why some blocks were not processed; requests that do not overlap those blocks are still finished.
+        /// Why some blocks could not be processed.
+        ///
+        /// The deletion requests that do not overlap these blocks are finished nevertheless.
         var failure: String?
         var isBucketAway = false
     }

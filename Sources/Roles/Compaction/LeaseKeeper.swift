@@ -47,7 +47,8 @@ struct LeaseKeeper {
                     do {
                         try await store.renewLease(lease, lasting: duration)
                     } catch StoreError.unavailable {
-                        // Keep working: the store may recover in time, and it refuses the results if the lease is lost.
+                        // Keep working while the store is unavailable, because it may recover before the lease expires.
+                        // If the lease is lost, the store refuses the results of the work.
                     }
                 }
             }

@@ -86,8 +86,8 @@ struct MergeJob {
         )
         var peakMemory = 0
         var children: [BlockRecord] = []
-        // Taking the highest `deletionsSeen` is safe, because no parent overlaps a deletion that still has to be
-        // applied to it; see `Compactor.jobs(of:)`.
+        // The merged block gets the highest `deletionsSeen` of its parents. This is safe, because a block is not merged
+        // while a deletion still has to be applied to it; see `Compactor.jobs(of:)`.
         let seen = parents.map(\.deletionsSeen).max() ?? 0
         while true {
             try Task.checkCancellation()

@@ -5,8 +5,8 @@ internal import MetricsModel
 /// Rewrites the blocks of one tenant without their expired series.
 ///
 /// Each block that was checked or written is marked in the catalog, and is not read again until more series expire in
-/// it. New blocks have no mark, whether they are late, imported or merged. The pass can safely be interrupted at any
-/// point and restarted.
+/// it. New blocks have no mark, whether they come from late samples, an import or a merge. The pass can safely be
+/// interrupted at any point and restarted.
 struct RetentionPass {
     /// A block that may have expired series.
     typealias Job = (block: BlockRecord, step: RetentionPlan.Step)
@@ -29,7 +29,7 @@ struct RetentionPass {
     let workers: any WorkerPool
     let settings: CompactionSettings
     let lease: Lease
-    /// The current policy, which is recorded before it removes anything.
+    /// The current retention policy; the pass records it in the store before removing any series.
     let applied: AppliedRetention
     /// Whether the tenant's retention policy is still the one that the jobs were planned with.
     let isCurrent: @Sendable () -> Bool

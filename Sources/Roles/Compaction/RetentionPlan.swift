@@ -16,13 +16,14 @@ struct RetentionPlan: Sendable {
 
         func removes(_ labels: Labels) -> Bool { expired.allSatisfy { $0.contains(labels) } }
 
-        /// The digest that a block is marked with after the step.
+        /// A hash of the series that this step removes; the catalog stores it as the mark of each block that the step
+        /// has processed.
         var digest: Int64 { Set(expired.map(\.digest)).reduce(0, &+) }
 
         /// The digests that mark a block as needing no rewrite in this step.
         ///
-        /// They include the digest of each single policy, because the step removes only series that all policies
-        /// remove.
+        /// They include the digest of each single policy. The step removes only the series that all policies remove, so
+        /// a block that was already processed for one of the policies has none of these series left.
         var finishedDigests: [Int64] { [digest] + expired.map(\.digest) }
     }
 

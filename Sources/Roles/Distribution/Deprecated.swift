@@ -9,7 +9,7 @@ extension Distributor {
     public func leave() { leave(.anonymous) }
 }
 
-/// ``TenantLimits`` under the name that it has in public signatures of this target.
+/// The name that the public signatures of this target use for ``TenantLimits``.
 public typealias WriteLimits = TenantLimits
 
 extension TenantLimits {

@@ -30,7 +30,7 @@ extension Distributor {
         refusals.note(error.metricLabel, of: tenant, samples: samples) { error.description }
     }
 
-    /// Looks for series with several senders, and lists them among the tenant's refusals.
+    /// Looks for series that several senders write to, and adds them to the tenant's list of refused series.
     ///
     /// - Returns: A warning for the client, if there is such a series.
     package func check(_ senders: [SenderSample], of tenant: TenantID, at now: Int64) -> String? {
@@ -61,7 +61,7 @@ extension Distributor {
         }
     }
 
-    /// Returns one series with several senders for each tenant in which such a series was found recently.
+    /// Returns one example per tenant of a series that several senders have recently written to.
     package func recentSharedSeries(at now: Int64) -> [SharedSeries] {
         sharedSeries.recent(at: now)
     }

@@ -253,8 +253,9 @@ public final class Distributor: Sendable {
         } catch {
             throw PushError(error)
         }
-        // Reserve more memory if needed. The labels that were assembled during decoding may be far larger than the
-        // body. The per-series tables may also be far larger, if the series are short.
+        // Reserve more memory if the decoded request is larger than expected. Labels that were assembled during
+        // decoding may be far larger than the body. So may the tables with one entry per series, if each series takes
+        // only a few bytes in the body.
         let tables = request.scratch.series.rows.count * DistributorSettings.bytesPerSeries
         let needed =
             max(tables, request.scratch.series.messageSize) + request.scratch.series.entrySize
@@ -275,8 +276,8 @@ public final class Distributor: Sendable {
 
     /// Copies a part of a request, and charges the copy to the memory claim of the whole request.
     func receive(_ part: RequestPart, of whole: ReceivedRequest) -> ReceivedRequest {
-        // The limit is not checked, because a refusal would make the sender repeat the parts that are already stored.
-        // All copies together are about as large as the request, which the limit has admitted.
+        // Do not check the in-flight limit, because a refusal would make the sender repeat the parts that are already
+        // stored. The copies of all parts together are only about as large as the request, which was already admitted.
         let claim = whole.reservation.part()
         claim.add(part.size)
         return ReceivedRequest(

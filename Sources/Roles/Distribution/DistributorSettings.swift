@@ -12,15 +12,19 @@ public struct DistributorSettings: Sendable, Equatable {
     ///
     /// A request counts until its last replica has answered.
     ///
-    /// A request that is larger than the limit is accepted if no other request is in flight, unless it needs more memory
-    /// for labels that are assembled or relabelled. Tenants that use less than their share may exceed the limit by a
-    /// quarter; the same holds for ``maximumInFlightRequests``.
+    /// A request that is larger than the limit is accepted if no other request is in flight. It is still refused if
+    /// assembling or relabelling its labels needs additional memory.
+    ///
+    /// Tenants that use less than their share may exceed the limit by a quarter; the same holds for
+    /// ``maximumInFlightRequests``.
     public var maximumInFlightBytes = 512 << 20
     /// The maximum number of requests that are received and processed at the same time.
     public var maximumInFlightRequests = 2000
-    /// For each sending tenant that uses routing, the label whose value names the destination tenant of a series.
+    /// The routing label of each tenant whose series are routed to other tenants.
+    ///
+    /// The value of this label in a series names the tenant that stores the series.
     package var tenantLabels: [TenantID: String] = [:]
-    /// The maximum number of tenants that the series of one tenant in ``tenantLabels`` are routed to.
+    /// The maximum number of destination tenants for each sending tenant in ``tenantLabels``.
     package var maximumLabelTenants = 1000
     /// The maximum number of replica writes that may continue after their request was answered.
     ///

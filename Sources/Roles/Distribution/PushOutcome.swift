@@ -20,9 +20,10 @@ public struct PushOutcome: Sendable, Equatable {
     public internal(set) var exemplarsRefused: [DiscardReason: Int] = [:]
     /// Metadata entries that were refused, by reason; everything else is stored.
     public internal(set) var metadataRefused: [DiscardReason: Int] = [:]
-    /// The first refusal with its series, and the count of each reason; nil if nothing was refused.
+    /// A message that describes the first refusal and its series, and counts the refusals by reason; nil if nothing was
+    /// refused.
     ///
-    /// Less than 1024 bytes.
+    /// It is shorter than 1024 bytes.
     public internal(set) var message: String?
     /// The refusal message for exemplars and metadata.
     public internal(set) var note: String?

@@ -93,7 +93,8 @@ extension Distributor {
     /// Deletes the elections of HA clusters that have sent nothing for a long time.
     public func forgetSilentClusters() async throws {
         guard let tracker else { return }
-        // Rows are deleted a while after every distributor has forgotten their clusters.
+        // Wait an extra minute, so that a cluster's row is deleted only after every distributor has forgotten the
+        // cluster.
         let time = Duration.milliseconds(tracker.settings.forgetMilliseconds + 60_000)
         _ = try await tracker.store.removeHAElections(silentFor: time)
     }
@@ -192,8 +193,8 @@ extension Distributor {
             do throws(PushError) {
                 try await replay(request, of: cluster, after: time)
             } catch {
-                // After a temporary error the request stays buffered. A permanent error is already counted, so the
-                // request is dropped.
+                // After a temporary error the request stays buffered. After a permanent error, which the metrics have
+                // already counted, the request is dropped.
                 if error.retryAfterSeconds != nil { return error }
             }
             tracker.removeKept(request.number, of: cluster)

@@ -127,9 +127,9 @@ public final class HATracker: Sendable {
 
     // MARK: Elections
 
-    /// Returns the work that the task of a request has to do.
+    /// Returns the work that a task has to do before its request can be decided.
     ///
-    /// If there is an election to be made, the task is now responsible for it.
+    /// If a replica has to be elected, the calling task becomes responsible for the election.
     func beginSettling(_ claim: HAClaim, at now: Int64) -> Duty {
         state.withLock { state in
             guard let cluster = state.clusters[claim.cluster] else { return .none }
@@ -153,9 +153,9 @@ public final class HATracker: Sendable {
         }
     }
 
-    /// Returns the work needed to elect a replica for an operator.
+    /// Returns the work that is needed to elect a replica at an operator's request.
     ///
-    /// If there is a change, the caller is now responsible for it.
+    /// If the election in the store has to change, the caller becomes responsible for writing the change.
     ///
     /// - Returns: nil if the HA cluster is not known.
     func beginElecting(_ replica: String, of id: HAClusterID) -> Duty? {
@@ -325,8 +325,9 @@ public final class HATracker: Sendable {
         let hasChanged =
             state.clusters[id]?.election.adopt(row, insteadOf: expected, at: now) ?? false
         if hasChanged {
-            // If the buffer has no request of the newly elected replica, this clears the flag. That cancels the pending
-            // replay of a replica that was elected only for a moment, so that its buffered requests may be dropped.
+            // This assignment also clears the flag if the buffer has no request of the newly elected replica. The
+            // previous replica may have been elected only for a moment, and may still await its replay. Clearing the
+            // flag cancels that replay, so that its buffered requests can be dropped.
             state.clusters[id]?.awaitsReplay =
                 state.kept.first(of: id, from: row.replica) != nil
         }

@@ -31,7 +31,7 @@ public struct DiscardedSeries: Sendable, Equatable {
     public var lastTime: Int64
     /// Whether the tenant may not write at all; the reason is then ``DiscardReason/rateLimited``.
     public var isBlocked = false
-    /// The ``label`` of an entry that ``DiscardReason`` has no case for.
+    /// The ``label`` to show if ``DiscardReason`` has no case for the reason of this entry; otherwise nil.
     var otherLabel: String?
 
     /// The `reason` label of metrics.

@@ -58,7 +58,10 @@ final class SharedSeriesWatch: Sendable {
         }
     }
 
-    /// A cached history, which is updated in place because an insertion into the cache costs several times as much.
+    /// The cached history of one series.
+    ///
+    /// It is a class so that the history can be updated in place, which is several times cheaper than inserting it into
+    /// the cache again.
     private final class Entry: Sendable {
         let history: Mutex<History>
         /// The bytes that the cache has charged for the entry.
@@ -108,8 +111,8 @@ final class SharedSeriesWatch: Sendable {
             if span.last &- span.first < Self.jobTime { restarts = known.restarts }
         }
         if let known, known.isRestarted(by: sample) { restarts = known.restarts + 1 }
-        // Reset the count in a new sampling period: the series was not watched in between, so the previous sender may
-        // have run for a long time.
+        // Reset the count when a new sampling period begins. Only some series are watched in each period, so this
+        // series may have gone unwatched for a while. Its previous sender may therefore have been long-lived.
         if sample.period != known?.last.period { restarts = 0 }
         if abs(now - queuedAt) >= Self.comparisonInterval, queue(key, of: tenant) { queuedAt = now }
         let others = (known?.senders ?? []).filter { $0 != span.sender }.suffix(Self.maximumSenders)

@@ -309,7 +309,7 @@ extension WritePlan {
 }
 
 extension WritePlan.Target {
-    /// Converts the number of a refused sample in the batch to its number in the request.
+    /// Converts the position of a refused sample in this target's batch to its position in the whole request.
     ///
     /// - Returns: nil if the sample is not in the row that the refusal names.
     fileprivate func requestSample(

@@ -2,7 +2,7 @@ internal import ClusterInterface
 internal import MetricsModel
 
 extension Distributor {
-    /// Makes the replicas withdraw refused samples, and returns whether all of them are certainly gone.
+    /// Makes the replicas withdraw refused samples, and returns whether it is certain that no replica still holds one.
     func withdraw(
         _ refused: [QuorumWrite.RefusedSample],
         of write: PreparedWrite,

@@ -26,8 +26,9 @@ public final class TenantTargets: RingView {
     private let size: @Sendable (TenantID) -> Int
     private let state: Mutex<State>
 
-    /// The default limit on the total number of tokens in all shards, which corresponds to 80 MB, or to 2000 shards of
-    /// four members.
+    /// The default limit on the total number of tokens in all shards.
+    ///
+    /// That many tokens take 80 MB, and are enough for 2000 shards of four members.
     public static let defaultMaximumTokens = 1 << 22
     /// A shard's fixed memory overhead, counted in tokens.
     private static let leastTokens = 32

@@ -80,9 +80,9 @@ package final class TenantRouter: Sendable {
     /// - Throws: Only errors after which the sender has to repeat the request.
     package func send(_ divided: Divided) async throws(PushError) -> PushOutcome {
         typealias Answer = (index: Int, result: Result<PushOutcome, PushError>)
-        // Relabelling may add as many bytes to a single part as it may add to a whole request. So the parts are
-        // prepared one after the other, and the next part waits while the parts in flight exceed the maximum size of a
-        // request.
+        // Relabelling may add as many bytes to a single part as it may add to a whole request. To bound the memory, the
+        // parts are prepared one after the other. The next part waits as long as the parts in flight together exceed
+        // the maximum size of a request.
         let claim = divided.request.reservation
         let maximumSize = claim.size + distributor.settings.requestLimits.maximumBodySize
         let answers = await withTaskGroup(of: Answer.self) { group in
@@ -135,7 +135,8 @@ package final class TenantRouter: Sendable {
             return .success(try await distributor.send(try write.get()))
         } catch {
             switch error {
-            // Drop this part instead of asking for a retry, which would hold up the sender's other tenants.
+            // The ingesters have no memory left for this part's tenant. Drop the part instead of asking for a retry,
+            // because a retry would hold up the sender's other tenants.
             case .unavailable(_, _, let cause, _) where cause.contains(IngesterError.shareOfMemory):
                 let fault = "ingesters may have stored those of known series: " + cause
                 return .success(refuse(part, of: tenant, as: Self.noMemory, fault, at: now))

@@ -117,7 +117,7 @@ public struct RateLimited: Sendable, Equatable, CustomStringConvertible {
 
     /// The `reason` label of metrics for the writes of a blocked tenant.
     ///
-    /// It is a separate constant because ``DiscardReason`` cannot get new cases.
+    /// It is a separate constant, because adding a case to the public enum ``DiscardReason`` would break the API.
     public static let blockedLabel = "writes_blocked"
 
     /// The `reason` label of metrics.

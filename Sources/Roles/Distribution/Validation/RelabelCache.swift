@@ -1,6 +1,6 @@
 internal import MetricsModel
-// The module's recorded API lists a conformance of `Optional` that PromQL declares. Without this import, that API would
-// change.
+// This import keeps the module's recorded API unchanged. That API lists a protocol conformance of `Optional` that is
+// declared in PromQL.
 internal import PromQL
 
 /// Caches the result of relabelling, so that the rules are applied to a series once instead of in every request.
